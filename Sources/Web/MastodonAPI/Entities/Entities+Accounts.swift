@@ -9,8 +9,8 @@ import WebBasics
 
 extension Entities {
     func account(_ account: Account) -> JSON {
-        let revision = microblog.view.revision
-        let written = cache.wholeAccounts.text(of: account, at: origin, revision: revision) {
+        let revision = sources.view.revision
+        let written = sources.cache.wholeAccounts.text(of: account, at: origin, revision: revision) {
             whole(account).writtenMembers
         }
         return .object([.init(written: written)])
@@ -18,13 +18,13 @@ extension Entities {
 
     /// - Parameter isSuccessor: whether this is the `moved` account of another one. Its own `moved` is left out, so that two accounts can name each other.
     private func whole(_ account: Account, isSuccessor: Bool = false) -> JSON {
-        let counts = microblog.accounts.counts(of: account.name)
+        let counts = sources.accounts.counts(of: account.name)
         let source = EntityCache.AccountSource(
             account: account, people: people(namedBy: account.shownProfile),
-            preferences: microblog.accounts.preferences(of: account.name),
-            descriptions: microblog.pictures.descriptions(ofProfile: account), isSigned: microblog.access.isClosed,
-            emoji: microblog.pictures.emoji(of: account))
-        let written = cache.accounts.text(about: account.id, at: origin, of: source) {
+            preferences: sources.accounts.preferences(of: account.name),
+            descriptions: sources.pictures.descriptions(ofProfile: account), isSigned: sources.access.isClosed,
+            emoji: sources.pictures.emoji(of: account))
+        let written = sources.cache.accounts.text(about: account.id, at: origin, of: source) {
             lasting(source).writtenMembers
         }
         var entity = JSON.object([
@@ -32,13 +32,13 @@ extension Entities {
             .init("following_count", .count(counts.following)), .init("statuses_count", .count(counts.posts)),
             .init("last_status_at", .text(counts.lastPost.map { String(time($0).prefix(10)) })),
         ])
-        if microblog.federation.isLimited(account.name) { entity = entity.adding(["limited": true]) }
-        guard !isSuccessor, let successor = microblog.federation.successor(of: account) else { return entity }
+        if sources.federation.isLimited(account.name) { entity = entity.adding(["limited": true]) }
+        guard !isSuccessor, let successor = sources.federation.successor(of: account) else { return entity }
         return entity.adding(["moved": whole(successor, isSuccessor: true)])
     }
 
     private func people(namedBy profile: Profile) -> [Account] {
-        ([profile.note] + profile.fields.map(\.value)).flatMap { microblog.accounts.people(mentionedIn: $0) }
+        ([profile.note] + profile.fields.map(\.value)).flatMap { sources.accounts.people(mentionedIn: $0) }
     }
 
     /// The part of an account's entity that does not change with each post and follower.
@@ -99,7 +99,7 @@ extension Entities {
     func avatar(of account: Account) -> String {
         origin
             + (account.remoteAvatar ?? account.shownProfile.avatar.map {
-                microblog.pictures.address(ofProfilePicture: $0, of: account.name)
+                sources.pictures.address(ofProfilePicture: $0, of: account.name)
             }
                 ?? "/avatars/\(PercentCoding.encode(account.name.text)).png")
     }
@@ -107,7 +107,7 @@ extension Entities {
     private func header(of account: Account) -> String {
         origin
             + (account.remoteHeader ?? account.shownProfile.header.map {
-                microblog.pictures.address(ofProfilePicture: $0, of: account.name)
+                sources.pictures.address(ofProfilePicture: $0, of: account.name)
             }
                 ?? "/headers/\(PercentCoding.encode(account.name.text)).png")
     }
@@ -129,7 +129,7 @@ extension Entities {
                 "privacy": .string(preferences.visibility.rawValue), "sensitive": .bool(preferences.isSensitive),
                 "language": .text(preferences.language), "quote_policy": .string(preferences.quotePolicy.rawValue),
                 "note": .string(account.profile.note), "attribution_domains": [],
-                "follow_requests_count": .count(microblog.relationships.requestCount(to: account.name)),
+                "follow_requests_count": .count(sources.relationships.requestCount(to: account.name)),
                 "hide_collections": .bool(preferences.hidesFollows),
                 "discoverable": .bool(preferences.isDiscoverable), "indexable": .bool(preferences.isIndexable),
                 "fields": fieldSources(account),
@@ -151,12 +151,12 @@ extension Entities {
     /// A user's own profile, as the user edits it.
     func profile(_ account: Account) -> JSON {
         let (profile, preferences) = (account.profile, preferences(of: account.name))
-        let descriptions = microblog.pictures.descriptions(ofProfile: account)
+        let descriptions = sources.pictures.descriptions(ofProfile: account)
         let (avatar, header) = (
             JSON.text(profile.avatar.map { _ in self.avatar(of: account) }),
             JSON.text(profile.header.map { _ in self.header(of: account) })
         )
-        let featured = microblog.accounts.featuredTopics(of: account.name, for: .member(account.name))
+        let featured = sources.accounts.featuredTopics(of: account.name, for: .member(account.name))
         let members: JSON = [
             "id": .string(account.id.description), "display_name": .string(profile.displayName),
             "note": .string(profile.note), "fields": fieldSources(account), "avatar": avatar, "avatar_static": avatar,
@@ -174,7 +174,7 @@ extension Entities {
     ///   agree in a moment. So apps show at once that the user follows, as with Mastodon, and not a request that they
     ///   would show until they ask again.
     func relationship(of name: AccountName, to account: Account, isNew: Bool = false) -> JSON {
-        let relationship = microblog.relationships.relationship(of: name, to: account.name)
+        let relationship = sources.relationships.relationship(of: name, to: account.name)
         let isAccepted = isNew && relationship.hasAsked && account.remote?.approvesFollowers == false
         let (isFollowing, hasAsked) = (
             relationship.isFollowing || isAccepted, relationship.hasAsked && !isAccepted

@@ -11,8 +11,8 @@ extension Entities {
     func announcement(_ shown: ShownAnnouncement) -> JSON {
         func time(_ time: WallTime?) -> JSON { .text(time.map(Timestamp.precise)) }
         let announcement = shown.announcement
-        let people = microblog.accounts.people(mentionedIn: announcement.text)
-        let published = microblog.clock.time(of: announcement.id)
+        let people = sources.accounts.people(mentionedIn: announcement.text)
+        let published = sources.clock.time(of: announcement.id)
         let mentions: [JSON] = people.map {
             [
                 "id": .string($0.id.description), "username": .string($0.shortName), "acct": .name($0.handle),
@@ -28,7 +28,7 @@ extension Entities {
             "starts_at": nil, "ends_at": time(announcement.end), "all_day": false, "published": true,
             "published_at": time(published), "updated_at": time(max(published, announcement.updated)),
             "mentions": .array(mentions), "statuses": [], "tags": .array(tags),
-            "emojis": emoji(microblog.announcements.emoji(in: announcement)),
+            "emojis": emoji(sources.announcements.emoji(in: announcement)),
             "reactions": .array(shown.reactions.map(reaction)),
         ]
         return reader == nil ? entity : entity.adding(["read": .bool(shown.isRead)])

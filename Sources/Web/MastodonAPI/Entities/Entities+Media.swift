@@ -9,7 +9,7 @@ import TupleSpace
 extension Entities {
     /// Describes a picture. The addresses contain a key if the reader needs one to see it.
     func image(_ image: AttachedPicture, of owner: Account, in post: TupleID? = nil) -> JSON {
-        picture(microblog.pictures.shown(image, of: owner.name, in: post, for: reader?.name))
+        picture(sources.pictures.shown(image, of: owner.name, in: post, for: reader?.name))
     }
 
     func picture(_ shown: ShownPicture) -> JSON { picture(shown, isReady: true) }

@@ -42,9 +42,9 @@ extension Entities {
             "created_at": account.remote == nil
                 ? .string(time(account.id)) : self.account(account)["created_at"] ?? .null, "email": "", "ip": nil,
             "ips": [], "role": fullRole(account.role),
-            "confirmed": true, "approved": .bool(applicant == nil && !microblog.spam.isHeld(account.name)),
+            "confirmed": true, "approved": .bool(applicant == nil && !sources.spam.isHeld(account.name)),
             "disabled": false,
-            "silenced": .bool(microblog.decisions.isLimited(account.name)), "sensitized": false,
+            "silenced": .bool(sources.decisions.isLimited(account.name)), "sensitized": false,
             "suspended": .bool(account.standing == .suspended),
             "locale": .text(preferences(of: account.name).language), "invite_request": .text(applicant?.reason),
             "account": self.account(account),
@@ -59,7 +59,7 @@ extension Entities {
         _ resolution: AuditRecord?
     ) -> JSON {
         func person(_ name: AccountName?) -> JSON {
-            name.flatMap { microblog.accounts.account(named: $0) }.map(moderatedAccount) ?? .null
+            name.flatMap { sources.accounts.account(named: $0) }.map(moderatedAccount) ?? .null
         }
         let (created, resolved) = (time(report.id), resolution.map { time($0.id) })
         return [
@@ -80,7 +80,7 @@ extension Entities {
     /// Apps need an account here, so there is one even if the reporter's was deleted.
     private func reporter(_ report: Report) -> JSON {
         moderatedAccount(
-            microblog.accounts.account(named: report.reporter) ?? Account(id: TupleID(0), name: report.reporter))
+            sources.accounts.account(named: report.reporter) ?? Account(id: TupleID(0), name: report.reporter))
     }
 
     /// The pictures have addresses for moderators, which work even if the post was deleted.

@@ -15,8 +15,8 @@ extension Entities {
             "group_key": .string(numbers.name(ofGroup: notice.notification.groupKey())),
             "account": account(notice.account),
         ]
-        let accountNotice = microblog.notifications.accountNotice(notice.notification)
-        let decision = microblog.decisions.decision(of: notice.notification)
+        let accountNotice = sources.notifications.accountNotice(notice.notification)
+        let decision = sources.decisions.decision(of: notice.notification)
         notification = notification.adding(event(accountNotice, notice.notification.id)).adding(warning(decision))
             .adding(collection(of: notice.notification))
         if let text = fallback?.text(
@@ -31,7 +31,7 @@ extension Entities {
 
     /// The member `collection`; no member for other kinds of notifications.
     private func collection(of notification: BlogNotification) -> JSON {
-        microblog.relationships.collection(of: notification, for: reader).map { ["collection": collection($0)] } ?? [:]
+        sources.relationships.collection(of: notification, for: reader).map { ["collection": collection($0)] } ?? [:]
     }
 
     /// The member that describes lost follows, as in Mastodon 4.3; no member for other notifications.
@@ -53,7 +53,7 @@ extension Entities {
             "created_at": .string(time(report.id)),
             "status_ids": .array(report.posts.map { .string($0.description) }),
             "rule_ids": .array(report.rules.map { .string(String($0.number)) }),
-            "target_account": microblog.accounts.account(named: report.name).map { account($0) } ?? .null,
+            "target_account": sources.accounts.account(named: report.name).map { account($0) } ?? .null,
         ]
     }
 
@@ -96,8 +96,8 @@ extension Entities {
             "latest_page_notification_at": .string(time(last.tuple)),
             "sample_account_ids": .array(notice.accounts.map { .string($0.id.description) }),
         ]
-        let accountNotice = members.first.flatMap(microblog.notifications.accountNotice)
-        let decision = members.first.flatMap(microblog.decisions.decision)
+        let accountNotice = members.first.flatMap(sources.notifications.accountNotice)
+        let decision = members.first.flatMap(sources.decisions.decision)
         group = group.adding(event(accountNotice, last)).adding(warning(decision))
             .adding(members.first.map(collection(of:)) ?? [:])
         if let kind = members.first?.kind,
@@ -115,7 +115,7 @@ extension Entities {
         let avatar = JSON.string(avatar(of: account))
         let isLocked =
             account.remote?.approvesFollowers
-            ?? microblog.accounts.preferences(of: account.name).approvesFollowers
+            ?? sources.accounts.preferences(of: account.name).approvesFollowers
         return [
             "id": .string(account.id.description), "acct": .name(account.handle), "locked": .bool(isLocked),
             "bot": .bool(account.shownProfile.isBot), "url": .string(url(account)), "avatar": avatar,

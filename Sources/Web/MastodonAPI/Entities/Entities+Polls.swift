@@ -7,7 +7,7 @@ import WebBasics
 extension Entities {
     /// - Parameter post: the poll's post, whose id is also the id of the poll.
     func poll(_ results: PollResults, of post: TupleID, by author: Account, emoji: [CustomEmoji] = []) -> JSON {
-        let (poll, now) = (results.poll, microblog.clock.now)
+        let (poll, now) = (results.poll, sources.clock.now)
         let votes = results.votes(at: now)
         let common: JSON = [
             "id": .string(post.description),

@@ -17,7 +17,7 @@ extension Entities {
             id: status.id, post: id, author: author.name, content: post.common, isAnswer: post.parent != nil)
         if status.isBoostForFollowers { source.content.visibility = .private }
         if id == status.id, post.isPlain { source.view = .init(post) }
-        let written = cache.posts.text(about: status.id, at: origin, in: source.view, of: source) {
+        let written = sources.cache.posts.text(about: status.id, at: origin, in: source.view, of: source) {
             let parts =
                 [common(source), Self.replyPolicy(post.details.replyPolicy)]
                 + (source.view.map { [marks($0), Self.plain] } ?? [])
@@ -143,12 +143,12 @@ extension Entities {
             [
                 "options": .array(poll.options.map { ["title": .string($0)] }),
                 // Mastodon sends only the options, but Tusky needs the members of a complete poll.
-                "id": .string(post.description), "expired": .bool(poll.end <= microblog.clock.now),
+                "id": .string(post.description), "expired": .bool(poll.end <= sources.clock.now),
                 "multiple": .bool(poll.isMultiple), "votes_count": 0,
             ]
         }
         let words = details.ownText(of: message)
-        let people = microblog.accounts.people(mentionedIn: words)
+        let people = sources.accounts.people(mentionedIn: words)
         return [
             "content": .string(TextHTML(origin: origin, people: people).html(of: details.body(of: words)).markup),
             "spoiler_text": .string(details.warning), "sensitive": .bool(details.isSensitive),
@@ -161,8 +161,8 @@ extension Entities {
     func tagURL(_ name: String) -> String { origin + (PagePath.topic(name) ?? PagePath.id(ofTopic: name)) }
 
     func tag(_ topic: TopicSummary, isFollowed: Bool? = nil) -> JSON {
-        let today = microblog.clock.now.dayNumber
-        let days = microblog.timelines.history(ofHashtag: topic.name, for: reader).enumerated().map {
+        let today = sources.clock.now.dayNumber
+        let days = sources.timelines.history(ofHashtag: topic.name, for: reader).enumerated().map {
             age, day -> JSON in
             [
                 "day": .string(String((today - UInt64(age)) * 86_400)), "uses": .string(String(day.uses)),
@@ -174,7 +174,7 @@ extension Entities {
             "history": .array(days),
         ]
         guard let isFollowed else { return tag }
-        let isFeatured = reader.flatMap { microblog.accounts.featured(topic.name, by: $0.name) } != nil
+        let isFeatured = reader.flatMap { sources.accounts.featured(topic.name, by: $0.name) } != nil
         return tag.adding(["following": .bool(isFollowed), "featuring": .bool(isFeatured)])
     }
 }

@@ -17,7 +17,7 @@ extension Entities {
             }
         // The entity has no members for the rules, the end and the contact, so its text includes them.
         let say = preferences(of: decision.name).language.flatMap { Languages.named($0) } ?? Languages.english
-        let contact = say("If you have questions, ask: \(microblog.site.moderationContact)")
+        let contact = say("If you have questions, ask: \(sources.site.moderationContact)")
         let lines = [decision.text] + decision.terms.map { say($0) } + [contact]
         let appeal: JSON? = decision.appeal.map { ["text": .string($0.text), "state": .string($0.state.rawValue)] }
         let warning: JSON = [
@@ -25,7 +25,7 @@ extension Entities {
             "text": .string(lines.filter { !$0.isEmpty }.joined(separator: "\n")),
             "status_ids": .array(
                 (decision.post.map { [$0] } ?? decision.reportedPosts).map { .string($0.description) }),
-            "target_account": microblog.accounts.account(named: decision.name).map { account($0) } ?? .null,
+            "target_account": sources.accounts.account(named: decision.name).map { account($0) } ?? .null,
             "appeal": appeal ?? .null, "created_at": .string(time(decision.id)),
         ]
         return ["moderation_warning": warning]

@@ -5,8 +5,7 @@ import WebBasics
 
 /// Makes the entities of the Mastodon API. They must be complete, because clients fail if a member is missing.
 struct Entities: Sendable {
-    let microblog: Microblog
-    let cache: EntityCache
+    let sources: EntitySources
     /// The beginning of this server's addresses, as the client used it: `http://host:port`.
     let origin: String
     /// The user who reads the entities, or nil if nobody is signed in.
@@ -18,13 +17,13 @@ struct Entities: Sendable {
 
     /// The preferences of a user. As in Mastodon, there is always a language.
     func preferences(of name: AccountName) -> Preferences {
-        var preferences = microblog.accounts.preferences(of: name)
+        var preferences = sources.accounts.preferences(of: name)
         preferences.language = preferences.language ?? PostLanguages.first(of: languages) ?? PostLanguages.fallback
         return preferences
     }
 
     func time(_ id: TupleID) -> String {
-        Timestamp.precise(id.isTime ? microblog.clock.time(of: id) : .epoch)
+        Timestamp.precise(id.isTime ? sources.clock.time(of: id) : .epoch)
     }
 }
 

@@ -9,17 +9,29 @@ import TupleSpace
 import WebBasics
 
 /// Registers applications, and gives them tokens with which they can act for users (RFC 6749, 7009, 7636).
-extension MastodonAPI {
-    func addOAuth(to routes: inout Routes) {
-        on(&routes, .post, "/api/v1/apps", withAnyToken: true) { call in
+final class OAuthRoutes: APIArea {
+    private let accounts: AccountService
+    private let sessions: SessionService
+    private let secrets: SecretService
+    private let clock: BlogClock
+
+    init(accounts: AccountService, sessions: SessionService, secrets: SecretService, clock: BlogClock) {
+        self.accounts = accounts
+        self.sessions = sessions
+        self.secrets = secrets
+        self.clock = clock
+    }
+
+    func add(to routes: inout APIRoutes) {
+        routes.on(.post, "/api/v1/apps", withAnyToken: true) { [self] call in
             // The first account changes the secret from which client ids and client secrets are made, so an earlier registration would become
             // invalid.
-            guard try await microblog.accounts.hasAccounts() else {
+            guard try await accounts.hasAccounts() else {
                 throw APIError(
                     .unprocessableContent, "no-accounts",
                     "Nobody has an account here yet. Open \(call.entities.origin) in a browser and make the first one.")
             }
-            let key = try await microblog.secrets.first()
+            let key = try await secrets.first()
             let redirects = call.parameters.all("redirect_uris").flatMap {
                 $0.split(whereSeparator: \.isWhitespace).map(String.init)
             }
@@ -35,7 +47,7 @@ extension MastodonAPI {
                     "client_secret": .string(ClientApplication.secret(ofID: id, key)), "client_secret_expires_at": 0,
                 ]))
         }
-        on(&routes, .get, "/api/v1/apps/verify_credentials") { call in
+        routes.on(.get, "/api/v1/apps/verify_credentials") { [self] call in
             if let application = call.context.application {
                 return call.respond(try await json(application))
             }
@@ -46,13 +58,13 @@ extension MastodonAPI {
             return call.respond([
                 "id": .string(session.id.description), "name": .string(session.application), "website": nil,
                 "scopes": .array(session.scopes.names.map { .string($0) }), "redirect_uri": "", "redirect_uris": [],
-                "vapid_key": .string(Self.pushKey(try await microblog.secrets.current())),
+                "vapid_key": .string(try await secrets.pushKey()),
             ])
         }
         // These requests carry no token of an account.
         let options = RouteOptions(isForPrograms: true, otherSites: .all, counting: .byAddress)
-        routes.on(.post, "/oauth/token", options) { try await token($0) }
-        routes.on(.post, "/oauth/revoke", options) { context in
+        routes.table.on(.post, "/oauth/token", options) { [self] in try await token($0) }
+        routes.table.on(.post, "/oauth/revoke", options) { [self] context in
             let parameters = try await Parameters.read(context)
             _ = try await client(context, parameters)
             guard let token = parameters["token"], !token.isEmpty else {
@@ -62,13 +74,13 @@ extension MastodonAPI {
                 throw Self.refusal(
                     "unsupported_token_type", "An application's own token belongs to no user, and cannot be revoked")
             }
-            if let user = try await microblog.sessions.user(showing: token) {
-                try await microblog.sessions.signOut(user)
+            if let user = try await sessions.user(showing: token) {
+                try await sessions.signOut(user)
             }
             return .json([:])
         }
         for method in [HTTPRequest.Method.get, .post] {
-            on(&routes, method, "/oauth/userinfo", needs: "profile") { call, user in
+            routes.on(method, "/oauth/userinfo", needs: "profile") { call, user in
                 let account = user.account
                 return call.respond([
                     "iss": .string(call.entities.origin + "/"),
@@ -80,7 +92,7 @@ extension MastodonAPI {
                 ])
             }
         }
-        routes.on(.get, "/.well-known/oauth-authorization-server", .discovery) { context in
+        routes.table.on(.get, "/.well-known/oauth-authorization-server", .discovery) { context in
             let origin = context.origin.baseURL
             return .json([
                 "issuer": .string(origin + "/"), "authorization_endpoint": .string(origin + "/oauth/authorize"),
@@ -99,8 +111,8 @@ extension MastodonAPI {
     }
 
     private func json(_ application: ClientApplication) async throws -> JSON {
-        let key = try await microblog.secrets.first()
-        let pushKey = Self.pushKey(try await microblog.secrets.current())
+        let key = try await secrets.first()
+        let pushKey = try await secrets.pushKey()
         return [
             "id": .string(String(application.id(key).suffix(12))), "name": .string(application.name),
             "website": .text(application.website.isEmpty ? nil : application.website),
@@ -135,7 +147,7 @@ extension MastodonAPI {
             id = PercentCoding.decode(halves[0]) ?? ""
             secret = PercentCoding.decode(halves[1]) ?? ""
         }
-        let key = try await microblog.secrets.first()
+        let key = try await secrets.first()
         guard let application = ClientApplication(id: id, key) else {
             throw Self.refusal("invalid_client", "This server does not know the application", .unauthorized)
         }
@@ -151,11 +163,11 @@ extension MastodonAPI {
         switch parameters["grant_type"] {
         case "authorization_code":
             do {
-                let signedIn = try await microblog.sessions.redeem(
+                let signedIn = try await sessions.redeem(
                     parameters["code"] ?? "", client: Secret.digest(id).text,
                     redirect: parameters["redirect_uri"] ?? "",
                     verifier: parameters["code_verifier"], hasShownSecret: hasShownSecret)
-                return granted(signedIn.secret, signedIn.user.session.scopes)
+                return .granted(signedIn.secret, signedIn.user.session.scopes, clock)
             } catch let problem as BlogError where problem.kind == .notAllowed {
                 throw Self.refusal("invalid_grant", problem.description)
             }
@@ -163,7 +175,7 @@ extension MastodonAPI {
             guard hasShownSecret else {
                 throw Self.refusal("invalid_client", "The client secret is missing", .unauthorized)
             }
-            return granted(ClientApplication.ownTokenPrefix + id, application.scopes)
+            return .granted(ClientApplication.ownTokenPrefix + id, application.scopes, clock)
         case "password":
             throw Self.refusal(
                 "unsupported_grant_type",
@@ -171,12 +183,15 @@ extension MastodonAPI {
         default: throw Self.refusal("unsupported_grant_type", "grant_type is authorization_code or client_credentials")
         }
     }
+}
 
-    func granted(_ token: String, _ scopes: Scopes) -> Response {
+extension Response {
+    /// Hands an access token to an app (RFC 6749, 5.1).
+    static func granted(_ token: String, _ scopes: Scopes, _ clock: BlogClock) -> Response {
         .json([
             "access_token": .string(token), "token_type": "Bearer", "scope": .string(scopes.text),
             // Unlike in other entities, clients expect a number here.
-            "created_at": .int(Int64(microblog.clock.now.seconds)),
+            "created_at": .int(Int64(clock.now.seconds)),
         ])
     }
 }

@@ -29,7 +29,10 @@ package final class PushDelivery: Sendable {
     /// How long a request may still take when this server stops.
     private static let grace = Duration.seconds(3)
 
-    private let microblog: Microblog
+    private let notifications: NotificationService
+    private let view: BlogView
+    private let clock: BlogClock
+    private let pushTokens: PushTokens
     private let times: Times
     /// The number of servers that check a notification before this one. It depends on the given number.
     private let rank: @Sendable (UInt64) async -> Int
@@ -44,17 +47,18 @@ package final class PushDelivery: Sendable {
         microblog: Microblog, http: OutgoingHTTP, times: Times = Times(), logger: Logger,
         server: @escaping @Sendable () async -> String, rank: @escaping @Sendable (UInt64) async -> Int
     ) {
-        self.microblog = microblog
+        notifications = microblog.notifications
+        view = microblog.view
+        clock = microblog.clock
+        pushTokens = PushTokens(microblog: microblog)
         self.times = times
         self.rank = rank
         log = PushLog(logger)
         writer = PushWriter(microblog: microblog)
-        sender = PushSender(microblog: microblog, http: http, log: log, server: server)
+        sender = PushSender(notifications: notifications, clock: clock, http: http, log: log, server: server)
     }
 
     package var metrics: MetricFamily { sender.metrics }
-
-    private var notifications: NotificationService { microblog.notifications }
 
     /// Runs until the task is cancelled. Then it waits for the requests that have begun.
     package func run() async {
@@ -70,13 +74,13 @@ package final class PushDelivery: Sendable {
                 }
             }
             group.addTask { await self.sendPostponed() }
-            group.addTask { await PushTokens(microblog: self.microblog).maintain(every: self.times.turn) }
+            group.addTask { await self.pushTokens.maintain(every: self.times.turn) }
             while !Task.isCancelled {
                 // Until the index is complete, subscriptions and notifications may be missing. No event tells when it is, and a check costs little.
-                while !microblog.view.isServing, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
-                let feed = microblog.view.changes()
+                while !view.isServing, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
+                let feed = view.changes()
                 // During an update, all servers stop one after another, and perhaps each before it could send these.
-                for (name, notification) in notifications.notificationsToPush(now: microblog.clock.now) {
+                for (name, notification) in notifications.notificationsToPush(now: clock.now) {
                     push(notification, to: name)
                 }
                 // The stream ends if this server misses changes.
@@ -144,8 +148,8 @@ package final class PushDelivery: Sendable {
     /// The postponed notifications for which it is this server's turn.
     private func duePushes() async -> [PostponedPush] {
         // While the index is built anew, notifications may seem to be gone.
-        guard microblog.view.isServing else { return [] }
-        let now = microblog.clock.now
+        guard view.isServing else { return [] }
+        let now = clock.now
         var due: [PostponedPush] = []
         for push in await log.trying({ try await notifications.postponedPushes(dueBy: now) }) ?? [] {
             // Another server is likely to be the first this time. The last one may be behind a closed firewall.
@@ -163,7 +167,7 @@ package final class PushDelivery: Sendable {
             return
         }
         _ = await attempt(postponed.attempts + 1, message, push) {
-            let attempted = postponed.attempted(until: self.microblog.clock.now + TimeSpan(Self.lease))
+            let attempted = postponed.attempted(until: self.clock.now + TimeSpan(Self.lease))
             return try await self.notifications.replace(postponed, by: attempted) ? attempted : nil
         } record: { attempted, due in
             try await BackOff.whileBusy {
@@ -224,6 +228,6 @@ package final class PushDelivery: Sendable {
     private func nextAttempt(after number: Int, _ outcome: PushSender.Outcome) -> WallTime? {
         guard case .later(let wish) = outcome, number <= times.pauses.count else { return nil }
         let pause = max(times.pauses[number - 1], min(wish, Self.longestPause))
-        return microblog.clock.now + TimeSpan(pause)
+        return clock.now + TimeSpan(pause)
     }
 }

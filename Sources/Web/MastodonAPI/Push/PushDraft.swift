@@ -21,33 +21,48 @@ enum PushDraft: Sendable {
 }
 
 /// Writes the messages that are pushed.
-struct PushWriter: Sendable {
-    let microblog: Microblog
-    private let cache = EntityCache()
+final class PushWriter: Sendable {
+    private let accounts: AccountService
+    private let relationships: RelationshipService
+    private let notifications: NotificationService
+    private let secrets: SecretService
+    private let clock: BlogClock
+    private let log: FailureLog
+    private let pushTokens: PushTokens
+    private let sources: EntitySources
 
-    init(microblog: Microblog) { self.microblog = microblog }
+    init(microblog: Microblog) {
+        accounts = microblog.accounts
+        relationships = microblog.relationships
+        notifications = microblog.notifications
+        secrets = microblog.secrets
+        clock = microblog.clock
+        log = microblog.log
+        pushTokens = PushTokens(microblog: microblog)
+        sources = EntitySources(microblog: microblog)
+    }
 
     func draft(_ push: PushedNotification) async -> PushDraft {
         let name = push.user
         guard
-            let subscription = microblog.notifications.pushSubscriptions(of: name).first(where: {
+            let subscription = notifications.pushSubscriptions(of: name).first(where: {
                 $0.id == push.subscription
             })?.subscription,
             let endpoint = OutgoingURL(subscription.endpoint),
-            let keys = microblog.secrets.knownCurrent.flatMap(WebPush.init)
+            let keys = secrets.knownCurrent.flatMap(WebPush.init)
         else { return .notAskedFor }
         guard let notice = await notice(push.notification, for: name, subscription.policy) else { return .unwanted }
-        if notice.report != nil, !microblog.notifications.hearsOfReports(subscription) { return .notAskedFor }
+        if notice.report != nil, !notifications.hearsOfReports(subscription) { return .notAskedFor }
         // After a restore, the token is unknown until the app asks again. The device can still show the message's title and text.
-        let token = await microblog.log.attempt(to: "read an app's token for a push message") {
-            try await PushTokens(microblog: microblog).open(subscription) ?? ""
+        let token = await log.attempt(to: "read an app's token for a push message") {
+            try await pushTokens.open(subscription) ?? ""
         }
         // Without a language from the app, use the one in which the person posts.
-        let language = subscription.language ?? microblog.accounts.preferences(of: name).language ?? ""
-        let numbers = await microblog.notifications.numbers(of: name)
+        let language = subscription.language ?? accounts.preferences(of: name).language ?? ""
+        let numbers = await notifications.numbers(of: name)
         let text = PushText(
             notice, number: numbers.number(of: notice.notification.id), token: token ?? "",
-            Entities(microblog: microblog, cache: cache, origin: subscription.origin, reader: .member(name)),
+            Entities(sources: sources, origin: subscription.origin, reader: .member(name)),
             in: Languages.best(for: language))
         let receiver = PushReceiver(
             endpoint: endpoint, key: subscription.key, secret: subscription.secret, isStandard: subscription.isStandard)
@@ -55,7 +70,7 @@ struct PushWriter: Sendable {
         guard subscription.alerts.contains(text.kind), bytes.count <= WebPush.textBytes,
             let message = try? keys.request(
                 bytes, named: "\(push.subscription) \(push.notification.sharedID)", to: receiver,
-                from: OutgoingURL(subscription.origin), now: microblog.clock.now.seconds)
+                from: OutgoingURL(subscription.origin), now: clock.now.seconds)
         else { return .notAskedFor }
         return .message(message)
     }
@@ -64,14 +79,14 @@ struct PushWriter: Sendable {
     private func notice(
         _ notification: BlogNotification, for name: AccountName, _ policy: PushSubscription.Policy
     ) async -> ShownNotification? {
-        let notices = await microblog.notifications.notices(causedBy: .notified(name, notification))
+        let notices = await notifications.notices(causedBy: .notified(name, notification))
         return notices.first { $0.user == name && isWanted($0.notice, by: name, policy) }?.notice
     }
 
     private func isWanted(_ notice: ShownNotification, by name: AccountName, _ policy: PushSubscription.Policy) -> Bool
     {
         if notice.notification.kind.traits.contains(.ignoresPushPolicy) { return policy != .none }
-        let relationship = microblog.relationships.relationship(of: name, to: notice.account.name)
+        let relationship = relationships.relationship(of: name, to: notice.account.name)
         return switch policy {
         case .all: true
         case .followed: relationship.isFollowing

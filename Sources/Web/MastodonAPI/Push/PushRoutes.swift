@@ -1,4 +1,3 @@
-import WebPush
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -7,46 +6,55 @@ import Microblog
 import TupleJSON
 import TupleSpace
 
-/// Subscriptions to push notifications, for apps that do not run. Each access token has one subscription, which ends with it.
-extension MastodonAPI {
+/// Subscriptions to push notifications, for apps that do not run. Each access token has one subscription, which ends
+/// with it.
+final class PushRoutes: APIArea {
     private static let path = "/api/v1/push/subscription"
 
-    /// The public key by which push services recognize this cluster. It is empty before there are accounts.
-    var pushKey: String { microblog.secrets.knownCurrent.map(Self.pushKey) ?? "" }
+    private let notifications: NotificationService
+    private let secrets: SecretService
+    private let subscriber: PushSubscriber
+    private let pushTokens: PushTokens
 
-    /// - Parameter secret: the cluster's secret.
-    static func pushKey(_ secret: [UInt8]) -> String { WebPush(clusterSecret: secret)?.publicKey ?? "" }
+    init(
+        notifications: NotificationService, secrets: SecretService, subscriber: PushSubscriber, pushTokens: PushTokens
+    ) {
+        self.notifications = notifications
+        self.secrets = secrets
+        self.subscriber = subscriber
+        self.pushTokens = pushTokens
+    }
 
-    func addPush(to routes: inout Routes) {
-        on(&routes, .post, Self.path, needs: "push") { call, user in
-            var subscription = try await PushSubscriber(microblog: microblog).subscription(
+    func add(to routes: inout APIRoutes) {
+        routes.on(.post, Self.path, needs: "push") { [self] call, user in
+            var subscription = try await subscriber.subscription(
                 call.parameters, of: user, token: call.context.applicationToken, origin: call.entities.origin)
             subscription.alerts = Self.alerts(call.parameters) ?? []
             subscription.policy = try Self.policy(call.parameters) ?? .all
             subscription.language = Self.language(call)
-            try await microblog.notifications.push(subscription, of: user)
+            try await notifications.push(subscription, of: user)
             return call.respond(json(subscription))
         }
-        on(&routes, .get, Self.path, needs: "push") { call, user in
-            await PushTokens(microblog: microblog).learn(call.context.applicationToken, of: user)
+        routes.on(.get, Self.path, needs: "push") { [self] call, user in
+            await pushTokens.learn(call.context.applicationToken, of: user)
             return call.respond(json(try current(user)))
         }
-        on(&routes, .put, Self.path, needs: "push") { call, user in
+        routes.on(.put, Self.path, needs: "push") { [self] call, user in
             var subscription = try current(user)
             subscription.alerts = Self.alerts(call.parameters) ?? subscription.alerts
             subscription.policy = try Self.policy(call.parameters) ?? subscription.policy
             subscription.language = Self.language(call) ?? subscription.language
-            try await microblog.notifications.push(subscription, of: user)
+            try await notifications.push(subscription, of: user)
             return call.respond(json(subscription))
         }
-        on(&routes, .delete, Self.path, needs: "push") { call, user in
-            try await microblog.notifications.push(nil, of: user)
+        routes.on(.delete, Self.path, needs: "push") { [self] call, user in
+            try await notifications.push(nil, of: user)
             return call.respond([:])
         }
     }
 
     private func current(_ user: SignedInUser) throws(APIError) -> PushSubscription {
-        guard let subscription = microblog.notifications.pushSubscription(of: user) else {
+        guard let subscription = notifications.pushSubscription(of: user) else {
             throw APIError.noRecord
         }
         return subscription
@@ -58,7 +66,7 @@ extension MastodonAPI {
         return [
             "id": .int(id), "endpoint": .string(subscription.endpoint), "standard": .bool(subscription.isStandard),
             "alerts": .object(PushSubscriber.kinds.map { .init($0, .bool(subscription.alerts.contains($0))) }),
-            "policy": .string(subscription.policy.rawValue), "server_key": .string(pushKey),
+            "policy": .string(subscription.policy.rawValue), "server_key": .string(secrets.knownPushKey ?? ""),
         ]
     }
 

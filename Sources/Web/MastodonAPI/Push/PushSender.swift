@@ -20,7 +20,8 @@ final class PushSender: Sendable {
         var hasAnswered: Bool { if case .over = self { true } else { false } }
     }
 
-    private let microblog: Microblog
+    private let notifications: NotificationService
+    private let clock: BlogClock
     private let http: OutgoingHTTP
     private let log: PushLog
     /// The name of this server.
@@ -29,8 +30,9 @@ final class PushSender: Sendable {
     /// The number of responses with each status.
     private let answers = Mutex<[String: Int]>([:])
 
-    init(microblog: Microblog, http: OutgoingHTTP, log: PushLog, server: @escaping @Sendable () async -> String) {
-        self.microblog = microblog
+    init(notifications: NotificationService, clock: BlogClock, http: OutgoingHTTP, log: PushLog, server: @escaping @Sendable () async -> String) {
+        self.notifications = notifications
+        self.clock = clock
         self.http = http
         self.log = log
         self.server = server
@@ -63,7 +65,7 @@ final class PushSender: Sendable {
         let hasAcceptedOthers = services.withLock { $0.hasAccepted(host, at: .now) }
         switch reply.status {
         case 200...299: await noteAccepted(by: host)
-        case 408, 429, 500...599: return .later(reply.retryAfter(now: microblog.clock.now.seconds))
+        case 408, 429, 500...599: return .later(reply.retryAfter(now: clock.now.seconds))
         // This message is too large. Others may not be.
         case 413: break
         // The service refuses the cluster's signature. If the reason is a wrong clock or a new key of the cluster, this concerns all subscriptions.
@@ -72,7 +74,7 @@ final class PushSender: Sendable {
             await tell(of: host, .signature, "it refuses the cluster's signature with the status \(reply.status)")
         // As in Mastodon, any other refusal means that the subscription is invalid or has ended.
         case 400...499:
-            await log.trying { try await microblog.notifications.endPush(push.subscription, of: push.user) }
+            await log.trying { try await notifications.endPush(push.subscription, of: push.user) }
         default: break
         }
         return .over
@@ -85,10 +87,10 @@ final class PushSender: Sendable {
         guard !isKnown || !causes.isEmpty else { return }
         let server = await server()
         var solved = Set(causes.map { PushProblem(of: server, with: host, $0) })
-        if !isKnown, let shown = await log.trying({ try await microblog.notifications.pushProblems() }) {
+        if !isKnown, let shown = await log.trying({ try await notifications.pushProblems() }) {
             solved.formUnion(shown.filter { $0.server == server && $0.host == host })
         }
-        for problem in solved { await log.trying { try await microblog.notifications.forget(problem) } }
+        for problem in solved { await log.trying { try await notifications.forget(problem) } }
     }
 
     /// Tells operators why a push service gets no messages, in the log and on the servers page.
@@ -102,7 +104,7 @@ final class PushSender: Sendable {
             )
         }
         let problem = PushProblem(of: await server(), with: host, cause)
-        await log.trying { try await microblog.notifications.remember(problem) }
+        await log.trying { try await notifications.remember(problem) }
     }
 
     private func count(_ status: String) { answers.withLock { $0[status, default: 0] += 1 } }

@@ -12,11 +12,15 @@ package struct PushSubscriber: PushSubscribing {
     /// All kinds of notifications that clients can ask for. `admin.sign_up` never occurs here.
     static let kinds = NotificationKind.allCases.map(\.apiName) + ["admin.sign_up"]
 
-    private let microblog: Microblog
+    private let secrets: SecretService
+    private let pushTokens: PushTokens
 
-    package init(microblog: Microblog) { self.microblog = microblog }
+    package init(microblog: Microblog) {
+        secrets = microblog.secrets
+        pushTokens = PushTokens(microblog: microblog)
+    }
 
-    package var serverKey: String? { microblog.secrets.knownCurrent.flatMap(WebPush.init)?.publicKey }
+    package var serverKey: String? { secrets.knownPushKey }
 
     package func subscription(_ parameters: Parameters, of user: SignedInUser, token: String, origin: String)
         async throws -> PushSubscription
@@ -25,7 +29,7 @@ package struct PushSubscriber: PushSubscribing {
         return PushSubscription(
             session: user.session.digest, endpoint: try Self.endpoint(parameters), key: key, secret: secret,
             isStandard: parameters.flag("subscription[standard]"), alerts: Self.kinds, policy: .all,
-            token: try await PushTokens(microblog: microblog).seal(token, of: user.session.digest), origin: origin)
+            token: try await pushTokens.seal(token, of: user.session.digest), origin: origin)
     }
 
     private static func invalid(_ sentence: String) -> APIError { APIError(.unprocessableContent, "invalid", sentence) }

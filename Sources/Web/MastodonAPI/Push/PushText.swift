@@ -22,8 +22,8 @@ struct PushText {
         let post = notice.status?.original.post
         let words = post.map { $0.details.body(of: $0.quote == nil ? $0.message : $0.ownText).visibleText }
         let siteMessage =
-            entities.microblog.decisions.decision(of: notice.notification)?.phrase
-            ?? entities.microblog.notifications.accountNotice(notice.notification)?.phrase
+            entities.sources.decisions.decision(of: notice.notification)?.phrase
+            ?? entities.sources.notifications.accountNotice(notice.notification)?.phrase
         let text =
             siteMessage.map { language($0) } ?? post.flatMap { $0.details.warning.isEmpty ? words : $0.details.warning }
         let (field, value) = token.isEmpty ? ("path", Self.path(of: notice)) : ("access_token", token)

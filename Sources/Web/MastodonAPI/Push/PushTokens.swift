@@ -5,13 +5,23 @@ import TupleSpace
 import WebPush
 
 /// Encrypts the access tokens in push subscriptions, with the site's secret and the `PushTokenKey`.
-struct PushTokens: Sendable {
-    let microblog: Microblog
+final class PushTokens: Sendable {
+    private let notifications: NotificationService
+    private let secrets: SecretService
+    private let view: BlogView
+    private let log: FailureLog
+    private let key: PushTokenKey
 
-    private var key: PushTokenKey { microblog.pushTokenKey }
+    init(microblog: Microblog) {
+        notifications = microblog.notifications
+        secrets = microblog.secrets
+        view = microblog.view
+        log = microblog.log
+        key = microblog.pushTokenKey
+    }
 
     func seal(_ token: String, of session: TokenDigest) async throws -> [UInt8] {
-        let secret = try await microblog.secrets.current()
+        let secret = try await secrets.current()
         // A browser's subscription has no token, so it need not depend on the servers' keys.
         let further = key.isUsed && !token.isEmpty ? try await key.required() : []
         guard let keys = WebPush(clusterSecret: secret + further) else {
@@ -27,14 +37,14 @@ struct PushTokens: Sendable {
     }
 
     private func open(_ subscription: PushSubscription, _ further: [UInt8]) -> String? {
-        microblog.secrets.knownCurrent.flatMap { WebPush(clusterSecret: $0 + further) }?
+        secrets.knownCurrent.flatMap { WebPush(clusterSecret: $0 + further) }?
             .open(subscription.token, of: subscription.session.text)
     }
 
     /// Stores an app's token again if the site has lost it, as it does in a restore. The request that shows the token succeeds in any case.
     func learn(_ token: String, of user: SignedInUser) async {
-        guard key.isUsed, let subscription = microblog.notifications.pushSubscription(of: user) else { return }
-        await microblog.log.attempt(to: "store an app's token for push messages") {
+        guard key.isUsed, let subscription = notifications.pushSubscription(of: user) else { return }
+        await log.attempt(to: "store an app's token for push messages") {
             if try await open(subscription) == nil { try await store(token, in: subscription, of: user.name) }
         }
     }
@@ -44,8 +54,8 @@ struct PushTokens: Sendable {
         var isUpgraded = false
         // No event tells of new members, or of a new feature level.
         while (try? await Task.sleep(for: pause)) != nil {
-            guard key.isUsed, microblog.view.isServing else { continue }
-            await microblog.log.attempt(to: "protect the tokens for push messages") {
+            guard key.isUsed, view.isServing else { continue }
+            await log.attempt(to: "protect the tokens for push messages") {
                 try await key.share()
                 if !isUpgraded { try await upgrade() }
                 isUpgraded = true
@@ -54,7 +64,7 @@ struct PushTokens: Sendable {
     }
 
     private func upgrade() async throws {
-        for (name, subscription) in microblog.notifications.allPushSubscriptions() {
+        for (name, subscription) in notifications.allPushSubscriptions() {
             guard let token = open(subscription, []), !token.isEmpty else { continue }
             try await store(token, in: subscription, of: name)
         }
@@ -62,6 +72,6 @@ struct PushTokens: Sendable {
 
     private func store(_ token: String, in subscription: PushSubscription, of name: AccountName) async throws {
         let sealed = try await seal(token, of: subscription.session)
-        try await microblog.notifications.replaceToken(of: subscription, by: sealed, for: name)
+        try await notifications.replaceToken(of: subscription, by: sealed, for: name)
     }
 }

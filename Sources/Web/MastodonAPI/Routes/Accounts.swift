@@ -5,33 +5,47 @@ import Microblog
 import TupleJSON
 import TupleSpace
 
-extension MastodonAPI {
-    func addAccounts(to routes: inout Routes) {
-        // These paths come before `:id`, which matches any word.
-        addProfile(to: &routes)
-        addRelations(to: &routes)
-        addSearch(to: &routes)
-        on(&routes, .get, "/api/v1/accounts") { call in
+/// People's accounts, their posts and follows, and reports about them.
+final class AccountRoutes: APIArea {
+    private let accounts: AccountService
+    private let timelines: TimelineService
+    private let moderation: ModerationService
+    private let federation: FederationService
+    private let pager: TimelinePager
+
+    init(
+        accounts: AccountService, timelines: TimelineService, moderation: ModerationService,
+        federation: FederationService, pager: TimelinePager
+    ) {
+        self.accounts = accounts
+        self.timelines = timelines
+        self.moderation = moderation
+        self.federation = federation
+        self.pager = pager
+    }
+
+    func add(to routes: inout APIRoutes) {
+        routes.on(.get, "/api/v1/accounts") { call in
             call.respond(.array(call.accounts("id", upTo: 40).map(call.entities.account)))
         }
-        on(&routes, .get, "/api/v1/accounts/:id") { call in call.respond(call.entities.account(try call.account())) }
-        onCached(&routes, "/api/v1/accounts/:id/statuses") { call in
+        routes.on(.get, "/api/v1/accounts/:id") { call in call.respond(call.entities.account(try call.account())) }
+        routes.onCached("/api/v1/accounts/:id/statuses") { [self] call in
             let account = try call.account()
             let (parameters, page) = (call.parameters, try call.parameters.page())
             // Moderators get an empty list, too, as in Mastodon. They see the posts on the page.
             if account.standing == .suspended { return call.respond([]) }
             if parameters.flag("pinned") {
                 if account.remote != nil, call.reader != nil, let user = call.user {
-                    await microblog.federation.refresh(account.name, for: user)
+                    await federation.refresh(account.name, for: user)
                 }
-                let pinned = try await microblog.accounts.pinned(by: account.name, for: call.reader)
+                let pinned = try await accounts.pinned(by: account.name, for: call.reader)
                 return call.respond(.array(pinned.filter { page.contains($0.id) }.map(call.entities.status)))
             }
             // Only the first page waits for another instance.
             if account.remote != nil, call.reader != nil, let user = call.user, page == StatusPage(limit: page.limit) {
-                await microblog.federation.refresh(account.name, for: user)
+                await federation.refresh(account.name, for: user)
             }
-            return try await list(
+            return try await pager.list(
                 call,
                 .by(
                     account.name, withoutReplies: parameters.flag("exclude_replies"),
@@ -40,24 +54,22 @@ extension MastodonAPI {
                     withoutDirect: parameters.flag("exclude_direct"),
                     topic: parameters["tagged"].flatMap { $0.isEmpty ? nil : $0 }))
         }
-        on(&routes, .get, "/api/v1/accounts/:id/following") { call in
-            accounts(
-                call,
-                microblog.timelines.accounts(
+        routes.on(.get, "/api/v1/accounts/:id/following") { [self] call in
+            call.respond(
+                accounts: timelines.accounts(
                     followedBy: try call.account().name, try call.parameters.page(default: 40, maximum: 80),
                     for: call.reader
                 ))
         }
-        on(&routes, .get, "/api/v1/accounts/:id/followers") { call in
-            accounts(
-                call,
-                microblog.timelines.accounts(
+        routes.on(.get, "/api/v1/accounts/:id/followers") { [self] call in
+            call.respond(
+                accounts: timelines.accounts(
                     following: try call.account().name, try call.parameters.page(default: 40, maximum: 80),
                     for: call.reader)
             )
         }
-        on(&routes, .post, "/api/v1/reports", needs: "write:reports") { call, user in
-            guard let account = try call.parameters.id("account_id").flatMap(microblog.accounts.account) else {
+        routes.on(.post, "/api/v1/reports", needs: "write:reports") { [self] call, user in
+            guard let account = try call.parameters.id("account_id").flatMap(accounts.account) else {
                 throw APIError.noRecord
             }
             let posts = try call.parameters.ids("status_ids")
@@ -68,11 +80,11 @@ extension MastodonAPI {
             // If the reporter names instances, the report goes to no other.
             let chosen = call.parameters.all("forward_to_domains").map { $0.lowercased() }
             let names = [
-                microblog.moderation.instanceToNotify(about: account.name), account.handle.host.map(String.init),
+                moderation.instanceToNotify(about: account.name), account.handle.host.map(String.init),
             ]
             let isChosen = chosen.isEmpty || names.contains { $0.map(chosen.contains) ?? false }
             let isForwarded = call.parameters.flag("forward") && names[0] != nil && isChosen
-            let id = try await microblog.moderation.report(
+            let id = try await moderation.report(
                 account.name, posts, category: category, comment: comment, rules: rules, isForwarded: isForwarded,
                 as: user)
             return call.respond([
@@ -85,11 +97,5 @@ extension MastodonAPI {
                 "target_account": call.entities.account(account),
             ])
         }
-    }
-
-    func accounts(_ call: Call, _ found: AccountList) -> Response {
-        call.respond(
-            found.accounts.map(call.entities.account), oldest: found.oldest, newest: found.newest,
-            hasOlder: found.hasOlder)
     }
 }

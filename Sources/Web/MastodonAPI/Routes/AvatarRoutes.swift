@@ -6,9 +6,11 @@ import StarlingCollections
 import Synchronization
 
 /// Drawn avatars and headers for people who have chosen none.
-extension MastodonAPI {
-    func addAvatars(to routes: inout Routes) {
-        routes.on(.get, "/avatars/:file", .page) { context in
+final class AvatarRoutes: APIArea {
+    private let avatars = AvatarCache()
+
+    func add(to routes: inout APIRoutes) {
+        routes.table.on(.get, "/avatars/:file", .page) { [self] context in
             let file = context.parameter("file")
             guard file.hasSuffix(".png") else {
                 // Earlier versions had SVG files at addresses without `.png`. Some clients have kept these.
@@ -18,7 +20,7 @@ extension MastodonAPI {
             }
             return Self.face(avatars.file("avatar " + file) { Avatar.png(for: String(file.dropLast(4))) }, "image/png")
         }
-        routes.on(.get, "/headers/:file", .page) { context in
+        routes.table.on(.get, "/headers/:file", .page) { [self] context in
             let file = context.parameter("file")
             guard file.hasSuffix(".png") else {
                 throw APIError(.notFound, "not-found", "there is nothing at this address")
@@ -39,7 +41,7 @@ extension MastodonAPI {
 }
 
 /// Caches the pictures that were asked for recently, because drawing one takes some milliseconds.
-final class AvatarCache: Sendable {
+private final class AvatarCache: Sendable {
     /// Each picture has about 3 kB.
     private let files = Mutex(ByteCache<String, [UInt8]>(limit: 4 << 20))
 

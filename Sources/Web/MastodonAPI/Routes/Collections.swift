@@ -6,86 +6,94 @@ import TupleJSON
 import TupleSpace
 
 /// Collections of people whom users recommend.
-extension MastodonAPI {
-    func addCollections(to routes: inout Routes) {
+final class CollectionRoutes: APIArea {
+    private let accounts: AccountService
+    private let relationships: RelationshipService
+
+    init(accounts: AccountService, relationships: RelationshipService) {
+        self.accounts = accounts
+        self.relationships = relationships
+    }
+
+    func add(to routes: inout APIRoutes) {
         // `v1_alpha` is the path before Mastodon 4.6.
         for version in ["v1", "v1_alpha"] {
             let path = "/api/\(version)/collections"
-            on(&routes, .get, "/api/\(version)/accounts/:id/collections") { call in
-                call.collections(microblog.relationships.collections(of: try call.account().name, for: call.reader))
+            routes.on(.get, "/api/\(version)/accounts/:id/collections") { [self] call in
+                call.collections(relationships.collections(of: try call.account().name, for: call.reader))
             }
-            on(&routes, .get, "/api/\(version)/accounts/:id/in_collections", needs: "read:collections") { call, user in
+            routes.on(.get, "/api/\(version)/accounts/:id/in_collections", needs: "read:collections") { [self] call, user in
                 guard try call.account().name == user.name else { throw APIError.notAllowed }
-                return call.collections(microblog.relationships.collections(with: user))
+                return call.collections(relationships.collections(with: user))
             }
-            on(&routes, .get, "\(path)/:id") { call in
-                let shown = try microblog.relationships.collection(try call.id(), for: call.reader)
+            routes.on(.get, "\(path)/:id") { [self] call in
+                let shown = try relationships.collection(try call.id(), for: call.reader)
                 let people = [shown.owner] + shown.people.map(\.account).filter { $0.name != shown.owner.name }
                 return call.respond([
                     "accounts": .array(people.map(call.entities.account)),
                     "collection": call.entities.collection(shown),
                 ])
             }
-            on(&routes, .post, path, needs: "write:collections") { call, user in
+            routes.on(.post, path, needs: "write:collections") { [self] call, user in
                 let name = try call.parameters.required("name")
                 let people = try call.parameters.all("account_ids").map { try account($0).name }
-                let id = try await microblog.relationships.add(
+                let id = try await relationships.add(
                     Self.changed(PeopleCollection(name: name), call.parameters), with: people, as: user)
                 return try show(id, call)
             }
-            on(&routes, .put, "\(path)/:id", needs: "write:collections") { call, user in
+            routes.on(.put, "\(path)/:id", needs: "write:collections") { [self] call, user in
                 let id = try own(call, user)
-                try await microblog.relationships.changeCollection(id, as: user) { collection in
+                try await relationships.changeCollection(id, as: user) { collection in
                     collection = Self.changed(collection, call.parameters)
                 }
                 return try show(id, call)
             }
-            on(&routes, .delete, "\(path)/:id", needs: "write:collections") { call, user in
-                try await microblog.relationships.deleteCollection(try own(call, user), as: user)
+            routes.on(.delete, "\(path)/:id", needs: "write:collections") { [self] call, user in
+                try await relationships.deleteCollection(try own(call, user), as: user)
                 return call.respond([:])
             }
             addCollectionItems(to: &routes, path)
         }
     }
 
-    private func addCollectionItems(to routes: inout Routes, _ path: String) {
-        on(&routes, .post, "\(path)/:id/items", needs: "write:collections") { call, user in
+    private func addCollectionItems(to routes: inout APIRoutes, _ path: String) {
+        routes.on(.post, "\(path)/:id/items", needs: "write:collections") { [self] call, user in
             let id = try own(call, user)
             let account = try account(try call.parameters.required("account_id"))
-            let item = try await microblog.relationships.add(account.name, toCollection: id, as: user)
+            let item = try await relationships.add(account.name, toCollection: id, as: user)
             return call.respond(["collection_item": call.entities.collectionItem(item, account)])
         }
-        on(&routes, .delete, "\(path)/:id/items/:item", needs: "write:collections") { call, user in
+        routes.on(.delete, "\(path)/:id/items/:item", needs: "write:collections") { [self] call, user in
             let id = try own(call, user)
-            try await microblog.relationships.remove(try call.id("item"), fromCollection: id, as: user)
+            try await relationships.remove(try call.id("item"), fromCollection: id, as: user)
             return call.respond([:])
         }
         // People can leave the collections of others.
-        on(&routes, .post, "\(path)/:id/items/:item/revoke", needs: "write:collections") { call, user in
+        routes.on(.post, "\(path)/:id/items/:item/revoke", needs: "write:collections") { [self] call, user in
             let (id, item) = (try call.id(), try call.id("item"))
-            let shown = try microblog.relationships.collection(id, for: user.reader)
+            let shown = try relationships.collection(id, for: user.reader)
             guard shown.people.contains(where: { $0.id == item && $0.account.name == user.name }) else {
                 throw APIError.notAllowed
             }
-            try await microblog.relationships.remove(item, fromCollection: id, as: user)
+            try await relationships.remove(item, fromCollection: id, as: user)
             return call.respond([:])
         }
     }
 
     private func show(_ id: TupleID, _ call: Call) throws -> Response {
-        let shown = try microblog.relationships.collection(id, for: call.user?.reader)
+        let shown = try relationships.collection(id, for: call.user?.reader)
         return call.respond(["collection": call.entities.collection(shown)])
     }
 
     /// The id of the user's own collection that the path names.
     private func own(_ call: Call, _ user: SignedInUser) throws -> TupleID {
-        let shown = try microblog.relationships.collection(try call.id(), for: user.reader)
+        let shown = try relationships.collection(try call.id(), for: user.reader)
         guard shown.owner.name == user.name else { throw APIError.notAllowed }
         return shown.collection.id
     }
 
     private func account(_ id: String) throws(APIError) -> Account {
-        guard let account = TupleID(id).flatMap(microblog.accounts.account) else {
+        guard let account = TupleID(id).flatMap(accounts.account) else {
             throw .invalid("there is no account '\(id.prefix(32))'")
         }
         return account
@@ -103,7 +111,7 @@ extension MastodonAPI {
     }
 }
 
-extension MastodonAPI.Call {
+extension Call {
     fileprivate func collections(_ all: [ShownCollection]) -> Response {
         let limit = parameters.limit(default: 40, maximum: 80)
         let shown = all.dropFirst(offset).prefix(limit + 1)

@@ -1,3 +1,4 @@
+import CVersion
 import Federation
 import HTMLTemplates
 import HTTPServer
@@ -8,12 +9,24 @@ import TupleJSON
 import TupleSpace
 
 /// Lets programs that know only a host name find out what this instance is, and find people by their full names.
-extension MastodonAPI {
-    func addDiscovery(to routes: inout Routes) {
+final class DiscoveryRoutes: APIArea {
+    private let accounts: AccountService
+    private let federation: FederationService
+    private let site: SiteService
+    private let sources: EntitySources
+
+    init(accounts: AccountService, federation: FederationService, site: SiteService, sources: EntitySources) {
+        self.accounts = accounts
+        self.federation = federation
+        self.site = site
+        self.sources = sources
+    }
+
+    func add(to routes: inout APIRoutes) {
         // Most programs take the first version that they know. Pages of other sites cannot read version 2.0. If Phanpy could, it would see that this is
         // not Mastodon, and hide features that we have, too.
         let versions: [(String, RouteOptions)] = [("2.1", .discovery), ("2.0", .information)]
-        routes.on(.get, "/.well-known/nodeinfo", .discovery) { context in
+        routes.table.on(.get, "/.well-known/nodeinfo", .discovery) { context in
             let links: [JSON] = versions.map { version, _ in
                 [
                     "rel": .string("http://nodeinfo.diaspora.software/ns/schema/\(version)"),
@@ -23,9 +36,9 @@ extension MastodonAPI {
             return .json(["links": .array(links)])
         }
         for (version, options) in versions {
-            routes.on(.get, "/nodeinfo/\(version)", options) { _ in try await nodeInfo(version) }
+            routes.table.on(.get, "/nodeinfo/\(version)", options) { [self] _ in try await nodeInfo(version) }
         }
-        routes.on(.get, "/.well-known/host-meta", .discovery) { context in
+        routes.table.on(.get, "/.well-known/host-meta", .discovery) { context in
             let template = "\(context.origin.baseURL)/.well-known/webfinger?resource={uri}"
             let document: HTML = """
                 <?xml version="1.0" encoding="UTF-8"?>
@@ -34,14 +47,14 @@ extension MastodonAPI {
                 """
             return .text(document.markup, type: "application/xrd+xml; charset=utf-8")
         }
-        routes.on(.get, "/.well-known/webfinger", .discovery) { try await webFinger($0) }
+        routes.table.on(.get, "/.well-known/webfinger", .discovery) { [self] in try await webFinger($0) }
     }
 
     /// The format is described at http://nodeinfo.diaspora.software/docson/index.html#/ns/schema/2.1.
     private func nodeInfo(_ version: String) async throws -> Response {
-        let (counts, rule) = (microblog.site.publishedCounts, try await microblog.accounts.signUpRule())
+        let (counts, rule) = (site.publishedCounts, try await accounts.signUpRule())
         var response = Response.json([
-            "version": .string(version), "software": ["name": "starling", "version": .string(Self.release)],
+            "version": .string(version), "software": ["name": "starling", "version": .string(STARLING_VERSION)],
             // The schema demands one from its list. Other instances see by WebFinger whether local users can be
             // followed by ActivityPub.
             "protocols": ["activitypub"],
@@ -52,7 +65,7 @@ extension MastodonAPI {
             ],
             // Clients learn from `upstream` that this server has Mastodon's API.
             "metadata": [
-                "nodeName": .string(microblog.site.current.name), "nodeDescription": .string(description),
+                "nodeName": .string(site.current.name), "nodeDescription": .string(site.current.shownDescription),
                 "upstream": ["name": "mastodon"],
             ],
         ])
@@ -73,10 +86,10 @@ extension MastodonAPI {
                 of: "\(site.host)@\(site.host)", aliases: [site.actor], [Self.actorLink(site.actor)])
         }
         guard let name = Self.name(of: resource, context.origin, site),
-            let account = microblog.accounts.account(named: name),
+            let account = accounts.account(named: name),
             account.standing == .active || site != nil
         else { throw APIError(.notFound, "not-found", "there is nobody of that name here") }
-        let entities = Entities(microblog: microblog, cache: streams.cache, origin: context.origin.baseURL)
+        let entities = Entities(sources: sources, origin: context.origin.baseURL)
         let (page, id) = (entities.url(account), entities.origin + PagePath.id(ofPerson: account.name))
         let links: [JSON] = [
             ["rel": "http://webfinger.net/rel/profile-page", "type": "text/html", "href": .string(page)],
@@ -91,7 +104,7 @@ extension MastodonAPI {
     /// - Throws: 503 while this server does not know that yet. Other instances would remember for days that no local
     ///   user can be followed.
     private func federatedSite() async throws -> SiteAddress? {
-        switch await microblog.federation.state() {
+        switch await federation.state() {
         case .on(let site), .ending(let site): site
         case .off, .paused: nil
         }

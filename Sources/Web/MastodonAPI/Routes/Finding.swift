@@ -13,24 +13,34 @@ struct SearchResults {
 }
 
 /// Finds what an address or a full name leads to.
-extension MastodonAPI {
-    typealias Results = SearchResults
+final class AddressResolver: Sendable {
+    private let accounts: AccountService
+    private let timelines: TimelineService
+    private let federation: FederationService
+    private let clock: BlogClock
+
+    init(accounts: AccountService, timelines: TimelineService, federation: FederationService, clock: BlogClock) {
+        self.accounts = accounts
+        self.timelines = timelines
+        self.federation = federation
+        self.clock = clock
+    }
 
     /// Finds the person, post or topic at an address of this site, if the reader can see it.
-    func resolve(_ address: PagePath.Target, _ call: Call) async throws -> Results {
-        guard call.offset == 0 else { return Results() }
+    func resolve(_ address: PagePath.Target, _ call: Call) async throws -> SearchResults {
+        guard call.offset == 0 else { return SearchResults() }
         switch address {
         case .person(let name):
-            guard let account = microblog.accounts.account(named: name) else {
+            guard let account = accounts.account(named: name) else {
                 // This site has a page for every remote user, too, even one that it does not know yet.
-                guard name.isRemote, call.parameters.flag("resolve") else { return Results() }
-                return try await find(name.text, call, "read:search") ?? Results()
+                guard name.isRemote, call.parameters.flag("resolve") else { return SearchResults() }
+                return try await find(name.text, call, "read:search") ?? SearchResults()
             }
-            return Results(accounts: [account])
-        case .post(let id): return Results(statuses: try await microblog.timelines.statuses([id], for: call.reader))
+            return SearchResults(accounts: [account])
+        case .post(let id): return SearchResults(statuses: try await timelines.statuses([id], for: call.reader))
         case .topic(let name):
-            let topic = microblog.timelines.topic(name, for: call.reader, now: microblog.clock.now).summary
-            return Results(topics: [topic])
+            let topic = timelines.topic(name, for: call.reader, now: clock.now).summary
+            return SearchResults(topics: [topic])
         }
     }
 
@@ -40,15 +50,15 @@ extension MastodonAPI {
     /// nothing. Some would show the error first. The search on the page tells the reason.
     /// - Parameter scope: the right that the user must have given to the app. Without it, nothing is found.
     /// - Returns: nil if the text is neither, or if nobody is signed in.
-    func find(_ text: String, _ call: Call, _ scope: String) async throws -> Results? {
+    func find(_ text: String, _ call: Call, _ scope: String) async throws -> SearchResults? {
         guard let user = call.user, user.session.scopes.allow(scope) else { return nil }
-        guard call.offset == 0 else { return Results() }
+        guard call.offset == 0 else { return SearchResults() }
         let finding: RemoteFinding?
-        do { finding = try await microblog.federation.find(text, by: user) } catch is BlogError { return Results() }
+        do { finding = try await federation.find(text, by: user) } catch is BlogError { return SearchResults() }
         switch finding {
-        case .person(let name): return Results(accounts: [microblog.accounts.account(named: name)].compactMap { $0 })
-        case .post(let id): return Results(statuses: try await microblog.timelines.statuses([id], for: call.reader))
-        case .nothing, .silence: return Results()
+        case .person(let name): return SearchResults(accounts: [accounts.account(named: name)].compactMap { $0 })
+        case .post(let id): return SearchResults(statuses: try await timelines.statuses([id], for: call.reader))
+        case .nothing, .silence: return SearchResults()
         case nil: return nil
         }
     }

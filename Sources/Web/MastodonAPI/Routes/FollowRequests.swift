@@ -6,25 +6,32 @@ import TupleJSON
 import TupleSpace
 
 /// People who wait until a user accepts them as followers, and instances that a user blocks.
-extension MastodonAPI {
-    func addFollowRequests(to routes: inout Routes) {
-        on(&routes, .get, "/api/v1/follow_requests", needs: "read:follows") { call, user in
+final class FollowRequestRoutes: APIArea {
+    private let relationships: RelationshipService
+
+    init(relationships: RelationshipService) {
+        self.relationships = relationships
+    }
+
+    func add(to routes: inout APIRoutes) {
+        routes.on(.get, "/api/v1/follow_requests", needs: "read:follows") { [self] call, user in
             let page = try call.parameters.page(default: 40, maximum: 80)
-            return accounts(call, microblog.relationships.requests(to: user.name, page))
+            return call.respond(accounts: relationships.requests(to: user.name, page))
         }
         for (path, isAccepted) in [("authorize", true), ("reject", false)] {
-            on(&routes, .post, "/api/v1/follow_requests/:id/\(path)", needs: "write:follows") { call, user in
+            routes.on(.post, "/api/v1/follow_requests/:id/\(path)", needs: "write:follows") { [self] call, user in
                 let account = try call.account()
-                try await microblog.relationships.answer(requestBy: account.name, isAccepted: isAccepted, as: user)
+                try await relationships.answer(requestBy: account.name, isAccepted: isAccepted, as: user)
                 return call.respond(call.entities.relationship(of: user.name, to: account))
             }
         }
+        addDomainBlocks(to: &routes)
     }
 
-    func addDomainBlocks(to routes: inout Routes) {
+    private func addDomainBlocks(to routes: inout APIRoutes) {
         let path = "/api/v1/domain_blocks"
-        on(&routes, .get, path, needs: "read:blocks") { call, user in
-            let hosts = microblog.relationships.hosts(blockedBy: user.name)
+        routes.on(.get, path, needs: "read:blocks") { [self] call, user in
+            let hosts = relationships.hosts(blockedBy: user.name)
             // Pages go by the place in the list. The oldest block is the first, so that a new one does not move the others.
             let blocks = hosts.enumerated().map { (number: TupleID(UInt64(hosts.count - $0)), host: $1) }
             let shown = try call.parameters.page(default: 80, maximum: 80).part(of: blocks, \.number)
@@ -34,9 +41,9 @@ extension MastodonAPI {
                 hasOlder: oldest ?? 0 > 1)
         }
         for (method, isSet) in [(HTTPRequest.Method.post, true), (.delete, false)] {
-            on(&routes, method, path, needs: "write:blocks") { call, user in
+            routes.on(method, path, needs: "write:blocks") { [self] call, user in
                 let host = try call.parameters.required("domain")
-                try await microblog.relationships.block(host: host, isSet, as: user)
+                try await relationships.block(host: host, isSet, as: user)
                 return call.respond([:])
             }
         }

@@ -1,44 +1,69 @@
 import CVersion
 import HTMLTemplates
+import Federation
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
 import Microblog
+import Pictures
 import TupleJSON
 import TupleSpace
 import WebBasics
 
-extension MastodonAPI {
-    static let release = STARLING_VERSION
+/// Public information about the site. Clients get it whatever token they send.
+final class InstanceRoutes: APIArea {
     /// Clients compare the number at the beginning with versions of Mastodon.
-    static let version = "4.5.0+starling-\(release)"
+    private static let version = "4.5.0+starling-\(STARLING_VERSION)"
 
-    /// Adds public information. Clients get it whatever token they send.
-    func addInstance(to routes: inout Routes) {
-        func on(_ path: String, _ answer: @escaping Answer) {
-            self.on(&routes, .get, "/api/\(path)", withAnyToken: true, answer)
+    private let accounts: AccountService
+    private let pictures: PictureService
+    private let federation: FederationService
+    private let federationAdmin: FederationAdmin
+    private let site: SiteService
+    private let access: AccessService
+    private let secrets: SecretService
+    private let clock: BlogClock
+
+    init(
+        accounts: AccountService, pictures: PictureService, federation: FederationService,
+        federationAdmin: FederationAdmin, site: SiteService, access: AccessService, secrets: SecretService,
+        clock: BlogClock
+    ) {
+        self.accounts = accounts
+        self.pictures = pictures
+        self.federation = federation
+        self.federationAdmin = federationAdmin
+        self.site = site
+        self.access = access
+        self.secrets = secrets
+        self.clock = clock
+    }
+
+    func add(to routes: inout APIRoutes) {
+        func on(_ path: String, _ answer: @escaping APIRoutes.Answer) {
+            routes.on(.get, "/api/\(path)", withAnyToken: true, answer)
         }
-        on("v1/instance") { try await instance($0) }
-        on("v2/instance") { try await secondInstance($0) }
-        on("v1/instance/extended_description") { call in
-            let site = microblog.site.current
-            let renderer = renderer(of: site.about, call)
+        on("v1/instance") { [self] in try await instance($0) }
+        on("v2/instance") { [self] in try await secondInstance($0) }
+        on("v1/instance/extended_description") { [self] call in
+            let current = site.current
+            let renderer = renderer(of: current.about, call)
             let text =
-                site.about.isEmpty
-                ? About.html([description, About.more()])
-                : site.isAboutMarkdown
-                    ? renderer.html(ofMarkdown: site.about, headingLevel: 2) : renderer.html(ofPlain: site.about)
+                current.about.isEmpty
+                ? About.html([current.shownDescription, About.more()])
+                : current.isAboutMarkdown
+                    ? renderer.html(ofMarkdown: current.about, headingLevel: 2) : renderer.html(ofPlain: current.about)
             return call.respond([
-                "updated_at": .string(microblog.site.siteChanged.map(Timestamp.precise) ?? About.privacyDate),
+                "updated_at": .string(site.siteChanged.map(Timestamp.precise) ?? About.privacyDate),
                 "content": .string(text.markup),
             ])
         }
-        on("v1/instance/rules") { $0.respond(rules) }
-        on("v1/instance/privacy_policy") { call in
-            guard let (text, changed) = microblog.site.privacy else {
+        on("v1/instance/rules") { [self] in $0.respond(rules) }
+        on("v1/instance/privacy_policy") { [self] call in
+            guard let (text, changed) = site.privacy else {
                 return call.respond([
                     "updated_at": .string(About.privacyDate),
-                    "content": .string(About.html(About.privacy(isClosed: microblog.access.isClosed)).markup),
+                    "content": .string(About.html(About.privacy(isClosed: access.isClosed)).markup),
                 ])
             }
             return call.respond([
@@ -47,21 +72,20 @@ extension MastodonAPI {
             ])
         }
         on("v1/instance/languages") { $0.respond(PostLanguages.json) }
-        on("v1/instance/peers") { $0.respond(.array(microblog.federation.peers.sorted().map { .string($0) })) }
-        on("v1/peers/search") { call in
+        on("v1/instance/peers") { [self] in $0.respond(.array(federation.peers.sorted().map { .string($0) })) }
+        on("v1/peers/search") { [self] call in
             let start = (call.parameters["q"] ?? "").lowercased()
-            let found = microblog.federation.peers.filter { !start.isEmpty && $0.hasPrefix(start) }
+            let found = federation.peers.filter { !start.isEmpty && $0.hasPrefix(start) }
             return call.respond(.array(found.sorted().prefix(10).map { .string($0) }))
         }
-        on("v1/instance/domain_blocks") { $0.respond(publishedServers ?? []) }
+        on("v1/instance/domain_blocks") { [self] in $0.respond(publishedServers ?? []) }
 
-        on("v1/custom_emojis") { $0.respond($0.entities.emoji(microblog.pictures.emoji)) }
-        addAnnouncements(to: &routes)
+        on("v1/custom_emojis") { [self] in $0.respond($0.entities.emoji(pictures.emoji)) }
         on("v1/accounts/:id/identity_proofs") { $0.respond([]) }
         on("v1/annual_reports") { $0.respond(["annual_reports": [], "accounts": [], "statuses": []]) }
         on("v1/instance/translation_languages") { $0.respond([:]) }
-        on("v1/instance/activity") { call in
-            let weeks = microblog.site.activity(now: microblog.clock.now)
+        on("v1/instance/activity") { [self] call in
+            let weeks = site.activity(now: clock.now)
             return call.respond(
                 .array(
                     weeks.map { week in
@@ -79,26 +103,21 @@ extension MastodonAPI {
 
     // MARK: - Texts by the admins
 
-    var description: String {
-        let own = microblog.site.current.description
-        return own.isEmpty ? About.description : own
-    }
-
     private func renderer(of text: String, _ call: Call) -> TextHTML {
-        TextHTML(origin: call.entities.origin, people: microblog.accounts.people(mentionedIn: text))
+        TextHTML(origin: call.entities.origin, people: accounts.people(mentionedIn: text))
     }
 
     /// The rules are counted from 1. Reports name them by these numbers.
     private var rules: JSON {
         .array(
-            microblog.site.current.plainRules.enumerated().map { number, rule in
+            site.current.plainRules.enumerated().map { number, rule in
                 ["id": .string("\(number + 1)"), "text": .string(rule), "hint": "", "translations": [:]]
             })
     }
 
     /// The contact if it is an email address, or else an empty text.
     private var email: JSON {
-        let contact = microblog.site.current.contact
+        let contact = site.current.contact
         let parts = contact.split(separator: "@", omittingEmptySubsequences: false)
         let isAddress =
             parts.count == 2 && !parts.contains(where: \.isEmpty)
@@ -108,29 +127,29 @@ extension MastodonAPI {
 
     /// The account that is named as the contact, or the first admin's.
     private func contactAccount(_ call: Call) -> JSON {
-        guard call.user != nil || !microblog.access.isClosed else { return .null }
-        let contact = microblog.site.current.contact
-        let named = contact.hasPrefix("@") ? microblog.accounts.account(named: AccountName(contact)) : nil
-        let account = named.flatMap { $0.standing == .active ? $0 : nil } ?? microblog.accounts.admins.first
+        guard call.user != nil || !access.isClosed else { return .null }
+        let contact = site.current.contact
+        let named = contact.hasPrefix("@") ? accounts.account(named: AccountName(contact)) : nil
+        let account = named.flatMap { $0.standing == .active ? $0 : nil } ?? accounts.admins.first
         return account.map { call.entities.account($0) } ?? .null
     }
 
     // MARK: - The instance
 
     private func instance(_ call: Call) async throws -> Response {
-        let rule = try await microblog.accounts.signUpRule()
-        let counts = microblog.site.publishedCounts
+        let rule = try await accounts.signUpRule()
+        let counts = site.publishedCounts
         return call.respond([
             // Clients expect only the host and port as `uri`, and fail if `streaming_api` is null.
-            "uri": .string(microblog.federation.setting?.accountDomain ?? call.context.origin.host),
-            "title": .string(microblog.site.current.name),
-            "short_description": .string(description), "description": .string(description), "email": email,
+            "uri": .string(federation.setting?.accountDomain ?? call.context.origin.host),
+            "title": .string(site.current.name),
+            "short_description": .string(site.current.shownDescription), "description": .string(site.current.shownDescription), "email": email,
             "version": .string(Self.version), "urls": ["streaming_api": .string(streaming(call))],
             "stats": [
                 "user_count": .count(counts.accounts), "status_count": .count(counts.posts),
-                "domain_count": .count(1 + microblog.federation.peerCount),
+                "domain_count": .count(1 + federation.peerCount),
             ],
-            "thumbnail": .string(call.entities.origin + (microblog.site.look.thumbnail?.path ?? Asset.thumbnail.url)),
+            "thumbnail": .string(call.entities.origin + (site.look.thumbnail?.path ?? Asset.thumbnail.url)),
             "languages": [.string(PostLanguages.fallback)],
             "registrations": .bool(rule.isPublic), "approval_required": .bool(rule == .approval),
             "invites_enabled": .bool(rule == .invitation),
@@ -139,8 +158,8 @@ extension MastodonAPI {
     }
 
     private func secondInstance(_ call: Call) async throws -> Response {
-        let (origin, rule) = (call.entities.origin, try await microblog.accounts.signUpRule())
-        let (about, look) = (JSON.string("\(origin)/about"), microblog.site.look)
+        let (origin, rule) = (call.entities.origin, try await accounts.signUpRule())
+        let (about, look) = (JSON.string("\(origin)/about"), site.look)
         let thumbnail = JSON.string(origin + (look.thumbnail?.path ?? Asset.thumbnail.url))
         let blurhash = look.thumbnail == nil ? Self.thumbnailBlurHash : look.thumbnail?.record.files?.blurhash
         let icon: JSON = [
@@ -148,11 +167,11 @@ extension MastodonAPI {
             "size": .string(look.pictures[.icon]?.size ?? "512x512"),
         ]
         return call.respond([
-            "domain": .string(microblog.federation.setting?.accountDomain ?? call.context.origin.host),
-            "title": .string(microblog.site.current.name),
+            "domain": .string(federation.setting?.accountDomain ?? call.context.origin.host),
+            "title": .string(site.current.name),
             "version": .string(Self.version),
-            "source_url": "", "description": .string(description),
-            "usage": ["users": ["active_month": .count(microblog.site.publishedCounts.active)]],
+            "source_url": "", "description": .string(site.current.shownDescription),
+            "usage": ["users": ["active_month": .count(site.publishedCounts.active)]],
             "thumbnail": [
                 "url": thumbnail, "description": "", "blurhash": .text(blurhash),
                 "versions": ["@1x": thumbnail, "@2x": thumbnail],
@@ -162,11 +181,11 @@ extension MastodonAPI {
                 "urls": [
                     "streaming": .string(streaming(call)), "status": nil, "about": about,
                     "privacy_policy": about, "terms_of_service": nil,
-                ], "vapid": ["public_key": .string(pushKey)], "translation": ["enabled": false],
+                ], "vapid": ["public_key": .string(secrets.knownPushKey ?? "")], "translation": ["enabled": false],
                 "timelines_access": [
                     "live_feeds": feedAccess, "hashtag_feeds": feedAccess,
                     "trending_link_feeds": feedAccess,
-                ], "limited_federation": .bool(microblog.federation.setting?.isOnlyForAllowed ?? false),
+                ], "limited_federation": .bool(federation.setting?.isOnlyForAllowed ?? false),
             ]),
             "registrations": [
                 "enabled": .bool(rule.isPublic), "approval_required": .bool(rule == .approval),
@@ -179,7 +198,7 @@ extension MastodonAPI {
 
     /// Visitors can read the public timelines, unless the site is closed. They never see remote posts there.
     private var feedAccess: JSON {
-        let readers: JSON = microblog.access.isClosed ? "authenticated" : "public"
+        let readers: JSON = access.isClosed ? "authenticated" : "public"
         return ["local": readers, "remote": readers]
     }
 
@@ -210,8 +229,8 @@ extension MastodonAPI {
                 "max_note_length": .count(Profile.noteLength), "max_display_name_length": .count(Profile.nameLength),
             ],
             "statuses": [
-                "max_characters": .count(microblog.site.current.postLength),
-                "local_only": .bool(microblog.site.offers(.membersOnlyPosts)),
+                "max_characters": .count(site.current.postLength),
+                "local_only": .bool(site.offers(.membersOnlyPosts)),
                 "supported_mime_types": ["text/plain", "text/markdown"],
                 "max_media_attachments": .count(BlogLimits.picturesPerPost),
                 "characters_reserved_per_url": .count(PostRules.linkLength),
@@ -224,4 +243,37 @@ extension MastodonAPI {
             ],
         ]
     }
+
+    /// Clients use these limits to shrink a picture before they send it.
+    private func pictureLimits() async -> JSON {
+        let limits = await pictures.pictureLimits()
+        await pictures.checkVideo()
+        let takesVideo = pictures.takesVideo
+        let types = limits.formats.flatMap(\.types) + (takesVideo ? VideoLimits.types : [])
+        return [
+            "supported_mime_types": .array(types.map { .string($0) }),
+            "description_limit": .count(BlogLimits.pictureDescriptionLength), "image_size_limit": .count(limits.bytes),
+            "image_matrix_limit": .count(limits.pixels), "video_size_limit": .count(takesVideo ? VideoLimits.bytes : 0),
+            "video_frame_rate_limit": .count(takesVideo ? VideoLimits.frameRate : 0),
+            "video_matrix_limit": .count(pictures.videoPixels),
+        ]
+    }
+
+    /// The blocked and limited instances as everybody may see them; nil if the admins keep them to themselves.
+    private var publishedServers: JSON? {
+        federationAdmin.publishedRules.map { rules in
+            .array(
+                rules.map { rule in
+                    [
+                        "domain": .string(rule.publicHost), "digest": .string(rule.hostDigest),
+                        "severity": .string(rule.severity), "comment": .string(rule.publicComment),
+                    ]
+                })
+        }
+    }
+}
+
+extension Site {
+    /// The description by the admins, or else the default one.
+    var shownDescription: String { description.isEmpty ? About.description : description }
 }

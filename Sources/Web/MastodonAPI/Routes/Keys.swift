@@ -4,14 +4,23 @@ import HTTPMessages
 import Microblog
 import TupleJSON
 
-extension MastodonAPI {
-    /// Keys for people's own programs, which Mastodon does not have. They are also valid for the tuplespace's API. `starling login` asks for one.
-    func addKeys(to routes: inout Routes) {
-        on(&routes, .post, "/api/starling/keys") { call in
+/// Keys for people's own programs, which Mastodon does not have. They are also valid for the tuplespace's API.
+/// `starling login` asks for one.
+final class KeyRoutes: APIArea {
+    private let sessions: SessionService
+    private let passwords: PasswordGuard
+
+    init(sessions: SessionService, passwords: PasswordGuard) {
+        self.sessions = sessions
+        self.passwords = passwords
+    }
+
+    func add(to routes: inout APIRoutes) {
+        routes.on(.post, "/api/starling/keys") { [self] call in
             let name = AccountName(try call.parameters.required("name"))
             let password = try call.parameters.required("password")
             let signedIn = try await passwords.check(.stranger(name: name), call.context) {
-                try await microblog.sessions.makeKey(
+                try await sessions.makeKey(
                     name: name, password: password, code: call.parameters["code"],
                     application: call.parameters.line("application") ?? "A program")
             }
@@ -20,8 +29,8 @@ extension MastodonAPI {
                 "role": .string(signedIn.user.role.rawValue),
             ])
         }
-        on(&routes, .delete, "/api/starling/keys", needs: "read:accounts") { call, user in
-            try await microblog.sessions.signOut(user)
+        routes.on(.delete, "/api/starling/keys", needs: "read:accounts") { [self] call, user in
+            try await sessions.signOut(user)
             return call.respond([:])
         }
     }

@@ -5,21 +5,28 @@ import Microblog
 import TupleJSON
 import TupleSpace
 
-extension MastodonAPI {
-    func addMarkers(to routes: inout Routes) {
-        on(&routes, .get, "/api/v1/markers", needs: "read:statuses") { call, user in
-            let markers = microblog.notifications.markers(of: user)
+/// How far a user has read the home timeline and the notifications.
+final class MarkerRoutes: APIArea {
+    private let notifications: NotificationService
+
+    init(notifications: NotificationService) {
+        self.notifications = notifications
+    }
+
+    func add(to routes: inout APIRoutes) {
+        routes.on(.get, "/api/v1/markers", needs: "read:statuses") { [self] call, user in
+            let markers = notifications.markers(of: user)
             let wanted = call.parameters.all("timeline").compactMap(Marker.Timeline.init).compactMap { markers[$0] }
             return call.respond(await json(wanted, of: user, call))
         }
-        on(&routes, .post, "/api/v1/markers", needs: "write:statuses") { call, user in
+        routes.on(.post, "/api/v1/markers", needs: "write:statuses") { [self] call, user in
             var markers: [Marker] = []
             for timeline in Marker.Timeline.allCases {
                 guard var last = try call.parameters.id("\(timeline.rawValue)[last_read_id]") else { continue }
                 if timeline == .notifications {
-                    last = await microblog.notifications.numbers(of: user.name).lastID(upTo: last.rawValue).tuple
+                    last = await notifications.numbers(of: user.name).lastID(upTo: last.rawValue).tuple
                 }
-                markers.append(try await microblog.notifications.setMarker(timeline, to: last, as: user))
+                markers.append(try await notifications.setMarker(timeline, to: last, as: user))
             }
             return call.respond(await json(markers, of: user, call))
         }
@@ -30,7 +37,7 @@ extension MastodonAPI {
         for marker in markers {
             var last = marker.lastRead.rawValue
             if marker.timeline == .notifications {
-                last = await microblog.notifications.numbers(of: user.name).number(of: NotificationID(marker.lastRead))
+                last = await notifications.numbers(of: user.name).number(of: NotificationID(marker.lastRead))
             }
             members.append(
                 .init(

@@ -5,15 +5,22 @@ import Microblog
 import TupleJSON
 import TupleSpace
 
-extension MastodonAPI {
+/// A user's notifications, singly and in groups.
+final class NotificationRoutes: APIArea {
+    private let accounts: AccountService
+    private let notifications: NotificationService
+
+    init(accounts: AccountService, notifications: NotificationService) {
+        self.accounts = accounts
+        self.notifications = notifications
+    }
+
     /// Fixed paths come before paths with an `:id`, which would match them, too.
-    func addNotifications(to routes: inout Routes) {
-        addNotificationPolicy(to: &routes)
-        addNotificationRequests(to: &routes)
-        onPolled(&routes, "/api/v1/notifications", needs: "read:notifications") { call, user in
-            let numbers = await microblog.notifications.numbers(of: user.name)
+    func add(to routes: inout APIRoutes) {
+        routes.onPolled("/api/v1/notifications", needs: "read:notifications") { [self] call, user in
+            let numbers = await notifications.numbers(of: user.name)
             let selection = try selection(call)
-            let found = try await microblog.notifications.notifications(
+            let found = try await notifications.notifications(
                 of: user, only: selection, numbers.ids(try call.parameters.page(default: 40, maximum: 80)))
             let (oldest, newest) = (found.last?.notification.id, found.first?.notification.id)
             return call.respond(
@@ -21,30 +28,30 @@ extension MastodonAPI {
                 oldest: oldest.map(numbers.number), newest: newest.map(numbers.number),
                 hasOlder: try await hasNotifications(before: oldest, of: user, selection))
         }
-        on(&routes, .get, "/api/v1/notifications/unread_count", needs: "read:notifications") { call, user in
-            let count = try await microblog.notifications.shownUnreadNotifications(
+        routes.on(.get, "/api/v1/notifications/unread_count", needs: "read:notifications") { [self] call, user in
+            let count = try await notifications.shownUnreadNotifications(
                 of: user, only: try selection(call), upTo: Self.countLimit(call))
             return call.respond(["count": .count(count)])
         }
-        on(&routes, .get, "/api/v1/notifications/:id", needs: "read:notifications") { call, user in
-            let numbers = await microblog.notifications.numbers(of: user.name)
+        routes.on(.get, "/api/v1/notifications/:id", needs: "read:notifications") { [self] call, user in
+            let numbers = await notifications.numbers(of: user.name)
             guard let id = numbers.id(of: try call.id().rawValue),
-                let found = try await microblog.notifications.notice(near: id, for: user.reader)
+                let found = try await notifications.notice(near: id, for: user.reader)
             else {
                 throw APIError.noRecord
             }
             return call.respond(call.entities.notification(found, numbers, fallback(call)))
         }
         for version in ["v1", "v2"] {
-            on(&routes, .post, "/api/\(version)/notifications/clear", needs: "write:notifications") { call, user in
-                try await microblog.notifications.clearNotifications(of: user)
+            routes.on(.post, "/api/\(version)/notifications/clear", needs: "write:notifications") { [self] call, user in
+                try await notifications.clearNotifications(of: user)
                 return call.respond([:])
             }
         }
-        on(&routes, .post, "/api/v1/notifications/:id/dismiss", needs: "write:notifications") { call, user in
-            let numbers = await microblog.notifications.numbers(of: user.name)
+        routes.on(.post, "/api/v1/notifications/:id/dismiss", needs: "write:notifications") { [self] call, user in
+            let numbers = await notifications.numbers(of: user.name)
             if let id = numbers.id(of: try call.id().rawValue) {
-                try await microblog.notifications.dismissNotification(id, of: user)
+                try await notifications.dismissNotification(id, of: user)
             }
             return call.respond([:])
         }
@@ -56,7 +63,7 @@ extension MastodonAPI {
     ) async throws -> Bool {
         guard let id else { return false }
         let page = StatusPage(limit: 1, maxID: id.tuple)
-        return try await !microblog.notifications.notifications(of: user, only: selection, page).isEmpty
+        return try await !notifications.notifications(of: user, only: selection, page).isEmpty
     }
 
     private static func countLimit(_ call: Call) -> Int {
@@ -70,7 +77,7 @@ extension MastodonAPI {
             (wanted.isEmpty || wanted.contains($0.apiName)) && !unwanted.contains($0.apiName)
         }
         // If the account does not exist, use the empty name, which nobody has.
-        selection.from = try call.parameters.id("account_id").map { microblog.accounts.account($0)?.name ?? "" }
+        selection.from = try call.parameters.id("account_id").map { accounts.account($0)?.name ?? "" }
         // Apps show a request by asking for the notifications from its account.
         selection.includingFiltered = call.parameters.flag("include_filtered") || selection.from != nil
         return selection
@@ -78,17 +85,17 @@ extension MastodonAPI {
 
     // MARK: - Groups
 
-    private func addNotificationGroups(to routes: inout Routes) {
-        onPolled(&routes, "/api/v2/notifications", needs: "read:notifications") { call, user in
+    private func addNotificationGroups(to routes: inout APIRoutes) {
+        routes.onPolled("/api/v2/notifications", needs: "read:notifications") { [self] call, user in
             let accounts = call.parameters["expand_accounts"] ?? "full"
             guard ["full", "partial_avatars"].contains(accounts) else {
                 throw APIError(
                     .unprocessableContent, "invalid",
                     "'expand_accounts' is full or partial_avatars, and not '\(accounts.prefix(32))'")
             }
-            let numbers = await microblog.notifications.numbers(of: user.name)
+            let numbers = await notifications.numbers(of: user.name)
             let selection = try selection(call)
-            let found = try await microblog.notifications.notificationGroups(
+            let found = try await notifications.notificationGroups(
                 of: user, only: selection, together: Self.grouped(call),
                 numbers.ids(try call.parameters.page(default: 40, maximum: 80)))
             return call.respond(
@@ -96,32 +103,32 @@ extension MastodonAPI {
                 oldest: found.oldest.map(numbers.number), newest: found.newest.map(numbers.number),
                 hasOlder: try await hasNotifications(before: found.oldest, of: user, selection))
         }
-        on(&routes, .get, "/api/v2/notifications/unread_count", needs: "read:notifications") { call, user in
-            let count = try await microblog.notifications.shownUnreadNotifications(
+        routes.on(.get, "/api/v2/notifications/unread_count", needs: "read:notifications") { [self] call, user in
+            let count = try await notifications.shownUnreadNotifications(
                 of: user, only: try selection(call), together: Self.grouped(call),
                 upTo: Self.countLimit(call))
             return call.respond(["count": .count(count)])
         }
-        on(&routes, .get, "/api/v2/notifications/:key", needs: "read:notifications") { call, user in
+        routes.on(.get, "/api/v2/notifications/:key", needs: "read:notifications") { [self] call, user in
             let (key, numbers) = await groupKey(call, user)
-            guard let group = try await microblog.notifications.notificationGroup(key, of: user) else {
+            guard let group = try await notifications.notificationGroup(key, of: user) else {
                 throw APIError.noRecord
             }
             return call.respond(call.entities.notificationGroups([group], numbers, fallback(call)))
         }
-        on(&routes, .get, "/api/v2/notifications/:key/accounts", needs: "read:notifications") { call, user in
-            let accounts = microblog.notifications.accounts(ofGroup: await groupKey(call, user).key, of: user)
+        routes.on(.get, "/api/v2/notifications/:key/accounts", needs: "read:notifications") { [self] call, user in
+            let accounts = notifications.accounts(ofGroup: await groupKey(call, user).key, of: user)
             return call.respond(.array(accounts.map(call.entities.account)))
         }
-        on(&routes, .post, "/api/v2/notifications/:key/dismiss", needs: "write:notifications") { call, user in
-            try await microblog.notifications.dismissNotifications(ofGroup: await groupKey(call, user).key, of: user)
+        routes.on(.post, "/api/v2/notifications/:key/dismiss", needs: "write:notifications") { [self] call, user in
+            try await notifications.dismissNotifications(ofGroup: await groupKey(call, user).key, of: user)
             return call.respond([:])
         }
     }
 
     /// Reads the key of a group from the path.
     private func groupKey(_ call: Call, _ user: SignedInUser) async -> (key: String, numbers: NotificationNumbers) {
-        let numbers = await microblog.notifications.numbers(of: user.name)
+        let numbers = await notifications.numbers(of: user.name)
         return (numbers.key(ofGroup: call.context.parameter("key")), numbers)
     }
 

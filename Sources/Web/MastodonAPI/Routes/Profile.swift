@@ -7,34 +7,46 @@ import TupleJSON
 import TupleSpace
 
 /// A user's own profile and preferences.
-extension MastodonAPI {
-    func addProfile(to routes: inout Routes) {
-        on(&routes, .get, "/api/v1/accounts/verify_credentials", needs: "profile") { call, user in
+final class ProfileRoutes: APIArea {
+    private let accounts: AccountService
+    private let pictures: PictureService
+    private let pushTokens: PushTokens
+    private let limits: RequestLimits
+
+    init(accounts: AccountService, pictures: PictureService, pushTokens: PushTokens, limits: RequestLimits) {
+        self.accounts = accounts
+        self.pictures = pictures
+        self.pushTokens = pushTokens
+        self.limits = limits
+    }
+
+    func add(to routes: inout APIRoutes) {
+        routes.on(.get, "/api/v1/accounts/verify_credentials", needs: "profile") { [self] call, user in
             // Apps ask this whenever they start.
-            await PushTokens(microblog: microblog).learn(call.context.applicationToken, of: user)
+            await pushTokens.learn(call.context.applicationToken, of: user)
             return call.respond(call.entities.ownAccount(user.account))
         }
-        onUpload(&routes, .patch, "/api/v1/accounts/update_credentials", needs: "write:accounts") { call, user in
+        routes.onUpload(.patch, "/api/v1/accounts/update_credentials", needs: "write:accounts") { [self] call, user in
             call.respond(call.entities.ownAccount(try await updateProfile(call, user)))
         }
         // The same as the two above, in the form of Mastodon 4.6.
-        on(&routes, .get, "/api/v1/profile", needs: "profile") { call, user in
+        routes.on(.get, "/api/v1/profile", needs: "profile") { call, user in
             call.respond(call.entities.profile(user.account))
         }
-        onUpload(&routes, .patch, "/api/v1/profile", needs: "write:accounts") { call, user in
+        routes.onUpload(.patch, "/api/v1/profile", needs: "write:accounts") { [self] call, user in
             call.respond(call.entities.profile(try await updateProfile(call, user)))
         }
-        let pictures: [(String, any WritableKeyPath<Profile, TupleID?> & Sendable)] = [
+        let places: [(String, any WritableKeyPath<Profile, TupleID?> & Sendable)] = [
             ("avatar", \.avatar), ("header", \.header),
         ]
-        for (name, path) in pictures {
-            on(&routes, .delete, "/api/v1/profile/\(name)", needs: "write:accounts") { call, user in
+        for (name, path) in places {
+            routes.on(.delete, "/api/v1/profile/\(name)", needs: "write:accounts") { [self] call, user in
                 var profile = user.account.profile
                 profile[keyPath: path] = nil
-                return call.respond(call.entities.ownAccount(try await microblog.accounts.update(profile, of: user)))
+                return call.respond(call.entities.ownAccount(try await accounts.update(profile, of: user)))
             }
         }
-        on(&routes, .get, "/api/v1/preferences", needs: "read:accounts") { call, user in
+        routes.on(.get, "/api/v1/preferences", needs: "read:accounts") { call, user in
             call.respond(call.entities.preferences(call.entities.preferences(of: user.name)))
         }
     }
@@ -45,7 +57,7 @@ extension MastodonAPI {
             throw APIError.invalid("there are no previews of articles here that could name their author")
         }
         // Check everything before the first change.
-        let former = microblog.accounts.preferences(of: user.name)
+        let former = accounts.preferences(of: user.name)
         var preferences = try former.changed(by: parameters)
         // Apps save all that they read, also the language that stands in for none.
         if former.language == nil, preferences.language == call.entities.preferences(of: user.name).language {
@@ -57,12 +69,12 @@ extension MastodonAPI {
             profile.displayName = ""
         }
         profile = try profile.checked()
-        try await microblog.pictures.addPictures(parameters, to: &profile, as: user, limits)
-        try await microblog.accounts.set(preferences, as: user)
+        try await pictures.addPictures(parameters, to: &profile, as: user, limits)
+        try await accounts.set(preferences, as: user)
         guard profile != user.account.profile else {
-            microblog.accounts.verifyLinks(of: user.account)
+            accounts.verifyLinks(of: user.account)
             return user.account
         }
-        return try await microblog.accounts.update(profile, of: user)
+        return try await accounts.update(profile, of: user)
     }
 }

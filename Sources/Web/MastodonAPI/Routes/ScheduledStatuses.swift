@@ -5,39 +5,50 @@ import Microblog
 import TupleJSON
 import TupleSpace
 
-extension MastodonAPI {
-    func addScheduledStatuses(to routes: inout Routes) {
+/// Posts that wait for their time. `StatusRoutes` creates them.
+final class ScheduledStatusRoutes: APIArea {
+    private let posts: PostService
+    private let view: BlogView
+
+    init(posts: PostService, view: BlogView) {
+        self.posts = posts
+        self.view = view
+    }
+
+    func add(to routes: inout APIRoutes) {
         let path = "/api/v1/scheduled_statuses"
-        on(&routes, .get, path, needs: "read:statuses") { call, user in
-            let found = microblog.posts.scheduledPosts(try call.parameters.page(), of: user).withinResponseLimits
+        routes.on(.get, path, needs: "read:statuses") { [self] call, user in
+            let found = posts.scheduledPosts(try call.parameters.page(), of: user).withinResponseLimits
             let oldest = found.last?.id
-            let older = oldest.map { microblog.posts.scheduledPosts(StatusPage(limit: 1, maxID: $0), of: user) }
+            let older = oldest.map { posts.scheduledPosts(StatusPage(limit: 1, maxID: $0), of: user) }
             return call.respond(
                 found.map { call.entities.scheduled($0, of: user.account) }, oldest: oldest,
                 newest: found.first?.id, hasOlder: !(older ?? []).isEmpty)
         }
-        on(&routes, .get, "\(path)/:id", needs: "read:statuses") { call, user in
+        routes.on(.get, "\(path)/:id", needs: "read:statuses") { [self] call, user in
             call.respond(
-                call.entities.scheduled(try microblog.posts.scheduledPost(try call.id(), of: user), of: user.account))
+                call.entities.scheduled(try posts.scheduledPost(try call.id(), of: user), of: user.account))
         }
-        on(&routes, .put, "\(path)/:id", needs: "write:statuses") { call, user in
-            guard let time = try await laterTime(call.parameters) else {
+        routes.on(.put, "\(path)/:id", needs: "write:statuses") { [self] call, user in
+            guard let time = try await call.parameters.scheduledTime(view) else {
                 throw APIError.invalid("'scheduled_at' is a time in the future")
             }
             return call.respond(
                 call.entities.scheduled(
-                    try await microblog.posts.reschedule(try call.id(), to: time, as: user), of: user.account))
+                    try await posts.reschedule(try call.id(), to: time, as: user), of: user.account))
         }
-        on(&routes, .delete, "\(path)/:id", needs: "write:statuses") { call, user in
-            try await microblog.posts.cancel(scheduled: try call.id(), as: user)
+        routes.on(.delete, "\(path)/:id", needs: "write:statuses") { [self] call, user in
+            try await posts.cancel(scheduled: try call.id(), as: user)
             return call.respond([:])
         }
     }
+}
 
+extension Parameters {
     /// The time at which the post will be published; nil if none is given, or if it has passed.
     /// Swift 6.3.1 crashes in release builds if it inlines this function into a route.
-    @inline(never) func laterTime(_ parameters: Parameters) async throws -> WallTime? {
-        guard let time = try parameters.time("scheduled_at") else { return nil }
-        return try await time > microblog.view.clusterTime() ? time : nil
+    @inline(never) func scheduledTime(_ view: BlogView) async throws -> WallTime? {
+        guard let time = try self.time("scheduled_at") else { return nil }
+        return try await time > view.clusterTime() ? time : nil
     }
 }

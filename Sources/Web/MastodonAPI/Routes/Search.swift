@@ -5,46 +5,55 @@ import Microblog
 import TupleJSON
 import TupleSpace
 
-/// Trends, the directory, suggestions and search. `Finding.swift` resolves addresses.
-extension MastodonAPI {
-    func addSearch(to routes: inout Routes) {
-        on(&routes, .get, "/api/v1/trends/statuses") { call in
+/// Trends, the directory, and suggestions of people to follow.
+final class TrendRoutes: APIArea {
+    private let timelines: TimelineService
+    private let relationships: RelationshipService
+    private let previews: PreviewService
+
+    init(timelines: TimelineService, relationships: RelationshipService, previews: PreviewService) {
+        self.timelines = timelines
+        self.relationships = relationships
+        self.previews = previews
+    }
+
+    func add(to routes: inout APIRoutes) {
+        routes.on(.get, "/api/v1/trends/statuses") { [self] call in
             let (limit, offset) = (try call.parameters.page().limit, call.offset)
-            let statuses = try await microblog.timelines.popular(limit: limit + 1, offset: offset, for: call.reader)
+            let statuses = try await timelines.popular(limit: limit + 1, offset: offset, for: call.reader)
             return call.respond(statuses.map(call.entities.status), limit: limit)
         }
         // `trends` is the path before Mastodon 3.5.
         for path in ["trends", "trends/tags"] {
-            on(&routes, .get, "/api/v1/\(path)") { call in
+            routes.on(.get, "/api/v1/\(path)") { [self] call in
                 let limit = call.parameters.limit(default: 10, maximum: 20)
-                let topics = microblog.timelines.popularTopics(
+                let topics = timelines.popularTopics(
                     limit: limit + 1, offset: call.offset, for: call.reader)
                 return call.respond(topics.map { call.entities.tag($0) }, limit: limit)
             }
         }
-        on(&routes, .get, "/api/v1/trends/links") { call in
+        routes.on(.get, "/api/v1/trends/links") { [self] call in
             let limit = call.parameters.limit(default: 10, maximum: 20)
-            let pages = microblog.previews.trending(limit: limit + 1, offset: call.offset, for: call.reader)
+            let pages = previews.trending(limit: limit + 1, offset: call.offset, for: call.reader)
             return call.respond(pages.map(call.entities.trending), limit: limit)
         }
-        on(&routes, .get, "/api/v1/directory") { call in
+        routes.on(.get, "/api/v1/directory") { [self] call in
             let name = call.parameters["order"] ?? ""
             guard let order = DirectoryOrder(rawValue: name.isEmpty ? "active" : name) else {
                 throw APIError.invalid("'order' is active or new, and not '\(name.prefix(32))'")
             }
             let limit = try call.parameters.page(default: 40, maximum: 80).limit
-            let found = microblog.timelines.directory(order, limit: limit, offset: call.offset, for: call.reader)
+            let found = timelines.directory(order, limit: limit, offset: call.offset, for: call.reader)
             return call.respond(.array(found.map(call.entities.account)))
         }
         addSuggestions(to: &routes)
-        addQueries(to: &routes)
     }
 
-    private func addSuggestions(to routes: inout Routes) {
-        on(&routes, .get, "/api/v1/suggestions", needs: "read:accounts") { call, user in
+    private func addSuggestions(to routes: inout APIRoutes) {
+        routes.on(.get, "/api/v1/suggestions", needs: "read:accounts") { [self] call, user in
             call.respond(.array(try suggestions(call, user).map { call.entities.account($0.account) }))
         }
-        on(&routes, .get, "/api/v2/suggestions", needs: "read:accounts") { call, user in
+        routes.on(.get, "/api/v2/suggestions", needs: "read:accounts") { [self] call, user in
             call.respond(
                 .array(
                     try suggestions(call, user).map { account, reason in
@@ -57,12 +66,12 @@ extension MastodonAPI {
                         ]
                     }))
         }
-        on(&routes, .delete, "/api/v1/suggestions/:id", needs: "read:accounts") { call, user in
+        routes.on(.delete, "/api/v1/suggestions/:id", needs: "read:accounts") { [self] call, user in
             // An unknown account was no suggestion, so there is nothing to remove.
             guard let account = try? call.account() else { return call.respond([:]) }
-            var followOptions = microblog.relationships.followOptions(of: user.name, about: account.name)
+            var followOptions = relationships.followOptions(of: user.name, about: account.name)
             followOptions.isNotSuggested = true
-            try await microblog.relationships.setFollowOptions(followOptions, about: account.name, as: user)
+            try await relationships.setFollowOptions(followOptions, about: account.name, as: user)
             return call.respond([:])
         }
     }
@@ -70,29 +79,42 @@ extension MastodonAPI {
     private func suggestions(
         _ call: Call, _ user: SignedInUser
     ) throws -> [(account: Account, reason: SuggestionReason)] {
-        try microblog.timelines.suggestions(for: user.name, limit: call.parameters.page(default: 40, maximum: 80).limit)
+        try timelines.suggestions(for: user.name, limit: call.parameters.page(default: 40, maximum: 80).limit)
+    }
+}
+
+/// Searches for people, posts and hashtags.
+final class SearchRoutes: APIArea {
+    private let accounts: AccountService
+    private let timelines: TimelineService
+    private let clock: BlogClock
+    private let resolver: AddressResolver
+
+    init(accounts: AccountService, timelines: TimelineService, clock: BlogClock, resolver: AddressResolver) {
+        self.accounts = accounts
+        self.timelines = timelines
+        self.clock = clock
+        self.resolver = resolver
     }
 
-    // MARK: - Search
-
-    private func addQueries(to routes: inout Routes) {
-        on(&routes, .get, "/api/v2/search") { call in
+    func add(to routes: inout APIRoutes) {
+        routes.on(.get, "/api/v2/search") { [self] call in
             try await search(call) { call.entities.tag($0) }
         }
         // The search before Mastodon 3, for signed-in users. It returns hashtags as plain words.
-        on(&routes, .get, "/api/v1/search", needs: "read:search") { call, _ in
+        routes.on(.get, "/api/v1/search", needs: "read:search") { [self] call, _ in
             try await search(call) { .string($0.name) }
         }
-        on(&routes, .get, "/api/v1/accounts/search", needs: "read:accounts") { call, _ in
+        routes.on(.get, "/api/v1/accounts/search", needs: "read:accounts") { [self] call, _ in
             let (text, limit) = (call.parameters["q"] ?? "", try call.parameters.page(default: 40, maximum: 80).limit)
-            let found = call.wantsStrangers ? try await find(text, call, "read:accounts") : nil
+            let found = call.wantsStrangers ? try await resolver.find(text, call, "read:accounts") : nil
             return call.respond(.array(accounts(found, like: text, limit, call).map(call.entities.account)))
         }
-        on(&routes, .get, "/api/v1/accounts/lookup") { call in
+        routes.on(.get, "/api/v1/accounts/lookup") { [self] call in
             let text = try call.parameters.required("acct")
             let name = call.context.origin.localName(text) ?? AccountName(text).plain
-            var account = microblog.accounts.account(handle: name)
-            if account == nil { account = try await find(text, call, "read:accounts")?.accounts.first }
+            var account = accounts.account(handle: name)
+            if account == nil { account = try await resolver.find(text, call, "read:accounts")?.accounts.first }
             guard let account else { throw APIError.noRecord }
             return call.respond(call.entities.account(account))
         }
@@ -104,10 +126,10 @@ extension MastodonAPI {
             throw APIError.invalid("'type' is accounts, statuses or hashtags, and not '\(type.prefix(32))'")
         }
         let text = String(try call.parameters.required("q").prefix(500)).trimmed
-        var results = Results()
+        var results = SearchResults()
         if let address = PagePath.target(ofCopied: text, origin: call.context.origin) {
-            results = try await resolve(address, call)
-        } else if call.wantsStrangers, type != "hashtags", let found = try await find(text, call, "read:search") {
+            results = try await resolver.resolve(address, call)
+        } else if call.wantsStrangers, type != "hashtags", let found = try await resolver.find(text, call, "read:search") {
             results = found
             if found.isEmpty {
                 results.accounts = accounts(found, like: text, try call.parameters.page(default: 20).limit, call)
@@ -123,25 +145,25 @@ extension MastodonAPI {
         ])
     }
 
-    private func search(_ text: String, _ type: String, _ call: Call) async throws -> Results {
+    private func search(_ text: String, _ type: String, _ call: Call) async throws -> SearchResults {
         let (limit, offset, parameters) = (try call.parameters.page(default: 20).limit, call.offset, call.parameters)
-        var results = Results()
+        var results = SearchResults()
         if ["", "accounts"].contains(type) { results.accounts = accounts(like: text, limit, call) }
         if ["", "hashtags"].contains(type) {
-            results.topics = microblog.timelines.topics(
-                like: text, limit: limit, offset: offset, for: call.reader, now: microblog.clock.now)
+            results.topics = timelines.topics(
+                like: text, limit: limit, offset: offset, for: call.reader, now: clock.now)
         }
         if ["", "statuses"].contains(type) {
-            let query = PostQuery(text, microblog.clock, localName: call.context.origin.localName)
+            let query = PostQuery(text, clock, localName: call.context.origin.localName)
             var author: AccountName?
             if let id = try parameters.id("account_id") {
                 // An unknown account has written nothing.
-                guard let account = microblog.accounts.account(id) else { return results }
+                guard let account = accounts.account(id) else { return results }
                 author = account.name
             }
             let page = try parameters.page()
             let bounds = (below: page.maxID, above: (page.minID ?? page.sinceID))
-            results.statuses = try await microblog.timelines.search(
+            results.statuses = try await timelines.search(
                 query, by: author, within: bounds, limit: limit, offset: offset, for: call.reader
             ).statuses
             if results.isEmpty, offset == 0, bounds == (nil, nil), let mistake = query.mistakes.first?.mistake {
@@ -153,7 +175,7 @@ extension MastodonAPI {
 
     /// The accounts for a search that may have asked another instance.
     /// - Parameter found: what that instance has; nil if it was not asked.
-    private func accounts(_ found: Results?, like text: String, _ limit: Int, _ call: Call) -> [Account] {
+    private func accounts(_ found: SearchResults?, like text: String, _ limit: Int, _ call: Call) -> [Account] {
         if let accounts = found?.accounts, !accounts.isEmpty { return accounts }
         // While somebody types a name, it leads nowhere yet, but people whom this server knows may match it. If an app wants only one account, it will take
         // it for the person with exactly this name.
@@ -164,14 +186,14 @@ extension MastodonAPI {
     private func accounts(like text: String, _ limit: Int, _ call: Call) -> [Account] {
         let name = call.context.origin.localName(text) ?? AccountName(text).plain
         // Apps look people up by name to take back a block, too.
-        let found = microblog.timelines.accounts(
+        let found = timelines.accounts(
             like: name.text, isFollowed: call.parameters.flag("following"), withBlocked: true,
             limit: limit + call.offset, for: call.reader)
         return Array(found.dropFirst(call.offset))
     }
 }
 
-extension MastodonAPI.Call {
+extension Call {
     /// Whether a search may ask other instances. Everybody whom the user follows is known here.
     fileprivate var wantsStrangers: Bool { parameters.flag("resolve") && !parameters.flag("following") }
 }

@@ -5,10 +5,23 @@ import HTTPMessages
 import Microblog
 import TupleJSON
 
-/// Lets people sign up in an app, which can then act for them. Mastodon asks for an email address. This server needs none, and stores none.
-extension MastodonAPI {
-    func addSignUp(to routes: inout Routes) {
-        on(&routes, .post, "/api/v1/accounts") { call in
+/// Lets people sign up in an app, which can then act for them. Mastodon asks for an email address. This server needs
+/// none, and stores none.
+final class SignUpRoutes: APIArea {
+    private let accounts: AccountService
+    private let sessions: SessionService
+    private let clock: BlogClock
+    private let passwords: PasswordGuard
+
+    init(accounts: AccountService, sessions: SessionService, clock: BlogClock, passwords: PasswordGuard) {
+        self.accounts = accounts
+        self.sessions = sessions
+        self.clock = clock
+        self.passwords = passwords
+    }
+
+    func add(to routes: inout APIRoutes) {
+        routes.on(.post, "/api/v1/accounts") { [self] call in
             guard let application = call.context.application else {
                 throw APIError.unauthorized("unauthorized", "This method requires an application's own token")
             }
@@ -21,7 +34,7 @@ extension MastodonAPI {
             guard problems.isEmpty else { throw Self.refusal(problems) }
             do {
                 let invitation = call.parameters["invite_code"] ?? ""
-                if try await microblog.accounts.needsApproval(invitation: invitation) {
+                if try await accounts.needsApproval(invitation: invitation) {
                     let applicant = Applicant(name: name, reason: call.parameters.text("reason") ?? "")
                     guard applicant.reason.count <= BlogLimits.signUpReasonLength else {
                         let text = "a reason has at most \(BlogLimits.signUpReasonLength) characters"
@@ -29,16 +42,16 @@ extension MastodonAPI {
                     }
                     let token = try await passwords.apply(
                         applicant, password: password, in: (application.name, application.scopes), call.context)
-                    return granted(token ?? "", application.scopes)
+                    return .granted(token ?? "", application.scopes, clock)
                 }
                 let signedIn = try await passwords.signUp(as: name, isInvited: !invitation.isEmpty, call.context) {
-                    _ = try await microblog.accounts.signUp(name: name, password: password, invitation: invitation)
+                    _ = try await accounts.signUp(name: name, password: password, invitation: invitation)
                 } then: {
-                    try await microblog.sessions.signIn(
+                    try await sessions.signIn(
                         name: name, password: password, application: application.name, as: .application,
                         scopes: application.scopes)
                 }
-                return granted(signedIn.secret, application.scopes)
+                return .granted(signedIn.secret, application.scopes, clock)
             } catch let problem as BlogError where problem.kind == .conflict {
                 throw Self.refusal([Problem("username", "ERR_TAKEN", problem.description)])
             } catch let problem as BlogError where problem.kind == .invalid {

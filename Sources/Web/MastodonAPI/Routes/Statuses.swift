@@ -6,46 +6,63 @@ import Sodium
 import TupleJSON
 import TupleSpace
 
-extension MastodonAPI {
-    func addStatuses(to routes: inout Routes) {
-        on(&routes, .post, "/api/v1/statuses", needs: "write:statuses") { call, user in
-            let (draft, key) = (try await draft(call, user), Self.key(call, user))
-            if let time = try await laterTime(call.parameters) {
-                let later = try await microblog.posts.schedule(draft, at: time, as: user, key: key)
+/// Publishes, shows, edits, deletes and marks single posts.
+final class StatusRoutes: APIArea {
+    private let accounts: AccountService
+    private let posts: PostService
+    private let timelines: TimelineService
+    private let view: BlogView
+    private let drafts: DraftReader
+
+    init(
+        accounts: AccountService, posts: PostService, timelines: TimelineService, view: BlogView, drafts: DraftReader
+    ) {
+        self.accounts = accounts
+        self.posts = posts
+        self.timelines = timelines
+        self.view = view
+        self.drafts = drafts
+    }
+
+    func add(to routes: inout APIRoutes) {
+        routes.on(.post, "/api/v1/statuses", needs: "write:statuses") { [self] call, user in
+            let (draft, key) = (try await drafts.draft(call, user), DraftReader.key(call, user))
+            if let time = try await call.parameters.scheduledTime(view) {
+                let later = try await posts.schedule(draft, at: time, as: user, key: key)
                 return call.respond(call.entities.scheduled(later, of: user.account))
             }
-            return call.respond(call.entities.status(try await microblog.posts.publish(draft, as: user, key: key)))
+            return call.respond(call.entities.status(try await posts.publish(draft, as: user, key: key)))
         }
-        onCached(&routes, "/api/v1/statuses/:id") { call in
-            call.respond(call.entities.status(try await microblog.timelines.status(try call.id(), for: call.reader)))
+        routes.onCached("/api/v1/statuses/:id") { [self] call in
+            call.respond(call.entities.status(try await timelines.status(try call.id(), for: call.reader)))
         }
-        on(&routes, .get, "/api/v1/statuses") { call in
+        routes.on(.get, "/api/v1/statuses") { [self] call in
             let ids = call.parameters.all("id").prefix(40).compactMap { TupleID($0) }
             return call.respond(
-                .array(try await microblog.timelines.statuses(Array(ids), for: call.reader).map(call.entities.status)))
+                .array(try await timelines.statuses(Array(ids), for: call.reader).map(call.entities.status)))
         }
-        on(&routes, .put, "/api/v1/statuses/:id", needs: "write:statuses") { call, user in
+        routes.on(.put, "/api/v1/statuses/:id", needs: "write:statuses") { [self] call, user in
             call.respond(call.entities.status(try await edit(try call.id(), call, user)))
         }
-        on(&routes, .delete, "/api/v1/statuses/:id", needs: "write:statuses", costs: .delete) { call, user in
+        routes.on(.delete, "/api/v1/statuses/:id", needs: "write:statuses", costs: .delete) { [self] call, user in
             let id = try call.id()
-            let status = try await microblog.timelines.status(id, for: user.reader)
+            let status = try await timelines.status(id, for: user.reader)
             if case .boost = status.content {
                 guard status.account.name == user.name else { throw BlogError.noPost }
-                try await microblog.posts.mark(status.original.id, .boost, false, as: user)
+                try await posts.mark(status.original.id, .boost, false, as: user)
             } else {
                 if status.account.name == user.name {
-                    try await microblog.posts.expectRedraft(of: status.original.post, by: user)
+                    try await posts.expectRedraft(of: status.original.post, by: user)
                 }
-                _ = try await microblog.posts.delete(id, as: user)
+                _ = try await posts.delete(id, as: user)
             }
             // Return the deleted post with its source, for editing it anew. Its pictures are now only for their owner, and their addresses have a
             // key.
             return call.respond(
                 call.entities.status(status).adding(["text": .string(status.original.post.sourceForApps)]))
         }
-        on(&routes, .get, "/api/v1/statuses/:id/source", needs: "read:statuses") { call, user in
-            let status = try await microblog.timelines.status(try call.id(), for: user.reader)
+        routes.on(.get, "/api/v1/statuses/:id/source", needs: "read:statuses") { [self] call, user in
+            let status = try await timelines.status(try call.id(), for: user.reader)
             let post = status.original.post
             return call.respond([
                 "id": .string(status.id.description), "text": .string(post.sourceForApps),
@@ -53,10 +70,10 @@ extension MastodonAPI {
                 "content_type": post.details.isMarkdown ? "text/markdown" : "text/plain",
             ])
         }
-        on(&routes, .get, "/api/v1/statuses/:id/history") { call in
+        routes.on(.get, "/api/v1/statuses/:id/history") { [self] call in
             let id = try call.id()
-            let (_, author, post) = try await microblog.timelines.status(id, for: call.reader).original
-            let versions = try await microblog.timelines.history(of: id, for: call.reader)
+            let (_, author, post) = try await timelines.status(id, for: call.reader).original
+            let versions = try await timelines.history(of: id, for: call.reader)
             let quote: JSON = post.quote == nil ? [:] : ["quote": call.entities.quote(post.quote)]
             return call.respond(
                 .array(
@@ -67,12 +84,12 @@ extension MastodonAPI {
                     }))
         }
         // Since Mastodon 2.6, the card is part of the post itself.
-        on(&routes, .get, "/api/v1/statuses/:id/card") { call in
-            let status = try await microblog.timelines.status(try call.id(), for: call.reader)
+        routes.on(.get, "/api/v1/statuses/:id/card") { [self] call in
+            let status = try await timelines.status(try call.id(), for: call.reader)
             return call.respond(status.original.post.card.map(call.entities.card) ?? [:])
         }
-        on(&routes, .post, "/api/v1/statuses/:id/translate", needs: "read:statuses") { call, user in
-            _ = try await microblog.timelines.status(try call.id(), for: user.reader)
+        routes.on(.post, "/api/v1/statuses/:id/translate", needs: "read:statuses") { [self] call, user in
+            _ = try await timelines.status(try call.id(), for: user.reader)
             throw APIError(.unprocessableContent, "unsupported", "This server translates no posts")
         }
         let marks: [(String, String, Mark, Bool)] = [
@@ -81,26 +98,26 @@ extension MastodonAPI {
             ("bookmark", "write:bookmarks", .bookmark, true), ("unbookmark", "write:bookmarks", .bookmark, false),
         ]
         for (path, scope, mark, isSet) in marks {
-            on(&routes, .post, "/api/v1/statuses/:id/\(path)", needs: scope) { call, user in
+            routes.on(.post, "/api/v1/statuses/:id/\(path)", needs: scope) { [self] call, user in
                 if mark == .boost, isSet { try checkBoost(call, by: user) }
-                if !isSet, let hidden = try await microblog.posts.unmark(hidden: try call.id(), mark, as: user) {
+                if !isSet, let hidden = try await posts.unmark(hidden: try call.id(), mark, as: user) {
                     return call.respond(call.entities.status(hidden))
                 }
-                let id = try await microblog.timelines.status(try call.id(), for: user.reader).original.id
-                let boost = try await microblog.posts.mark(id, mark, isSet, as: user)
+                let id = try await timelines.status(try call.id(), for: user.reader).original.id
+                let boost = try await posts.mark(id, mark, isSet, as: user)
                 return call.respond(
                     call.entities.status(
-                        try await microblog.timelines.status(
+                        try await timelines.status(
                             boost.flatMap { mark == .boost ? $0 : nil } ?? id, for: user.reader))
                 )
             }
         }
         for (path, mark) in [("favourited_by", Mark.favourite), ("reblogged_by", .boost)] {
-            on(&routes, .get, "/api/v1/statuses/:id/\(path)") { call in
-                let status = try await microblog.timelines.status(try call.id(), for: call.reader)
+            routes.on(.get, "/api/v1/statuses/:id/\(path)") { [self] call in
+                let status = try await timelines.status(try call.id(), for: call.reader)
                 let page = try call.parameters.page(default: 40, maximum: 80)
-                return accounts(
-                    call, microblog.timelines.accounts(who: mark, status.original.id, page, for: call.reader))
+                return call.respond(
+                    accounts: timelines.accounts(who: mark, status.original.id, page, for: call.reader))
             }
         }
     }
@@ -109,21 +126,21 @@ extension MastodonAPI {
     private func edit(_ id: TupleID, _ call: Call, _ user: SignedInUser) async throws -> Status {
         let parameters = call.parameters
         let message = call.context.origin.withLocalNames(parameters.text("status") ?? "")
-        let old = try await microblog.timelines.status(id, for: user.reader).original.post.details
-        guard old.isMembersOnly || Self.isLocalOnly(parameters) != true else {
+        let old = try await timelines.status(id, for: user.reader).original.post.details
+        guard old.isMembersOnly || DraftReader.isLocalOnly(parameters) != true else {
             throw APIError.invalid("an edit cannot make a post 'local_only'. Delete it, and post it again")
         }
-        var details = try await details(call, user, replacing: old)
+        var details = try await drafts.details(call, user, replacing: old)
         let shownLanguage = old.language ?? PostDetails.language(of: message) ?? PostLanguages.fallback
         // Many clients send neither a language nor a format, so keep the old ones.
         if details.language == nil || parameters["language"] == shownLanguage { details.language = old.language }
         if parameters["content_type"] == nil { details.isMarkdown = old.isMarkdown }
         // Every post with a warning is shown as sensitive.
         if details.isSensitive, !details.warning.isEmpty, !old.warning.isEmpty { details.isSensitive = old.isSensitive }
-        let policy = try Self.quotePolicy(parameters)
-        try await microblog.posts.edit(id, message, details, as: user)
-        if let policy { try await microblog.posts.setQuotePolicy(policy, of: id, as: user) }
-        return try await microblog.timelines.status(id, for: user.reader)
+        let policy = try parameters.quotePolicy()
+        try await posts.edit(id, message, details, as: user)
+        if let policy { try await posts.setQuotePolicy(policy, of: id, as: user) }
+        return try await timelines.status(id, for: user.reader)
     }
 
     /// Refuses a boost that only some people may see, because boosts are public here.
@@ -133,7 +150,7 @@ extension MastodonAPI {
                 throw APIError.invalid("boosts are always public here, so none can be '\(readers.prefix(32))'")
             }
         } else {
-            let usual = microblog.accounts.preferences(of: user.name).visibility
+            let usual = accounts.preferences(of: user.name).visibility
             guard !usual.isClosed else {
                 throw APIError.invalid(
                     "everybody can see a boost here, and you post as '\(usual.rawValue)' by default. "
@@ -141,10 +158,25 @@ extension MastodonAPI {
             }
         }
     }
+}
 
-    private func draft(_ call: Call, _ user: SignedInUser) async throws -> Draft {
+/// Reads a new or edited post from a request, and fills in the user's defaults.
+final class DraftReader: Sendable {
+    private let accounts: AccountService
+    private let posts: PostService
+    private let pictures: PictureService
+    private let clock: BlogClock
+
+    init(accounts: AccountService, posts: PostService, pictures: PictureService, clock: BlogClock) {
+        self.accounts = accounts
+        self.posts = posts
+        self.pictures = pictures
+        self.clock = clock
+    }
+
+    func draft(_ call: Call, _ user: SignedInUser) async throws -> Draft {
         let parameters = call.parameters
-        let preferences = microblog.accounts.preferences(of: user.name)
+        let preferences = accounts.preferences(of: user.name)
         var draft = Draft(
             message: call.context.origin.withLocalNames(parameters.text("status") ?? ""), topic: parameters["topic"],
             answers: try parameters.id("in_reply_to_id"))
@@ -158,13 +190,13 @@ extension MastodonAPI {
             }
             draft.visibility = visibility
         } else {
-            draft.visibility = try await microblog.posts.defaultVisibility(answering: draft.answers, as: user)
+            draft.visibility = try await posts.defaultVisibility(answering: draft.answers, as: user)
         }
-        draft.quotePolicy = try Self.quotePolicy(parameters) ?? preferences.quotePolicy
+        draft.quotePolicy = try parameters.quotePolicy() ?? preferences.quotePolicy
         draft.quoted = try await quoted(call, by: user)
         draft.details = try await details(call, user)
-        draft.details.isMembersOnly = Self.isLocalOnly(parameters) ?? microblog.posts.isForMembersByDefault(draft)
-        if Self.isLocalOnly(parameters) == nil, try await microblog.posts.mayBeRedraft(draft, by: user) {
+        draft.details.isMembersOnly = Self.isLocalOnly(parameters) ?? posts.isForMembersByDefault(draft)
+        if Self.isLocalOnly(parameters) == nil, try await posts.mayBeRedraft(draft, by: user) {
             draft.details.isMembersOnly = true
         }
         try checkMentions(of: draft, call)
@@ -184,17 +216,17 @@ extension MastodonAPI {
     private func checkMentions(of draft: Draft, _ call: Call) throws {
         guard !call.parameters.all("allowed_mentions").isEmpty else { return }
         let allowed = call.accounts("allowed_mentions", upTo: .max).map(\.name)
-        let others = Set(microblog.posts.mentioned(in: draft.message, draft.details)).subtracting(allowed).sorted()
+        let others = Set(posts.mentioned(in: draft.message, draft.details)).subtracting(allowed).sorted()
         guard let other = others.first else { return }
         let refusal: JSON = [
             "error": .string("Validation failed: the post mentions @\(other), who is not in 'allowed_mentions'"),
             "unexpected_accounts": .array(
-                others.compactMap { microblog.accounts.account(named: $0) }.map(call.entities.account)),
+                others.compactMap { accounts.account(named: $0) }.map(call.entities.account)),
         ]
         throw ResponseInstead(.json(refusal, status: .unprocessableContent))
     }
 
-    private func details(_ call: Call, _ user: SignedInUser, replacing old: PostDetails? = nil) async throws
+    func details(_ call: Call, _ user: SignedInUser, replacing old: PostDetails? = nil) async throws
         -> PostDetails
     {
         var details = PostDetails()
@@ -205,25 +237,25 @@ extension MastodonAPI {
         details.isMarkdown = try Self.isMarkdown(call.parameters)
         details.replyPolicy = try Self.replyPolicy(call.parameters)
         details.application = user.session.kind == .application ? user.session.application : nil
-        let pictures = call.parameters.objects("media_attributes") ?? []
+        let attributes = call.parameters.objects("media_attributes") ?? []
         let named = try call.parameters.ids("media_ids")
         // A client that only describes pictures keeps them.
-        let ids = named.isEmpty ? pictures.compactMap { $0["id"].flatMap(TupleID.init) } : named
-        for picture in pictures {
+        let ids = named.isEmpty ? attributes.compactMap { $0["id"].flatMap(TupleID.init) } : named
+        for picture in attributes {
             guard let id = picture["id"].flatMap(TupleID.init), ids.contains(id) else { continue }
             if let description = picture["description"].map(Parameters.untrimmedText) {
-                _ = try await microblog.pictures.describe(id, description, as: user)
+                _ = try await pictures.describe(id, description, as: user)
             }
             if let focus = picture["focus"], !focus.isEmpty {
-                try await microblog.pictures.focus(id, on: try PictureFocus(focus), as: user)
+                try await pictures.focus(id, on: try PictureFocus(focus), as: user)
             }
         }
-        if !ids.isEmpty { details.images = try await microblog.pictures.images(ids, of: user) }
+        if !ids.isEmpty { details.images = try await pictures.images(ids, of: user) }
         return details
     }
 
     /// Reads GoToSocial's `local_only`, or its older opposite `federated`. Nil if the app does not say.
-    private static func isLocalOnly(_ parameters: Parameters) -> Bool? {
+    static func isLocalOnly(_ parameters: Parameters) -> Bool? {
         func flag(_ name: String) -> Bool? { parameters[name].flatMap { $0.isEmpty ? nil : Parameters.isTrue($0) } }
         return flag("local_only") ?? flag("federated").map { !$0 }
     }
@@ -252,7 +284,7 @@ extension MastodonAPI {
     }
 
     /// Makes a repeated request with the same key return the same response, so that nothing is posted twice.
-    private static func key(_ call: Call, _ user: SignedInUser) -> IdempotencyKey? {
+    static func key(_ call: Call, _ user: SignedInUser) -> IdempotencyKey? {
         guard let key = call.context.request.headers[.idempotencyKey], (1...200).contains(key.utf8.count) else {
             return nil
         }
@@ -269,5 +301,37 @@ extension MastodonAPI {
         let readers = isLocalOnly(call.parameters) == true ? ["local_only"] : []
         let text = (sent + more + readers).map { "\($0.utf8.count):\($0)" }.joined()
         return IdempotencyKey(key: "api-\(key)", digest: SHA256.hash(text))
+    }
+
+    /// The post that a new one quotes.
+    private func quoted(_ call: Call, by user: SignedInUser) async throws -> QuotedAddress? {
+        guard let id = try call.parameters.id("quoted_status_id") else { return nil }
+        return call.context.origin.address(ofQuoted: try await posts.quotable(id, by: user))
+    }
+
+    /// An app that edits a post sends the remaining time of its poll. An end that differs by fewer seconds than this is the same end.
+    private static let sameEndSeconds = 30.0
+
+    /// Reads the poll from the parameters of a post, or returns nil if there is none.
+    /// - Parameter former: the poll of the post that is edited.
+    private func poll(_ parameters: Parameters, replacing former: Poll?) throws -> Poll? {
+        let options = parameters.all("poll[options]").map(Parameters.line)
+        guard options.contains(where: { !$0.isEmpty }) else { return nil }
+        guard let seconds = try parameters.number("poll[expires_in]") else {
+            throw APIError(
+                .unprocessableContent, "invalid", "'poll[expires_in]' is missing: for how many seconds the poll is open"
+            )
+        }
+        let (isMultiple, now) = (parameters.flag("poll[multiple]"), clock.now)
+        let same = former.flatMap {
+            $0.options == options.filter { !$0.isEmpty } && $0.isMultiple == isMultiple ? $0 : nil
+        }
+        // No response says whether the totals are hidden, so an app cannot send that again.
+        let hidesTotals = parameters["poll[hide_totals]"].map(Parameters.isTrue) ?? same?.hidesTotals ?? false
+        if var poll = same, abs((Double(poll.end.milliseconds) - Double(now.milliseconds)) / 1_000 - Double(seconds)) < Self.sameEndSeconds {
+            poll.hidesTotals = hidesTotals
+            return poll
+        }
+        return try Poll(options: options, isMultiple: isMultiple, hidesTotals: hidesTotals, lasting: seconds, from: now)
     }
 }

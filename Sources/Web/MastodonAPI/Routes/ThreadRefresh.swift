@@ -53,23 +53,34 @@ struct ThreadRefresh: Equatable {
     }
 }
 
-extension MastodonAPI {
-    func addThreads(to routes: inout Routes) {
-        onCached(&routes, "/api/v1/statuses/:id/context") { call in
+/// The posts above and below a post.
+final class ThreadRoutes: APIArea {
+    private let timelines: TimelineService
+    private let federation: FederationService
+    private let clock: BlogClock
+
+    init(timelines: TimelineService, federation: FederationService, clock: BlogClock) {
+        self.timelines = timelines
+        self.federation = federation
+        self.clock = clock
+    }
+
+    func add(to routes: inout APIRoutes) {
+        routes.onCached("/api/v1/statuses/:id/context") { [self] call in
             let id = try call.id()
             let isComplete = await completeThread(around: id, call)
             let (above, below) = try await context(of: id, call)
-            let refresh = ThreadRefresh(of: id, known: above.count + below.count, begin: microblog.clock.now)
+            let refresh = ThreadRefresh(of: id, known: above.count + below.count, begin: clock.now)
             return call.respond(
                 [
                     "ancestors": .array(above.map(call.entities.status)),
                     "descendants": .array(below.map(call.entities.status)),
                 ], isComplete ? [:] : refresh.header)
         }
-        on(&routes, .get, "/api/v1_alpha/async_refreshes/:id", needs: "read:statuses") { call, _ in
+        routes.on(.get, "/api/v1_alpha/async_refreshes/:id", needs: "read:statuses") { [self] call, _ in
             guard let refresh = ThreadRefresh(call.context.parameter("id")) else { throw APIError.noRecord }
             let (above, below) = try await context(of: refresh.post, call)
-            return call.respond(refresh.answer(count: above.count + below.count, now: microblog.clock.now))
+            return call.respond(refresh.answer(count: above.count + below.count, now: clock.now))
         }
     }
 
@@ -78,15 +89,15 @@ extension MastodonAPI {
 
     private func context(of id: TupleID, _ call: Call) async throws -> (ancestors: [Status], descendants: [Status]) {
         let limit = call.user == nil ? Self.longestThreadForAll : Self.longestThread
-        return try await microblog.timelines.context(of: id, for: call.reader, upTo: limit)
+        return try await timelines.context(of: id, for: call.reader, upTo: limit)
     }
 
     /// Fetches posts of the thread that are missing here.
     /// - Returns: false if some of them may come later.
     private func completeThread(around id: TupleID, _ call: Call) async -> Bool {
-        guard let user = call.user, call.reader != nil, microblog.federation.setting != nil else { return true }
+        guard let user = call.user, call.reader != nil, federation.setting != nil else { return true }
         let start = ContinuousClock.now
-        await microblog.federation.completeThread(around: id, for: user)
+        await federation.completeThread(around: id, for: user)
         return start.duration(to: .now) < ThreadRefresh.quick
     }
 }

@@ -5,79 +5,82 @@ import Microblog
 import TupleJSON
 import TupleSpace
 
-extension MastodonAPI {
-    func addTimelines(to routes: inout Routes) {
-        // Apps ask for this list more often than for anything else. It is short, and each token has a rate limit, so the shared threads can make it.
-        on(&routes, .get, "/api/v1/timelines/home", needs: "read:statuses", by: .shared) { call, user in
-            try await caching(for: user, call) { try await list($0, .homeInApps, of: user) }
-        }
-        onCached(&routes, "/api/v1/timelines/public") { call in
+/// Timelines, favourites, bookmarks and followed hashtags.
+final class TimelineRoutes: APIArea {
+    private let timelines: TimelineService
+    private let relationships: RelationshipService
+    private let previews: PreviewService
+    private let clock: BlogClock
+    private let pager: TimelinePager
+    private let cache: CallCache
 
-            try await list(call, .some(try call.conditions))
+    init(
+        timelines: TimelineService, relationships: RelationshipService, previews: PreviewService, clock: BlogClock,
+        pager: TimelinePager, cache: CallCache
+    ) {
+        self.timelines = timelines
+        self.relationships = relationships
+        self.previews = previews
+        self.clock = clock
+        self.pager = pager
+        self.cache = cache
+    }
+
+    func add(to routes: inout APIRoutes) {
+        // Apps ask for this list more often than for anything else. It is short, and each token has a rate limit, so the shared threads can make it.
+        routes.on(.get, "/api/v1/timelines/home", needs: "read:statuses", by: .shared) { [self] call, user in
+            try await cache.response(for: user, call) { try await pager.list($0, .homeInApps, of: user) }
         }
-        onCached(&routes, "/api/v1/timelines/tag/:tag") { call in
-            try await list(call, .some(try call.conditions, topic: call.context.parameter("tag")))
+        routes.onCached("/api/v1/timelines/public") { [self] call in
+            try await pager.list(call, .some(try call.conditions))
         }
-        on(&routes, .get, "/api/v1/timelines/link") { call in
-            let posts = PostSelection.some(microblog.previews.posts(linkingTo: call.parameters["url"] ?? ""))
+        routes.onCached("/api/v1/timelines/tag/:tag") { [self] call in
+            try await pager.list(call, .some(try call.conditions, topic: call.context.parameter("tag")))
+        }
+        routes.on(.get, "/api/v1/timelines/link") { [self] call in
+            let posts = PostSelection.some(previews.posts(linkingTo: call.parameters["url"] ?? ""))
             // A page of which only hidden posts know must look like one that nobody knows.
-            guard try microblog.timelines.hasPosts(in: posts, for: call.reader) else { throw APIError.noRecord }
-            return try await list(call, posts)
+            guard try timelines.hasPosts(in: posts, for: call.reader) else { throw APIError.noRecord }
+            return try await pager.list(call, posts)
         }
-        on(&routes, .get, "/api/v1/favourites", needs: "read:favourites") { call, user in
-            try await list(call, .favourites, of: user)
+        routes.on(.get, "/api/v1/favourites", needs: "read:favourites") { [self] call, user in
+            try await pager.list(call, .favourites, of: user)
         }
-        on(&routes, .get, "/api/v1/bookmarks", needs: "read:bookmarks") { call, user in
-            try await list(call, .bookmarks, of: user)
+        routes.on(.get, "/api/v1/bookmarks", needs: "read:bookmarks") { [self] call, user in
+            try await pager.list(call, .bookmarks, of: user)
         }
         addTags(to: &routes)
     }
 
-    /// - Parameter owner: the owner of a personal list, which some applications may read although they may not read posts for the user. Nil for other lists.
-    func list(_ call: Call, _ selection: PostSelection, of owner: SignedInUser? = nil) async throws -> Response {
-        // Mastodon does not have this parameter. The list then contains everything that was posted at any server before the request.
-        if call.parameters["consistency"] == "linearizable" { try await microblog.view.catchUp(.linearizable) }
-        let (wanted, reader) = (try call.parameters.page(), owner?.reader ?? call.reader)
-        let page = try await microblog.timelines.statuses(selection, wanted, for: reader)
-        let hasOlder =
-            if wanted.minID != nil, let oldest = page.oldest {
-                try microblog.timelines.hasPosts(in: selection, before: oldest, for: reader)
-            } else {
-                page.hasMore
-            }
-        return call.respond(
-            page.statuses.map(call.entities.status), oldest: page.oldest, newest: page.newest, hasOlder: hasOlder)
-    }
-
     // MARK: - Topics
 
-    private func addTags(to routes: inout Routes) {
-        on(&routes, .get, "/api/v1/followed_tags", needs: "read:follows") { call, user in
+    private func addTags(to routes: inout APIRoutes) {
+        routes.on(.get, "/api/v1/followed_tags", needs: "read:follows") { [self] call, user in
             call.respond(
                 .array(
-                    microblog.timelines.topics(followedBy: user.name, now: microblog.clock.now).map {
+                    timelines.topics(followedBy: user.name, now: clock.now).map {
                         call.entities.tag($0, isFollowed: true)
                     }))
         }
-        on(&routes, .get, "/api/v1/tags/:name") { call in
-            let (topic, isFollowed) = microblog.timelines.topic(
-                call.context.parameter("name"), for: call.reader, now: microblog.clock.now)
+        routes.on(.get, "/api/v1/tags/:name") { [self] call in
+            let (topic, isFollowed) = timelines.topic(
+                call.context.parameter("name"), for: call.reader, now: clock.now)
             return call.respond(call.entities.tag(topic, isFollowed: isFollowed))
         }
         for (path, isSet) in [("follow", true), ("unfollow", false)] {
-            on(&routes, .post, "/api/v1/tags/:name/\(path)", needs: "write:follows") { call, user in
+            routes.on(.post, "/api/v1/tags/:name/\(path)", needs: "write:follows") { [self] call, user in
                 let name = call.context.parameter("name")
-                try await microblog.relationships.follow(topic: name, isSet, as: user)
+                try await relationships.follow(topic: name, isSet, as: user)
                 return call.respond(
                     call.entities.tag(
-                        microblog.timelines.topic(name, for: user.reader, now: microblog.clock.now).summary,
+                        timelines.topic(name, for: user.reader, now: clock.now).summary,
                         isFollowed: isSet))
             }
         }
     }
 }
 
-extension MastodonAPI.Call {
+extension Call {
     /// The maximum number of hashtags in each of the three parameters. Mastodon has the same limit.
     private static let topics = 4
 

@@ -5,10 +5,29 @@ import Microblog
 import StarlingCollections
 
 /// Sends news as it happens, by server-sent events or by WebSocket.
-extension MastodonAPI {
-    func addStreaming(to routes: inout Routes) {
-        routes.on(.get, "/api/v1/streaming/health", .discovery, by: .shared) { _ in .text("OK") }
-        on(&routes, .get, "/api/v1/streaming", by: .shared) { call in
+final class StreamingRoutes: APIArea {
+    private let sessions: SessionService
+    private let relationships: RelationshipService
+    private let access: AccessService
+    private let streams: MastodonStreams
+    private let openRequests: OpenRequests
+    private let heartbeat: Duration
+
+    init(
+        sessions: SessionService, relationships: RelationshipService, access: AccessService, streams: MastodonStreams,
+        openRequests: OpenRequests, heartbeat: Duration
+    ) {
+        self.sessions = sessions
+        self.relationships = relationships
+        self.access = access
+        self.streams = streams
+        self.openRequests = openRequests
+        self.heartbeat = heartbeat
+    }
+
+    func add(to routes: inout APIRoutes) {
+        routes.table.on(.get, "/api/v1/streaming/health", .discovery, by: .shared) { _ in .text("OK") }
+        routes.on(.get, "/api/v1/streaming", by: .shared) { [self] call in
             guard call.context.asksForWebSocket else {
                 throw APIError(
                     .badRequest, "malformed", "Unknown channel requested: connect by WebSocket, or to streaming/user")
@@ -19,12 +38,12 @@ extension MastodonAPI {
             "user", "user/notification", "public", "public/local", "public/remote", "hashtag", "hashtag/local",
             "list", "direct",
         ] {
-            on(&routes, .get, "/api/v1/streaming/\(path)", by: .shared) { call in
+            routes.on(.get, "/api/v1/streaming/\(path)", by: .shared) { [self] call in
                 let onlyMedia = path.hasPrefix("public") && call.parameters.flag("only_media")
                 let name = path.replacing("/", with: ":") + (onlyMedia ? ":media" : "")
                 if call.context.asksForWebSocket { return try await webSocket(call, name) }
                 return serverSentEvents(
-                    call, try StreamName(name, tag: call.parameters["tag"], list: call.parameters["list"], for: call))
+                    call, try StreamName(name, tag: call.parameters["tag"], list: call.parameters["list"], for: call, relationships))
             }
         }
     }
@@ -34,7 +53,7 @@ extension MastodonAPI {
             status: .ok,
             headers: [.contentType: "text/event-stream", .cacheControl: "no-store", .proxyBuffering: "no"])
         guard call.context.request.method != .head else { return response }
-        response.body = ResponseBody { [microblog, streams, openRequests, heartbeat] writer in
+        response.body = ResponseBody { [self] writer in
             let ticket = try openRequests.enter(.stream, for: call.context.caller.name)
             let outlet = StreamOutlet(connection: call.context.connection)
             // A line for a comment ends with one newline. Two would end an event, which some clients then fail to read.
@@ -48,9 +67,8 @@ extension MastodonAPI {
                 _ = try? await ticket.run(on: call.context.connection) { () async throws -> Void in
                     while true {
                         // Heartbeats show clients and proxies that the stream is open.
-                        try await Task.sleep(for: heartbeat)
-                        if let user = call.user, await !microblog.sessions.isSignedIn(user) { return }
-                        if call.user == nil, microblog.access.isClosed { return }
+                        try await Task.sleep(for: self.heartbeat)
+                        guard await self.mayListen(call) else { return }
                         outlet.send(thump)
                     }
                 }
@@ -65,8 +83,8 @@ extension MastodonAPI {
     /// - Parameter name: the first stream, or nil if the client names its streams later.
     private func webSocket(_ call: Call, _ name: String?) async throws -> Response {
         let ticket = try openRequests.enter(.stream, for: call.context.caller.name)
-        return try call.context.webSocket { [microblog, streams, openRequests, heartbeat] socket in
-            let session = StreamSession(call: call, streams: streams, openRequests: openRequests, socket: socket)
+        return try call.context.webSocket { [self] socket in
+            let session = StreamSession(call: call, streams: streams, relationships: relationships, openRequests: openRequests, socket: socket)
             _ = try? await ticket.run(on: call.context.connection) {
                 await withThrowingTaskGroup(of: Void.self) { group in
                     group.addTask { await session.listen(beginningWith: name) }
@@ -74,18 +92,23 @@ extension MastodonAPI {
                     group.addTask {
                         while true {
                             // Pings are the heartbeats here.
-                            try await Task.sleep(for: heartbeat)
-                            if let user = call.user, await !microblog.sessions.isSignedIn(user) { return }
-                            if call.user == nil, microblog.access.isClosed { return }
+                            try await Task.sleep(for: self.heartbeat)
+                            guard await self.mayListen(call) else { return }
                             socket.ping()
                         }
                     }
                     // The first task that ends also ends the others.
                     _ = try? await group.next()
-                    socket.close(isStopping: openRequests.leadsListenersAway)
+                    socket.close(isStopping: self.openRequests.leadsListenersAway)
                     group.cancelAll()
                 }
             }
         }
+    }
+
+    /// A stream ends when its user signs out. A visitor's ends when the site closes.
+    private func mayListen(_ call: Call) async -> Bool {
+        guard let user = call.user else { return !access.isClosed }
+        return await sessions.isSignedIn(user)
     }
 }

@@ -42,11 +42,27 @@ package final class MastodonStreams: Sendable {
         var moving: Set<TupleID> = []
     }
 
-    private let microblog: Microblog
-    let cache = EntityCache()
+    private let posts: PostService
+    private let timelines: TimelineService
+    private let relationships: RelationshipService
+    private let notifications: NotificationService
+    private let announcements: AnnouncementService
+    private let federation: FederationService
+    private let view: BlogView
+    /// The routes render with these, too, so that both share one cache.
+    let sources: EntitySources
     private let state = Mutex(State())
 
-    package init(microblog: Microblog) { self.microblog = microblog }
+    package init(microblog: Microblog) {
+        posts = microblog.posts
+        timelines = microblog.timelines
+        relationships = microblog.relationships
+        notifications = microblog.notifications
+        announcements = microblog.announcements
+        federation = microblog.federation
+        view = microblog.view
+        sources = EntitySources(microblog: microblog)
+    }
 
     func add(_ listener: Listener, to audience: Audience) -> Place {
         state.withLock { state in
@@ -66,7 +82,7 @@ package final class MastodonStreams: Sendable {
     /// Runs until the task is cancelled.
     package func run() async {
         while !Task.isCancelled {
-            for await changes in microblog.view.changes() {
+            for await changes in view.changes() {
                 for change in changes { await tell(change) }
             }
             guard !Task.isCancelled else { return }
@@ -85,7 +101,7 @@ package final class MastodonStreams: Sendable {
             if hasMoved { return }
             if post.visibility == .direct {
                 await tellConversation(listeners) { name in
-                    try await microblog.timelines.conversation(withLast: post.id, for: name)
+                    try await timelines.conversation(withLast: post.id, for: name)
                 }
             }
         case .changed(let post):
@@ -93,26 +109,26 @@ package final class MastodonStreams: Sendable {
         case .fact(.boost(let name, _, _), let id):
             await tell("update", of: id, by: name, listeners)
         case .removed(let id, let author, let readers):
-            if microblog.notifications.hasMoved(id) {
+            if notifications.hasMoved(id) {
                 state.withLock { _ = $0.moving.insert(id) }
                 return
             }
             // Visitors see no remote posts in timelines.
-            let wasPublic = readers == .everybody && microblog.federation.person(author) == nil
+            let wasPublic = readers == .everybody && federation.person(author) == nil
             // Do not report the deletion to people who could not see the post. The id would tell them when it was written.
             tell(StreamEvent("delete", word: id.description), listeners) { audience in
                 guard audience.stream.hasPosts else { return false }
                 guard let reader = audience.reader else { return wasPublic }
-                return readers.contains(reader.name) && !microblog.notifications.isBlocked(author, reader)
+                return readers.contains(reader.name) && !notifications.isBlocked(author, reader)
             }
         case .fact(.withdrawnQuote(_, let quote, _), _):
             // Apps must no longer show the quoted post, or show it again.
-            guard let author = microblog.timelines.author(of: quote) else { return }
+            guard let author = timelines.author(of: quote) else { return }
             await tell("status.update", of: quote, by: author, listeners)
         // The user has marked the conversation on another device.
         case .fact(.record(let record), _) where record.kind == .conversation:
             await tellConversation(listeners) { name in
-                name == record.by ? try await microblog.timelines.conversation(markedBy: record) : nil
+                name == record.by ? try await timelines.conversation(markedBy: record) : nil
             }
         case .previewed(let posts):
             for (post, author) in posts { await tell("status.update", of: post, by: author, listeners) }
@@ -123,8 +139,8 @@ package final class MastodonStreams: Sendable {
         case .notified(let name, _):
             // There are many notifications, and most of them are for people who follow no stream.
             guard listeners.keys.contains(where: { $0.stream.notified == name }) else { return }
-            for (name, notice) in await microblog.notifications.notices(causedBy: change) {
-                tell(notice, to: name, await microblog.notifications.numbers(of: name), listeners)
+            for (name, notice) in await notifications.notices(causedBy: change) {
+                tell(notice, to: name, await notifications.numbers(of: name), listeners)
             }
         }
     }
@@ -194,14 +210,13 @@ package final class MastodonStreams: Sendable {
     }
 
     private func entities(_ view: View) -> Entities {
-        Entities(
-            microblog: microblog, cache: cache, origin: view.origin, reader: view.reader, knowsBlur: view.knowsBlur)
+        Entities(sources: sources, origin: view.origin, reader: view.reader, knowsBlur: view.knowsBlur)
     }
 
     // MARK: - Announcements
 
     private func tell(announcement id: TupleID, _ listeners: Listeners) {
-        guard let shown = microblog.announcements.find(id) else {
+        guard let shown = announcements.find(id) else {
             return tell(StreamEvent("announcement.delete", word: id.description), listeners, where: \.hasAnnouncements)
         }
         var events: [View: StreamEvent] = [:]
@@ -214,7 +229,7 @@ package final class MastodonStreams: Sendable {
     }
 
     private func tell(reaction record: PersonalRecord, _ listeners: Listeners) {
-        guard let (id, name, count) = microblog.announcements.reaction(changedBy: record) else { return }
+        guard let (id, name, count) = announcements.reaction(changedBy: record) else { return }
         let payload: JSON = ["name": .string(name), "count": .count(count), "announcement_id": .string(id.description)]
         tell(StreamEvent("announcement.reaction", payload), listeners, where: \.hasAnnouncements)
     }
@@ -226,20 +241,20 @@ package final class MastodonStreams: Sendable {
         let wanting = listeners.filter { audience, _ in
             // Apps also show a post in the notification of a mention.
             if name == "status.update", case .user(let user, _) = audience.stream,
-                microblog.timelines.mentions(user, in: id)
+                timelines.mentions(user, in: id)
             {
                 return true
             }
             return isShown(id, by: author, to: audience)
         }
         guard !wanting.isEmpty else { return }
-        var common = try? await microblog.timelines.status(id, for: nil)
+        var common = try? await timelines.status(id, for: nil)
         var events: [View: StreamEvent] = [:]
         for (audience, listeners) in wanting {
-            let own = audience.reader.flatMap { microblog.notifications.hasOwnView(of: id, $0) ? $0 : nil }
+            let own = audience.reader.flatMap { notifications.hasOwnView(of: id, $0) ? $0 : nil }
             var (status, reader) = (own == nil ? common : nil, own)
             if status == nil {
-                status = try? await microblog.timelines.status(id, for: audience.reader)
+                status = try? await timelines.status(id, for: audience.reader)
                 // If the post is a reply, only some readers can see the parent post, so this status is not for
                 // everybody. Members who cannot see the parent of a members-only reply have their own view.
                 let post = status?.original.post
@@ -247,7 +262,7 @@ package final class MastodonStreams: Sendable {
                 if own == nil, isShared { common = status } else { reader = audience.reader }
             }
             guard let status, !status.isHidden(in: audience.stream.place) else { continue }
-            let mayQuote = audience.reader.map { microblog.posts.mayQuote(id, $0.name) } ?? false
+            let mayQuote = audience.reader.map { posts.mayQuote(id, $0.name) } ?? false
             let quotable = status.changed { $0.mayQuote = mayQuote }
             for listener in listeners.values {
                 var view = View(listener, reader: reader)
@@ -261,15 +276,15 @@ package final class MastodonStreams: Sendable {
 
     private func isShown(_ id: TupleID, by author: AccountName, to audience: Audience) -> Bool {
         switch audience.stream {
-        case .user(let name, _): microblog.timelines.isAtHome(id, by: author, for: name)
+        case .user(let name, _): timelines.isAtHome(id, by: author, for: name)
         case .everybody(let origin, let onlyMedia):
-            microblog.timelines.isListed(id, from: origin, for: audience.reader)
-                && !microblog.timelines.isReplyToOther(id)
-                && (!onlyMedia || microblog.notifications.hasPictures(id))
+            timelines.isListed(id, from: origin, for: audience.reader)
+                && !timelines.isReplyToOther(id)
+                && (!onlyMedia || notifications.hasPictures(id))
         case .hashtag(let tag, let origin):
-            microblog.timelines.hasHashtag(tag, id)
-                && microblog.timelines.isListed(id, from: origin, for: audience.reader)
-        case .list(let list, let name): microblog.relationships.isOnList(id, by: author, list: list, of: name)
+            timelines.hasHashtag(tag, id)
+                && timelines.isListed(id, from: origin, for: audience.reader)
+        case .list(let list, let name): relationships.isOnList(id, by: author, list: list, of: name)
         case .notifications, .direct: false
         }
     }

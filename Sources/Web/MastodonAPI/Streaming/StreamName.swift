@@ -18,7 +18,7 @@ enum StreamName: Hashable, Sendable {
     /// - Parameter tag: the hashtag, for streams that need one.
     /// - Parameter list: the id of the list, for streams that need one.
     /// - Throws: an error if the name is wrong, or the caller may not read the stream.
-    init(_ name: String, tag: String?, list: String?, for call: MastodonAPI.Call) throws {
+    init(_ name: String, tag: String?, list: String?, for call: Call, _ relationships: RelationshipService) throws {
         let origin: PostConditions.Origin = name.contains(":local") ? .local : name.contains(":remote") ? .remote : .any
         switch name {
         case "public", "public:local", "public:remote": self = .everybody(origin, onlyMedia: false)
@@ -36,7 +36,7 @@ enum StreamName: Hashable, Sendable {
             let user = try call.user("read:lists")
             // The text is limited, because leading zeros could make it as long as the client likes.
             guard let list, list.utf8.count <= 20, let id = TupleID(list) else { throw APIError.noRecord }
-            self = .list(try call.microblog.relationships.list(id, of: user.name).id, of: user.name)
+            self = .list(try relationships.list(id, of: user.name).id, of: user.name)
         case "user":
             let user = try call.user("read:statuses")
             self = .user(user.name, withNotifications: user.session.scopes.allow("read:notifications"))

@@ -1,14 +1,16 @@
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
+import Microblog
 import StarlingCollections
 import TupleJSON
 
 /// The streams that a WebSocket's client follows. It sends `{"type":"subscribe","stream":"hashtag","tag":"tea"}` and `unsubscribe` as often as it
 /// likes.
 struct StreamSession: Sendable {
-    let call: MastodonAPI.Call
+    let call: Call
     let streams: MastodonStreams
+    private let relationships: RelationshipService
     private let openRequests: OpenRequests
     private let socket: WebSocket
     private let outlet: StreamOutlet
@@ -19,9 +21,10 @@ struct StreamSession: Sendable {
         var ticket: OpenRequests.Ticket?
     }
 
-    init(call: MastodonAPI.Call, streams: MastodonStreams, openRequests: OpenRequests, socket: WebSocket) {
+    init(call: Call, streams: MastodonStreams, relationships: RelationshipService, openRequests: OpenRequests, socket: WebSocket) {
         self.call = call
         self.streams = streams
+        self.relationships = relationships
         self.openRequests = openRequests
         self.socket = socket
         outlet = StreamOutlet(connection: call.context.connection)
@@ -58,7 +61,7 @@ struct StreamSession: Sendable {
         // End the stream before the name is checked, because the list may have been deleted since.
         if !isWanted, let followed = following.removeValue(forKey: label) { return streams.remove(followed.place) }
         do {
-            let stream = try StreamName(name, tag: tag, list: list, for: call)
+            let stream = try StreamName(name, tag: tag, list: list, for: call, relationships)
             guard isWanted, following[label] == nil else { return }
             guard following.count < GatewayLimits.streamsPerSocket else {
                 throw APIError(

@@ -7,45 +7,49 @@ import TupleJSON
 import TupleSpace
 
 /// The accounts that moderators see in apps, and the actions that they can take. Mastodon calls this the admin API.
-extension MastodonAPI {
-    /// A route for moderators.
-    /// - Parameter scope: without `admin:`, such as `read:accounts`. The user's role counts only here: on other routes,
-    ///   apps have the rights of ordinary users.
-    func onModeration(
-        _ routes: inout Routes, _ method: HTTPRequest.Method, _ path: String, needs scope: String,
-        _ answer: @escaping @Sendable (Call, SignedInUser) async throws -> Response
+final class AdminAccountRoutes: APIArea {
+    private let accounts: AccountService
+    private let moderation: ModerationService
+    private let decisions: DecisionService
+    private let spam: SpamService
+    private let site: SiteService
+
+    init(
+        accounts: AccountService, moderation: ModerationService, decisions: DecisionService, spam: SpamService,
+        site: SiteService
     ) {
-        on(&routes, method, "/api/\(path)", needs: "admin:\(scope)") { call, user in
-            guard let moderator = user.moderating(by: "admin:\(scope)") else { throw APIError.notAllowed }
-            return try await answer(call, moderator)
-        }
+        self.accounts = accounts
+        self.moderation = moderation
+        self.decisions = decisions
+        self.spam = spam
+        self.site = site
     }
 
-    func addModeratedAccounts(to routes: inout Routes) {
+    func add(to routes: inout APIRoutes) {
         for version in ["v1", "v2"] {
-            onModeration(&routes, .get, "\(version)/admin/accounts", needs: "read:accounts") { call, _ in
+            routes.onModeration(.get, "\(version)/admin/accounts", needs: "read:accounts") { [self] call, _ in
                 let wanted = try AccountSelection(call.parameters)
                 if let domain = wanted.domain {
-                    let accounts = microblog.spam.remoteAccounts(at: domain).filter {
-                        $0.handle.text.lowercased().hasPrefix(wanted.name.lowercased()) && wanted.contains($0, in: call)
-                            && (!wanted.isPending || microblog.spam.isHeld($0.name))
-                            && (!wanted.isLimited || microblog.decisions.isLimited($0.name))
+                    let remote = spam.remoteAccounts(at: domain).filter {
+                        $0.handle.text.lowercased().hasPrefix(wanted.name.lowercased()) && wanted.contains($0)
+                            && (!wanted.isPending || spam.isHeld($0.name))
+                            && (!wanted.isLimited || decisions.isLimited($0.name))
                     }
-                    return try call.respond(accounts, \.id, call.entities.moderatedAccount)
+                    return try call.respond(remote, \.id, call.entities.moderatedAccount)
                 }
                 if wanted.isPending {
-                    let applicants = try await microblog.accounts.applicants().filter {
-                        $0.name.key.hasPrefix(wanted.name.lowercased()) && wanted.contains($0.account, in: call)
+                    let applicants = try await accounts.applicants().filter {
+                        $0.name.key.hasPrefix(wanted.name.lowercased()) && wanted.contains($0.account)
                     }
                     return try call.respond(Array(applicants.reversed()), \.id, call.entities.pendingAccount)
                 }
-                let people = microblog.accounts.people(like: wanted.name, limit: .max).filter {
-                    wanted.contains($0, in: call) && (!wanted.isLimited || microblog.decisions.isLimited($0.name))
+                let people = accounts.people(like: wanted.name, limit: .max).filter {
+                    wanted.contains($0) && (!wanted.isLimited || decisions.isLimited($0.name))
                 }
                 return try call.respond(people, \.id, call.entities.moderatedAccount)
             }
         }
-        onModeration(&routes, .get, "v1/admin/accounts/:id", needs: "read:accounts") { call, _ in
+        routes.onModeration(.get, "v1/admin/accounts/:id", needs: "read:accounts") { [self] call, _ in
             if let applicant = try await applicant(call) {
                 return call.respond(call.entities.pendingAccount(applicant))
             }
@@ -57,67 +61,67 @@ extension MastodonAPI {
 
     private func applicant(_ call: Call) async throws -> Applicant? {
         let id = try call.id()
-        return try await microblog.accounts.applicants().first { $0.id == id }
+        return try await accounts.applicants().first { $0.id == id }
     }
 
-    private func addApprovals(to routes: inout Routes) {
+    private func addApprovals(to routes: inout APIRoutes) {
         for path in ["approve", "reject"] {
-            onModeration(&routes, .post, "v1/admin/accounts/:id/\(path)", needs: "write:accounts") { call, user in
+            routes.onModeration(.post, "v1/admin/accounts/:id/\(path)", needs: "write:accounts") { [self] call, user in
                 guard let applicant = try await applicant(call) else {
                     let name = try call.account().name
-                    guard microblog.spam.isHeld(name) else { throw APIError.notAllowed }
+                    guard spam.isHeld(name) else { throw APIError.notAllowed }
                     if path == "approve" {
-                        try await microblog.spam.release(name, by: .user(user))
+                        try await spam.release(name, by: .user(user))
                     } else {
-                        try await microblog.decisions.decide(Measure(.suspension), about: name, by: .user(user))
+                        try await decisions.decide(Measure(.suspension), about: name, by: .user(user))
                     }
                     return call.respond(call.entities.moderatedAccount(try call.account()))
                 }
                 guard path == "approve" else {
-                    try await microblog.accounts.reject(applicant, by: .user(user))
+                    try await accounts.reject(applicant, by: .user(user))
                     return call.respond(call.entities.pendingAccount(applicant))
                 }
-                let account = try await microblog.accounts.approve(applicant, by: .user(user))
+                let account = try await accounts.approve(applicant, by: .user(user))
                 return call.respond(call.entities.moderatedAccount(account))
             }
         }
     }
 
-    private func addAccountActions(to routes: inout Routes) {
-        onModeration(&routes, .post, "v1/admin/accounts/:id/action", needs: "write:accounts") { call, user in
+    private func addAccountActions(to routes: inout APIRoutes) {
+        routes.onModeration(.post, "v1/admin/accounts/:id/action", needs: "write:accounts") { [self] call, user in
             try await act(on: try call.account(), call.parameters, as: user)
             return call.respond([:])
         }
         // Suspended people cannot sign in, as those whom Mastodon calls disabled.
         for path in ["unsuspend", "enable"] {
-            onModeration(&routes, .post, "v1/admin/accounts/:id/\(path)", needs: "write:accounts") { call, user in
+            routes.onModeration(.post, "v1/admin/accounts/:id/\(path)", needs: "write:accounts") { [self] call, user in
                 let account = try call.account()
                 guard account.standing == .suspended else {
                     if path == "unsuspend" { throw APIError.notAllowed }
                     return call.respond(call.entities.moderatedAccount(account))
                 }
-                try await microblog.decisions.lift(.suspension, of: account.name, by: .user(user))
+                try await decisions.lift(.suspension, of: account.name, by: .user(user))
                 return call.respond(call.entities.moderatedAccount(try call.account()))
             }
         }
         // No account can be marked as sensitive, so there is nothing to undo.
-        onModeration(&routes, .post, "v1/admin/accounts/:id/unsensitive", needs: "write:accounts") { call, _ in
+        routes.onModeration(.post, "v1/admin/accounts/:id/unsensitive", needs: "write:accounts") { call, _ in
             call.respond(call.entities.moderatedAccount(try call.account()))
         }
-        onModeration(&routes, .post, "v1/admin/accounts/:id/unsilence", needs: "write:accounts") { call, user in
-            try await microblog.decisions.lift(.limit, of: call.account().name, by: .user(user))
+        routes.onModeration(.post, "v1/admin/accounts/:id/unsilence", needs: "write:accounts") { [self] call, user in
+            try await decisions.lift(.limit, of: call.account().name, by: .user(user))
             return call.respond(call.entities.moderatedAccount(try call.account()))
         }
-        onModeration(&routes, .delete, "v1/admin/accounts/:id", needs: "write:accounts") { call, user in
+        routes.onModeration(.delete, "v1/admin/accounts/:id", needs: "write:accounts") { [self] call, user in
             let account = try call.account()
             guard account.standing == .suspended else { throw APIError.notAllowed }
-            let posts = try await microblog.moderation.deletePosts(of: account.name, by: user)
-            let pictures = try await microblog.moderation.deletePictures(of: account.name, by: user)
+            let posts = try await moderation.deletePosts(of: account.name, by: user)
+            let pictures = try await moderation.deletePictures(of: account.name, by: user)
             guard posts.isAll, pictures.isAll else {
                 throw APIError.busy(
                     "\(posts.count) posts are deleted, and there are more: delete the account's data again")
             }
-            try await microblog.moderation.clearProfile(of: account.name, by: user)
+            try await moderation.clearProfile(of: account.name, by: user)
             return call.respond(call.entities.moderatedAccount(account))
         }
     }
@@ -135,15 +139,15 @@ extension MastodonAPI {
         let isDismissal = kind == .warning && measure.text.trimmed.isEmpty && measure.rules.isEmpty
         let id = try parameters.id("report_id")
         if let id {
-            let report = try await microblog.moderation.openReport(id, for: user)
+            let report = try await moderation.openReport(id, for: user)
             if report.name == account.name { measure.reportedPosts = report.posts }
-            if !parameters.has("rule_ids") { measure.rules = microblog.site.current.numbers(of: report.rules) }
+            if !parameters.has("rule_ids") { measure.rules = site.current.numbers(of: report.rules) }
         }
         if !isDismissal {
-            try await microblog.decisions.decide(
+            try await decisions.decide(
                 measure, about: account.name, by: .user(user), resolvingReports: kind.lasts)
         }
-        if let id, !kind.lasts { try await microblog.moderation.resolve(report: id, by: user) }
+        if let id, !kind.lasts { try await moderation.resolve(report: id, by: user) }
     }
 }
 
@@ -182,33 +186,9 @@ private struct AccountSelection {
             || ["disabled", "sensitized"].contains { parameters.flag($0) || status == $0 }
     }
 
-    func contains(_ account: Account, in call: MastodonAPI.Call) -> Bool {
+    func contains(_ account: Account) -> Bool {
         !isNobody && standing.map { $0 == account.standing } ?? true
             && roles?.contains(Entities.id(of: account.role)) ?? true
             && (displayName.isEmpty || Spelling.key(account.profile.displayName).contains(Spelling.key(displayName)))
     }
-}
-
-extension MastodonAPI.Call {
-    /// Responds with a page of a complete list, which is sorted from the newest to the oldest entry. Moderators get
-    /// longer pages.
-    func respond<Item>(_ all: [Item], _ id: (Item) -> TupleID, _ json: (Item) -> JSON) throws -> Response {
-        let page = try self.page(of: all, id)
-        let oldest = page.last.map(id)
-        return respond(
-            page.map(json), oldest: oldest, newest: page.first.map { id($0) },
-            hasOlder: oldest.map { oldest in all.contains { id($0) < oldest } } ?? false)
-    }
-
-    /// The part of a complete list for which a moderator asks.
-    func page<Item>(of all: [Item], _ id: (Item) -> TupleID) throws -> [Item] {
-        let (bounds, limit) = (try parameters.page(), parameters.limit(default: 100, maximum: 200))
-        let within = all.filter { bounds.contains(id($0)) }
-        return Array(bounds.minID == nil ? within.prefix(limit) : within.suffix(limit))
-    }
-}
-
-extension APIError {
-    /// Mastodon's response to people without the right role.
-    static let notAllowed = APIError(.forbidden, "not-allowed", "This action is not allowed")
 }

@@ -6,60 +6,68 @@ import TupleJSON
 import TupleSpace
 
 /// Reports, as moderators handle them in apps.
-extension MastodonAPI {
-    func addModeratedReports(to routes: inout Routes) {
+final class AdminReportRoutes: APIArea {
+    private let accounts: AccountService
+    private let moderation: ModerationService
+
+    init(accounts: AccountService, moderation: ModerationService) {
+        self.accounts = accounts
+        self.moderation = moderation
+    }
+
+    func add(to routes: inout APIRoutes) {
         let path = "v1/admin/reports"
-        onModeration(&routes, .get, path, needs: "read:reports") { call, user in
+        routes.onModeration(.get, path, needs: "read:reports") { [self] call, user in
             let parameters = call.parameters
             let isResolved = parameters.flag("resolved")
-            var reports = try await microblog.moderation.allReports(isResolved: isResolved, for: user)
+            var reports = try await moderation.allReports(isResolved: isResolved, for: user)
             for (name, person) in [("account_id", \Report.reporter), ("target_account_id", \.name)] {
                 guard let id = try parameters.id(name) else { continue }
-                let wanted = microblog.accounts.account(id)?.name
+                let wanted = accounts.account(id)?.name
                 reports.removeAll { $0[keyPath: person] != wanted }
             }
             let shown = try await shown(try call.page(of: reports, \.id), call, areResolved: isResolved)
             return try call.respond(reports, \.id) { shown[$0.id] ?? .null }
         }
-        onModeration(&routes, .get, "\(path)/:id", needs: "read:reports") { call, user in
+        routes.onModeration(.get, "\(path)/:id", needs: "read:reports") { [self] call, user in
             let id = try call.id()
-            if let open = try? await microblog.moderation.openReport(id, for: user) {
+            if let open = try? await moderation.openReport(id, for: user) {
                 return try await show(open, call)
             }
-            let resolved = try await microblog.moderation.allReports(isResolved: true, for: user)
+            let resolved = try await moderation.allReports(isResolved: true, for: user)
             guard let report = resolved.first(where: { $0.id == id }) else { throw APIError.noRecord }
             return try await show(report, call, isResolved: true)
         }
-        onModeration(&routes, .put, "\(path)/:id", needs: "write:reports") { call, user in
+        routes.onModeration(.put, "\(path)/:id", needs: "write:reports") { [self] call, user in
             let id = try call.id()
             let category = call.parameters["category"].flatMap { $0.isEmpty ? nil : $0 }
             let rules = call.parameters.has("rule_ids") ? try CitedRule.numbers(call.parameters.all("rule_ids")) : nil
             return try await show(
-                try await microblog.moderation.classify(report: id, category: category, rules: rules, by: user), call)
+                try await moderation.classify(report: id, category: category, rules: rules, by: user), call)
         }
         for (action, isSet) in [("assign_to_self", true), ("unassign", false)] {
-            onModeration(&routes, .post, "\(path)/:id/\(action)", needs: "write:reports") { call, user in
+            routes.onModeration(.post, "\(path)/:id/\(action)", needs: "write:reports") { [self] call, user in
                 let id = try call.id()
-                try await microblog.moderation.assign(report: id, isSet, by: user)
-                return try await show(try await microblog.moderation.openReport(id, for: user), call)
+                try await moderation.assign(report: id, isSet, by: user)
+                return try await show(try await moderation.openReport(id, for: user), call)
             }
         }
-        onModeration(&routes, .post, "\(path)/:id/resolve", needs: "write:reports") { call, user in
-            let report = try await microblog.moderation.openReport(try call.id(), for: user)
-            try await microblog.moderation.resolve(report: report.id, by: user)
-            let resolved = try await microblog.moderation.allReports(isResolved: true, for: user)
+        routes.onModeration(.post, "\(path)/:id/resolve", needs: "write:reports") { [self] call, user in
+            let report = try await moderation.openReport(try call.id(), for: user)
+            try await moderation.resolve(report: report.id, by: user)
+            let resolved = try await moderation.allReports(isResolved: true, for: user)
             return try await show(resolved.first { $0.id == report.id } ?? report, call, isResolved: true)
         }
-        onModeration(&routes, .post, "\(path)/:id/reopen", needs: "write:reports") { call, user in
+        routes.onModeration(.post, "\(path)/:id/reopen", needs: "write:reports") { [self] call, user in
             let id = try call.id()
-            if let open = try? await microblog.moderation.openReport(id, for: user) {
+            if let open = try? await moderation.openReport(id, for: user) {
                 return try await show(open, call)
             }
-            let resolved = try await microblog.moderation.allReports(isResolved: true, for: user)
+            let resolved = try await moderation.allReports(isResolved: true, for: user)
             guard let former = resolved.first(where: { $0.id == id }) else { throw APIError.noRecord }
-            try await microblog.moderation.reopen(report: id, by: user)
+            try await moderation.reopen(report: id, by: user)
             // While servers of 0.2.0 remain, the report has another id now.
-            let reports = try await microblog.moderation.allReports(isResolved: false, for: user)
+            let reports = try await moderation.allReports(isResolved: false, for: user)
             let report =
                 reports.first { $0.id == id }
                 ?? reports.first { $0.name == former.name && $0.reporter == former.reporter } ?? former
@@ -73,11 +81,11 @@ extension MastodonAPI {
 
     /// The entities of reports that are on one page.
     private func shown(_ reports: [Report], _ call: Call, areResolved: Bool) async throws -> [TupleID: JSON] {
-        let assigned = try await microblog.moderation.assignments()
+        let assigned = try await moderation.assignments()
         var shown: [TupleID: JSON] = [:]
         for report in reports {
-            let posts = report.posts.isEmpty ? [] : try await microblog.moderation.reportedPosts(in: [report])
-            let resolution = areResolved ? try await microblog.moderation.resolution(of: report) : nil
+            let posts = report.posts.isEmpty ? [] : try await moderation.reportedPosts(in: [report])
+            let resolution = areResolved ? try await moderation.resolution(of: report) : nil
             shown[report.id] = call.entities.moderatedReport(
                 report, posts, assignedTo: assigned[report.id], isResolved: areResolved, resolution)
         }

@@ -1,17 +1,21 @@
 import Federation
 import HTTPServer
 import HTTPMessages
-import HexCoding
 import Microblog
 import MicroblogHTTP
-import Sodium
 import TupleJSON
 import TupleSpace
 
 /// Rules for other instances, as admins see and change them in apps. Mastodon has two lists: blocked instances, and
 /// allowed ones.
-extension MastodonAPI {
-    func addModeratedServers(to routes: inout Routes) {
+final class AdminDomainRoutes: APIArea {
+    private let federationAdmin: FederationAdmin
+
+    init(federationAdmin: FederationAdmin) {
+        self.federationAdmin = federationAdmin
+    }
+
+    func add(to routes: inout APIRoutes) {
         add("domain_blocks", to: &routes, isForAllowed: false, Self.blockedServer) { parameters, former in
             var change = RuleChange(try Self.kind(parameters["severity"]) ?? (former == nil ? .limit : nil))
             change.comment = parameters["private_comment"]
@@ -22,17 +26,16 @@ extension MastodonAPI {
             return change
         }
         add("domain_allows", to: &routes, isForAllowed: true, Self.allowedServer) { _, _ in RuleChange(.allow) }
-
     }
 
     /// - Parameter change: makes a change of the parameters. Its second argument is the present rule, if there is one.
     private func add(
-        _ list: String, to routes: inout Routes, isForAllowed: Bool,
+        _ list: String, to routes: inout APIRoutes, isForAllowed: Bool,
         _ json: @escaping @Sendable (StoredRule, Call) -> JSON,
         _ change: @escaping @Sendable (Parameters, HostRule?) throws -> RuleChange
     ) {
         @Sendable func rules() -> [StoredRule] {
-            microblog.federationAdmin.rules(limit: .max).rules.filter {
+            federationAdmin.rules(limit: .max).rules.filter {
                 !$0.rule.host.contains("@") && ($0.rule.kind == .allow) == isForAllowed
             }
         }
@@ -42,16 +45,16 @@ extension MastodonAPI {
             return rule
         }
         let (path, name) = ("v1/admin/\(list)", list)
-        onModeration(&routes, .get, path, needs: "read:\(name)") { call, _ in
+        routes.onModeration(.get, path, needs: "read:\(name)") { call, _ in
             try call.respond(rules().sorted { $0.id > $1.id }, \.id) { json($0, call) }
         }
-        onModeration(&routes, .get, "\(path)/:id", needs: "read:\(name)") { call, _ in
+        routes.onModeration(.get, "\(path)/:id", needs: "read:\(name)") { call, _ in
             call.respond(json(try rule(call), call))
         }
-        onModeration(&routes, .post, path, needs: "write:\(name)") { call, user in
+        routes.onModeration(.post, path, needs: "write:\(name)") { [self] call, user in
             let domain = try call.parameters.required("domain")
             let wanted = try change(call.parameters, nil)
-            if let existing = try await microblog.federationAdmin.rule(inTheWayOf: wanted, for: domain),
+            if let existing = try await federationAdmin.rule(inTheWayOf: wanted, for: domain),
                 [.block, .limit].contains(existing.rule.kind)
             {
                 let refusal: JSON = [
@@ -60,18 +63,18 @@ extension MastodonAPI {
                 ]
                 throw ResponseInstead(.json(refusal, status: .unprocessableContent))
             }
-            let new = try await microblog.federationAdmin.change(domain, wanted, by: .user(user))
+            let new = try await federationAdmin.change(domain, wanted, by: .user(user))
             return call.respond(json(new, call))
         }
-        onModeration(&routes, .delete, "\(path)/:id", needs: "write:\(name)") { call, user in
+        routes.onModeration(.delete, "\(path)/:id", needs: "write:\(name)") { [self] call, user in
             let former = try rule(call)
-            try await microblog.federationAdmin.removeRule(for: former.rule.host, by: user)
+            try await federationAdmin.removeRule(for: former.rule.host, by: user)
             return call.respond(isForAllowed ? json(former, call) : [:])
         }
         guard !isForAllowed else { return }
-        onModeration(&routes, .put, "\(path)/:id", needs: "write:\(name)") { call, user in
+        routes.onModeration(.put, "\(path)/:id", needs: "write:\(name)") { [self] call, user in
             let former = try rule(call).rule
-            let new = try await microblog.federationAdmin.change(
+            let new = try await federationAdmin.change(
                 former.host, try change(call.parameters, former), by: .user(user))
             return call.respond(json(new, call))
         }
@@ -87,20 +90,12 @@ extension MastodonAPI {
         }
     }
 
-    static func severity(_ kind: HostRule.Kind) -> String {
-        switch kind {
-        case .block: "suspend"
-        case .limit: "silence"
-        case .accept, .allow: "noop"
-        }
-    }
-
     private static func blockedServer(_ stored: StoredRule, _ call: Call) -> JSON {
         let rule = stored.rule
         return [
             "id": .string(stored.id.description), "domain": .string(rule.host),
-            "digest": .string(digest(of: rule.host)), "created_at": .string(call.entities.time(stored.id)),
-            "severity": .string(severity(rule.kind)), "reject_media": .bool(rule.refusesPictures),
+            "digest": .string(rule.hostDigest), "created_at": .string(call.entities.time(stored.id)),
+            "severity": .string(rule.severity), "reject_media": .bool(rule.refusesPictures),
             "reject_reports": .bool(rule.refusesReports), "private_comment": .string(rule.comment),
             "public_comment": .string(rule.publicComment), "obfuscate": .bool(rule.isObfuscated),
         ]
@@ -111,22 +106,5 @@ extension MastodonAPI {
             "id": .string(stored.id.description), "domain": .string(stored.rule.host),
             "created_at": .string(call.entities.time(stored.id)),
         ]
-    }
-
-    static func digest(of host: String) -> String {
-        Hex.encode(SHA256.hash(host))
-    }
-
-    /// The blocked and limited instances as everybody may see them; nil if the admins keep them to themselves.
-    var publishedServers: JSON? {
-        microblog.federationAdmin.publishedRules.map { rules in
-            .array(
-                rules.map { rule in
-                    [
-                        "domain": .string(rule.publicHost), "digest": .string(Self.digest(of: rule.host)),
-                        "severity": .string(Self.severity(rule.kind)), "comment": .string(rule.publicComment),
-                    ]
-                })
-        }
     }
 }

@@ -1,3 +1,4 @@
+import CVersion
 import HTTPServer
 import HTTPMessages
 import Microblog
@@ -7,24 +8,31 @@ import TupleSpace
 import WebBasics
 
 /// The rest of Mastodon's API for moderators: figures, and blocklists.
-extension MastodonAPI {
-    func addModeratedSite(to routes: inout Routes) {
-        addModeratedServers(to: &routes)
+final class AdminSiteRoutes: APIArea {
+    private let accounts: AccountService
+    private let clock: BlogClock
+
+    init(accounts: AccountService, clock: BlogClock) {
+        self.accounts = accounts
+        self.clock = clock
+    }
+
+    func add(to routes: inout APIRoutes) {
         // Sign-up asks for no e-mail address. So there is nothing to block, and nobody can add anything.
         for list in ["email_domain_blocks", "canonical_email_blocks", "ip_blocks"] {
-            onModeration(&routes, .get, "v1/admin/\(list)", needs: "read:\(list)") { call, _ in call.respond([]) }
-            onModeration(&routes, .post, "v1/admin/\(list)", needs: "write:\(list)") { _, _ in
+            routes.onModeration(.get, "v1/admin/\(list)", needs: "read:\(list)") { call, _ in call.respond([]) }
+            routes.onModeration(.post, "v1/admin/\(list)", needs: "write:\(list)") { _, _ in
                 throw APIError.invalid("this server has no such list. Suspend accounts instead")
             }
         }
-        onModeration(&routes, .post, "v1/admin/measures", needs: "read") { call, _ in
+        routes.onModeration(.post, "v1/admin/measures", needs: "read") { [self] call, _ in
             call.respond(.array(try call.parameters.all("keys").compactMap { try measure($0, call.parameters) }))
         }
-        onModeration(&routes, .post, "v1/admin/dimensions", needs: "read") { call, _ in
+        routes.onModeration(.post, "v1/admin/dimensions", needs: "read") { call, _ in
             call.respond(.array(call.parameters.all("keys").compactMap(Self.dimension)))
         }
         // How many people come back is not counted.
-        onModeration(&routes, .post, "v1/admin/retention", needs: "read") { call, _ in call.respond([]) }
+        routes.onModeration(.post, "v1/admin/retention", needs: "read") { call, _ in call.respond([]) }
     }
 
     /// A figure for each day from `start_at` to `end_at`. Only new accounts are counted by day.
@@ -34,8 +42,8 @@ extension MastodonAPI {
             end.since(start).wholeDays < 366
         else { return nil }
         var counts: [UInt64: Int] = [:]
-        for account in microblog.accounts.people(like: "", limit: .max) {
-            counts[microblog.clock.time(of: account.id).dayNumber, default: 0] += 1
+        for account in accounts.people(like: "", limit: .max) {
+            counts[clock.time(of: account.id).dayNumber, default: 0] += 1
         }
         func total(_ days: ClosedRange<UInt64>) -> Int { days.reduce(0) { $0 + counts[$1, default: 0] } }
         let (days, length) = (start.dayNumber...end.dayNumber, end.since(start).wholeDays + 1)
@@ -59,8 +67,8 @@ extension MastodonAPI {
             "key": .string(key),
             "data": [
                 [
-                    "key": "starling", "human_key": "Starling", "value": .string(release),
-                    "human_value": .string(release),
+                    "key": "starling", "human_key": "Starling", "value": .string(STARLING_VERSION),
+                    "human_value": .string(STARLING_VERSION),
                 ]
             ],
         ]
