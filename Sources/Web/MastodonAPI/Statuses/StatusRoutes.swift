@@ -1,0 +1,160 @@
+import HTTPServer
+import MicroblogHTTP
+import HTTPMessages
+import Microblog
+import TupleJSON
+import TupleSpace
+
+/// Publishes, shows, edits, deletes and marks single posts.
+final class StatusRoutes: APIArea {
+    private let accounts: AccountService
+    private let posts: PostService
+    private let timelines: TimelineService
+    private let view: BlogView
+    private let drafts: DraftReader
+
+    init(
+        accounts: AccountService, posts: PostService, timelines: TimelineService, view: BlogView, drafts: DraftReader
+    ) {
+        self.accounts = accounts
+        self.posts = posts
+        self.timelines = timelines
+        self.view = view
+        self.drafts = drafts
+    }
+
+    func add(to routes: inout APIRoutes) {
+        routes.on(.post, "/api/v1/statuses", needs: "write:statuses") { [self] call, user in
+            let (draft, key) = (try await drafts.draft(call, user), DraftReader.key(call, user))
+            if let time = try await call.parameters.scheduledTime(view) {
+                let later = try await posts.schedule(draft, at: time, as: user, key: key)
+                return call.respond(call.entities.scheduled(later, of: user.account))
+            }
+            return call.respond(call.entities.status(try await posts.publish(draft, as: user, key: key)))
+        }
+        routes.onCached("/api/v1/statuses/:id") { [self] call in
+            call.respond(call.entities.status(try await timelines.status(try call.id(), for: call.reader)))
+        }
+        routes.on(.get, "/api/v1/statuses") { [self] call in
+            let ids = call.parameters.all("id").prefix(40).compactMap { TupleID($0) }
+            return call.respond(
+                .array(try await timelines.statuses(Array(ids), for: call.reader).map(call.entities.status)))
+        }
+        routes.on(.put, "/api/v1/statuses/:id", needs: "write:statuses") { [self] call, user in
+            call.respond(call.entities.status(try await edit(try call.id(), call, user)))
+        }
+        routes.on(.delete, "/api/v1/statuses/:id", needs: "write:statuses", costs: .delete) { [self] call, user in
+            let id = try call.id()
+            let status = try await timelines.status(id, for: user.reader)
+            if case .boost = status.content {
+                guard status.account.name == user.name else { throw BlogError.noPost }
+                try await posts.mark(status.original.id, .boost, false, as: user)
+            } else {
+                if status.account.name == user.name {
+                    try await posts.expectRedraft(of: status.original.post, by: user)
+                }
+                _ = try await posts.delete(id, as: user)
+            }
+            // Return the deleted post with its source, for editing it anew. Its pictures are now only for their owner, and their addresses have a
+            // key.
+            return call.respond(
+                call.entities.status(status).adding(["text": .string(status.original.post.sourceForApps)]))
+        }
+        routes.on(.get, "/api/v1/statuses/:id/source", needs: "read:statuses") { [self] call, user in
+            let status = try await timelines.status(try call.id(), for: user.reader)
+            let post = status.original.post
+            return call.respond([
+                "id": .string(status.id.description), "text": .string(post.sourceForApps),
+                "spoiler_text": .string(post.details.warning),
+                "content_type": post.details.isMarkdown ? "text/markdown" : "text/plain",
+            ])
+        }
+        routes.on(.get, "/api/v1/statuses/:id/history") { [self] call in
+            let id = try call.id()
+            let (_, author, post) = try await timelines.status(id, for: call.reader).original
+            let versions = try await timelines.history(of: id, for: call.reader)
+            let quote: JSON = post.quote == nil ? [:] : ["quote": call.entities.quote(post.quote)]
+            return call.respond(
+                .array(
+                    versions.map {
+                        call.entities.version(
+                            $0.message, $0.details, of: id, since: $0.since, written: post.written, by: author
+                        ).adding(quote)
+                    }))
+        }
+        // Since Mastodon 2.6, the card is part of the post itself.
+        routes.on(.get, "/api/v1/statuses/:id/card") { [self] call in
+            let status = try await timelines.status(try call.id(), for: call.reader)
+            return call.respond(status.original.post.card.map(call.entities.card) ?? [:])
+        }
+        routes.on(.post, "/api/v1/statuses/:id/translate", needs: "read:statuses") { [self] call, user in
+            _ = try await timelines.status(try call.id(), for: user.reader)
+            throw APIError(.unprocessableContent, "unsupported", "This server translates no posts")
+        }
+        let marks: [(String, String, Mark, Bool)] = [
+            ("favourite", "write:favourites", .favourite, true), ("unfavourite", "write:favourites", .favourite, false),
+            ("reblog", "write:statuses", .boost, true), ("unreblog", "write:statuses", .boost, false),
+            ("bookmark", "write:bookmarks", .bookmark, true), ("unbookmark", "write:bookmarks", .bookmark, false),
+        ]
+        for (path, scope, mark, isSet) in marks {
+            routes.on(.post, "/api/v1/statuses/:id/\(path)", needs: scope) { [self] call, user in
+                if mark == .boost, isSet { try checkBoost(call, by: user) }
+                if !isSet, let hidden = try await posts.unmark(hidden: try call.id(), mark, as: user) {
+                    return call.respond(call.entities.status(hidden))
+                }
+                let id = try await timelines.status(try call.id(), for: user.reader).original.id
+                let boost = try await posts.mark(id, mark, isSet, as: user)
+                return call.respond(
+                    call.entities.status(
+                        try await timelines.status(
+                            boost.flatMap { mark == .boost ? $0 : nil } ?? id, for: user.reader))
+                )
+            }
+        }
+        for (path, mark) in [("favourited_by", Mark.favourite), ("reblogged_by", .boost)] {
+            routes.on(.get, "/api/v1/statuses/:id/\(path)") { [self] call in
+                let status = try await timelines.status(try call.id(), for: call.reader)
+                let page = try call.parameters.page(default: 40, maximum: 80)
+                return call.respond(
+                    accounts: timelines.accounts(who: mark, status.original.id, page, for: call.reader))
+            }
+        }
+    }
+
+    /// Apps send again what they have read, and that must not count as a change.
+    private func edit(_ id: TupleID, _ call: Call, _ user: SignedInUser) async throws -> Status {
+        let parameters = call.parameters
+        let message = call.context.origin.withLocalNames(parameters.text("status") ?? "")
+        let old = try await timelines.status(id, for: user.reader).original.post.details
+        guard old.isMembersOnly || DraftReader.isLocalOnly(parameters) != true else {
+            throw APIError.invalid("an edit cannot make a post 'local_only'. Delete it, and post it again")
+        }
+        var details = try await drafts.details(call, user, replacing: old)
+        let shownLanguage = old.language ?? PostDetails.language(of: message) ?? PostLanguages.fallback
+        // Many clients send neither a language nor a format, so keep the old ones.
+        if details.language == nil || parameters["language"] == shownLanguage { details.language = old.language }
+        if parameters["content_type"] == nil { details.isMarkdown = old.isMarkdown }
+        // Every post with a warning is shown as sensitive.
+        if details.isSensitive, !details.warning.isEmpty, !old.warning.isEmpty { details.isSensitive = old.isSensitive }
+        let policy = try parameters.quotePolicy()
+        try await posts.edit(id, message, details, as: user)
+        if let policy { try await posts.setQuotePolicy(policy, of: id, as: user) }
+        return try await timelines.status(id, for: user.reader)
+    }
+
+    /// Refuses a boost that only some people may see, because boosts are public here.
+    private func checkBoost(_ call: Call, by user: SignedInUser) throws(APIError) {
+        if let readers = call.parameters["visibility"], !readers.isEmpty {
+            guard ["public", "unlisted"].contains(readers) else {
+                throw APIError.invalid("boosts are always public here, so none can be '\(readers.prefix(32))'")
+            }
+        } else {
+            let usual = accounts.preferences(of: user.name).visibility
+            guard !usual.isClosed else {
+                throw APIError.invalid(
+                    "everybody can see a boost here, and you post as '\(usual.rawValue)' by default. "
+                        + "Boost it as 'public', or on this server's page")
+            }
+        }
+    }
+}
