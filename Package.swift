@@ -138,7 +138,7 @@ let web = folder(
             "MastodonAPI", imports: "Base64Coding", "CVersion", "Federation", "HexCoding", "HTMLTemplates",
             "HTTPMessages", "HTTPServer", "Localization", "Microblog", "MicroblogHTTP", "OutgoingHTTP", "Pictures",
             "RichText", "ServerLogging", "Sodium", "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics",
-            "WebPush"),
+            "WebPush", exclude: "README.md"),
         module(
             "FederationHTTP", imports: "CVersion", "Federation", "HexCoding", "HTMLTemplates", "HTTPMessages",
             "HTTPServer", "Microblog", "MicroblogHTTP", "OutgoingHTTP", "Pictures", "RichText", "ServerLogging",
