@@ -141,9 +141,11 @@ package struct GatewayServer: Sendable {
             store: store, cluster: cluster, openRequests: openRequests, positions: positions,
             heartbeat: configuration.heartbeat)
         tuples.sealed = (BlogSpaces.credentials, { [microblog] in try await microblog.accounts.hasAccounts() })
-        let pages = WebPages(
-            microblog: microblog, cluster: cluster, positions: positions, limits: limits, sessions: sessions,
-            passwords: passwords, setupSecret: configuration.setupSecret ?? Secret().text, tuples: tuples)
+        let parts = PageParts(
+            microblog: microblog, cluster: cluster, positions: positions, limits: limits, webSessions: sessions,
+            passwords: passwords, tuples: tuples, setupSecret: configuration.setupSecret ?? Secret().text)
+        let pages = WebPages(microblog: microblog, parts: parts).makeRoutes()
+        let staffPages = StaffPages(microblog: microblog, parts: parts).makeRoutes()
         operations = OperationsRoutes(
             cluster: cluster, microblog: microblog, metrics: metrics, openRequests: openRequests, push: push,
             certificate: certificate)
@@ -153,7 +155,7 @@ package struct GatewayServer: Sendable {
             heartbeat: configuration.heartbeat)
         var routes = Routes()
         for table in [
-            tuples.routes, operations.routes, request.routes, pages.routes, mastodon.routes, federation.routes,
+            tuples.routes, operations.routes, request.routes, pages, staffPages, mastodon.routes, federation.routes,
         ] {
             routes.add(table)
         }
@@ -190,7 +192,7 @@ package struct GatewayServer: Sendable {
             ).admit, limits: limits,
             readThreads: ReadThreads(), memory: RequestMemory(limit: configuration.memory.requestBytes),
             entrance: Entrance(microblog: microblog, names: names, routes: routes).check,
-            errorPage: { await pages.errorPage($0, $1) })
+            errorPage: { await parts.errorPages.errorPage($0, $1) })
         let connections = OpenConnections(
             limit: configuration.connections, proxies: configuration.trustedProxies,
             bufferBytes: configuration.memory.bufferBytes)

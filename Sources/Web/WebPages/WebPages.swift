@@ -1,150 +1,309 @@
-import ClusterStatus
-import HTMLTemplates
 import HTTPServer
-import MicroblogHTTP
-import HTTPMessages
-import Localization
 import Microblog
-import TupleAPI
-import TupleJSON
-import TupleSpace
 
-/// The web pages. The server renders them, and they work without JavaScript.
+/// The web pages of members and visitors. The server renders them, and they work without JavaScript.
 ///
-/// This type has the frame that all pages share, and the pages for reading and posting. Each other area has a type of its own.
-package struct WebPages: Sendable {
-    let microblog: Microblog
-    let cluster: any ClusterView
-    let positions: LatestPosition
-    let limits: RequestLimits
-    let sessions: WebSessions
-    let passwords: PasswordGuard
-    let setupSecret: String
-    /// Streams tuplespace events, and limits the number of open requests.
-    let tuples: TupleRoutes
-    let pageCache = ResponseCache<CachedPage>()
-    let homeCache = ResponseCache<CachedHome>()
-    let renderedPosts = RenderedPosts()
+/// This type only makes the areas, and answers no request. An area is a class that adds the routes of a few related
+/// pages. Its initializer names every service and shared part that it uses, so it can reach nothing else.
+package struct WebPages {
+    private let microblog: Microblog
+    private let parts: PageParts
 
-    package init(
-        microblog: Microblog, cluster: any ClusterView, positions: LatestPosition, limits: RequestLimits,
-        sessions: WebSessions, passwords: PasswordGuard, setupSecret: String, tuples: TupleRoutes
-    ) {
+    package init(microblog: Microblog, parts: PageParts) {
         self.microblog = microblog
-        self.cluster = cluster
-        self.positions = positions
-        self.limits = limits
-        self.sessions = sessions
-        self.passwords = passwords
-        self.setupSecret = setupSecret
-        self.tuples = tuples
+        self.parts = parts
     }
 
-    var adminPages: AdminPages { AdminPages(pages: self) }
-    var moderationPages: ModerationPages { ModerationPages(pages: self) }
-    var spamPages: SpamPages { SpamPages(pages: self) }
-    var settingsPages: SettingsPages { SettingsPages(pages: self) }
-    var signInPages: SignInPages { SignInPages(pages: self) }
-    var listPages: ListPages { ListPages(pages: self) }
-    var clusterPages: ClusterPages { ClusterPages(pages: self) }
-
-    package var routes: Routes {
+    /// Makes the areas. Their routes keep them alive.
+    package func makeRoutes() -> Routes {
         var routes = Routes(.page)
         addTimelines(to: &routes)
-        addLanguages(to: &routes)
         addPeople(to: &routes)
-        routes.on(.post, "/posts") { try await post($0) }
-        addCompose(to: &routes)
-        addScheduled(to: &routes)
+        addLists(to: &routes)
+        // The first route that matches answers, and `/@:user/:id` also matches the pages of a person above.
         addThreads(to: &routes)
-        addEmbedding(to: &routes)
-        addSharing(to: &routes)
-        addMarks(to: &routes)
-        addRelations(to: &routes)
-        addHiddenPeople(to: &routes)
-        addRequests(to: &routes)
-        addReportPerson(to: &routes)
-        addPostPeople(to: &routes)
-        listPages.addRoutes(to: &routes)
-        settingsPages.addRoutes(to: &routes)
-        addQuotes(to: &routes)
-        addPolls(to: &routes)
-        addReading(to: &routes)
+        addPosting(to: &routes)
         addNotifications(to: &routes)
-        addExplore(to: &routes)
         addSearch(to: &routes)
-        addMessages(to: &routes)
-        clusterPages.addRoutes(to: &routes)
-        var asset = RouteOptions.page
-        asset.isSameForAll = true
-        routes.on(.get, "/assets/:name", asset) { context in
-            guard let asset = Asset.all.first(where: { $0.name == context.parameter("name") }) else {
-                throw APIError(.notFound, "not-found", "there is nothing at this address")
-            }
-            return try asset.response(to: context)
-        }
-        signInPages.addRoutes(to: &routes)
-        adminPages.addRoutes(to: &routes)
-        addNewcomers(to: &routes)
-        moderationPages.addRoutes(to: &routes)
-        spamPages.addRoutes(to: &routes)
-        addAnnouncements(to: &routes)
-        addFederatedTimeline(to: &routes)
-        addSpaces(to: &routes)
-        addFeeds(to: &routes)
-        addAbout(to: &routes)
-        addAppLinks(to: &routes)
-        addLive(to: &routes)
-        addOffline(to: &routes)
-        addDemo(to: &routes)
-        addSitePictures(to: &routes)
+        addSettings(to: &routes)
+        addSignIn(to: &routes)
+        addModeration(to: &routes)
+        addSite(to: &routes)
         return routes
     }
 
-    /// - Parameter status: `seeOther` redirects to the page instead of showing it.
-    func page(_ view: some FramedView, template: String, status: HTTPStatus = .ok) -> Response {
-        guard status != .seeOther else { return .redirect(view.frame.path) }
-        let language = Languages.named(view.frame.language) ?? Languages.english
-        var html = Templates.shared.render(view, template, in: language)
-        if view.frame.sent != nil || view.frame.notice != nil {
-            var text = String(decoding: html, as: UTF8.self)
-            text = view.frame.sent?.fill(text) ?? text
-            text = view.frame.notice?.placed(in: text) ?? text
-            html = Array(text.utf8)
-        }
-        var response = Self.page(html, in: language, status: status, colours: view.frame.colours)
-        // Delete the notice's cookie, so that the notice appears only once.
-        let cookies = [view.frame.notice?.end, view.frame.renewedCookie].compactMap { $0 }
-        if !cookies.isEmpty { response.headers[values: .setCookie] = cookies }
-        return response
+    private func addTimelines(to routes: inout Routes) {
+        let feeds = FeedRoutes(
+            accounts: microblog.accounts, clock: microblog.clock, site: microblog.site, timelines: microblog.timelines,
+            webSessions: parts.webSessions)
+        feeds.addRoutes(to: &routes)
+        TimelinePages(
+            accounts: microblog.accounts, blogView: microblog.view, clock: microblog.clock, site: microblog.site,
+            timelines: microblog.timelines, cluster: parts.cluster, positions: parts.positions, viewers: parts.viewers,
+            frames: parts.frames, feeds: feeds, peopleLists: parts.peopleLists, personViews: parts.personViews,
+            postLists: parts.postLists, remoteUsers: parts.remoteUsers, siteSummary: parts.siteSummary,
+            timelineViews: parts.timelineViews
+        ).addRoutes(to: &routes)
+        let newcomerSteps = NewcomerSteps(
+            accounts: microblog.accounts, clock: microblog.clock, mail: microblog.mail,
+            relationships: microblog.relationships, timelines: microblog.timelines, forms: parts.forms,
+            flash: parts.flash, peopleLists: parts.peopleLists)
+        newcomerSteps.addRoutes(to: &routes)
+        HomePages(
+            accounts: microblog.accounts, notifications: microblog.notifications, cluster: parts.cluster,
+            webSessions: parts.webSessions, viewers: parts.viewers, forms: parts.forms, newcomerSteps: newcomerSteps,
+            timelineViews: parts.timelineViews
+        ).addRoutes(to: &routes)
+        FederatedTimelinePages(
+            timelines: microblog.timelines, viewers: parts.viewers, frames: parts.frames, postLists: parts.postLists
+        ).addRoutes(to: &routes)
     }
 
-    static func page(
-        _ html: [UInt8], in language: Language, status: HTTPStatus = .ok, colours: Frame.Colours? = nil
-    ) -> Response {
-        Response(
-            status: status,
-            headers: [
-                .contentType: "text/html; charset=utf-8", .cacheControl: "no-cache", .contentLanguage: language.code,
-                .referrerPolicy: "same-origin",
-                .contentSecurityPolicy: colours.map { policy(styles: " 'sha256-\($0.digest)'") } ?? contentPolicy,
-            ],
-            body: ResponseBody(bytes: html))
+    private func addPeople(to routes: inout Routes) {
+        FollowPages(
+            accounts: microblog.accounts, timelines: microblog.timelines, viewers: parts.viewers, frames: parts.frames,
+            peopleLists: parts.peopleLists
+        ).addRoutes(to: &routes)
+        RelationRoutes(
+            accounts: microblog.accounts, relationships: microblog.relationships, forms: parts.forms
+        ).addRoutes(to: &routes)
+        HiddenPeoplePages(
+            clock: microblog.clock, relationships: microblog.relationships, timelines: microblog.timelines,
+            viewers: parts.viewers, forms: parts.forms, peopleLists: parts.peopleLists,
+            settingsFrames: parts.settingsFrames
+        ).addRoutes(to: &routes)
+        FollowRequestPages(
+            accounts: microblog.accounts, notifications: microblog.notifications,
+            relationships: microblog.relationships, viewers: parts.viewers, frames: parts.frames, forms: parts.forms,
+            flash: parts.flash, peopleLists: parts.peopleLists
+        ).addRoutes(to: &routes)
     }
 
-    func piece(_ view: some Encodable, template: String, in language: Language) -> String {
-        String(decoding: Templates.shared.render(view, template, in: language), as: UTF8.self)
+    private func addLists(to routes: inout Routes) {
+        ListPages(
+            clock: microblog.clock, relationships: microblog.relationships, viewers: parts.viewers,
+            frames: parts.frames, forms: parts.forms, timelineViews: parts.timelineViews
+        ).addRoutes(to: &routes)
+        ListMemberPages(
+            accounts: microblog.accounts, relationships: microblog.relationships, timelines: microblog.timelines,
+            viewers: parts.viewers, frames: parts.frames, forms: parts.forms, peopleLists: parts.peopleLists
+        ).addRoutes(to: &routes)
+        CollectionIndexPages(
+            accounts: microblog.accounts, clock: microblog.clock, relationships: microblog.relationships,
+            viewers: parts.viewers, frames: parts.frames, forms: parts.forms
+        ).addRoutes(to: &routes)
+        CollectionPages(
+            accounts: microblog.accounts, relationships: microblog.relationships, viewers: parts.viewers,
+            frames: parts.frames, forms: parts.forms, peopleLists: parts.peopleLists
+        ).addRoutes(to: &routes)
+        CollectionEditingPages(
+            accounts: microblog.accounts, relationships: microblog.relationships, timelines: microblog.timelines,
+            viewers: parts.viewers, frames: parts.frames, forms: parts.forms, flash: parts.flash,
+            peopleLists: parts.peopleLists
+        ).addRoutes(to: &routes)
     }
 
-    /// A text with its links as HTML. Posts already know the people whom they mention: see `PostView`.
-    func withLinks(_ text: String) -> HTML {
-        TextHTML(people: microblog.accounts.people(mentionedIn: text)).html(ofPlain: text)
+    private func addThreads(to routes: inout Routes) {
+        let oldLinkRoutes = OldLinkRoutes(
+            oldLinks: microblog.oldLinks, timelines: microblog.timelines, viewers: parts.viewers)
+        oldLinkRoutes.addRoutes(to: &routes)
+        ThreadPages(
+            accounts: microblog.accounts, clock: microblog.clock, timelines: microblog.timelines,
+            viewers: parts.viewers, frames: parts.frames, oldLinkRoutes: oldLinkRoutes, postForms: parts.postForms,
+            remoteUsers: parts.remoteUsers
+        ).addRoutes(to: &routes)
+        EmbeddingPages(
+            clock: microblog.clock, site: microblog.site, timelines: microblog.timelines, viewers: parts.viewers,
+            frames: parts.frames
+        ).addRoutes(to: &routes)
+        MarkRoutes(
+            accounts: microblog.accounts, posts: microblog.posts, relationships: microblog.relationships,
+            forms: parts.forms
+        ).addRoutes(to: &routes)
+        PostPeoplePages(
+            timelines: microblog.timelines, viewers: parts.viewers, frames: parts.frames, forms: parts.forms,
+            peopleLists: parts.peopleLists
+        ).addRoutes(to: &routes)
+        QuotePages(
+            posts: microblog.posts, timelines: microblog.timelines, viewers: parts.viewers, forms: parts.forms,
+            timelineViews: parts.timelineViews
+        ).addRoutes(to: &routes)
+        PollRoutes(posts: microblog.posts, forms: parts.forms).addRoutes(to: &routes)
     }
 
-    static let contentPolicy = policy(styles: "")
+    private func addPosting(to routes: inout Routes) {
+        let attachments = FormAttachments(pictures: microblog.pictures, limits: parts.limits)
+        let refusedPosts = RefusedPosts(
+            timelines: microblog.timelines, frames: parts.frames, postForms: parts.postForms)
+        PostingRoutes(
+            accounts: microblog.accounts, clock: microblog.clock, posts: microblog.posts, store: microblog.store,
+            timelines: microblog.timelines, positions: parts.positions, webSessions: parts.webSessions,
+            viewers: parts.viewers, flash: parts.flash, attachments: attachments,
+            messageRecipients: parts.messageRecipients, postForms: parts.postForms, refusedPosts: refusedPosts
+        ).addRoutes(to: &routes)
+        ComposePages(
+            timelines: microblog.timelines, viewers: parts.viewers, frames: parts.frames, postForms: parts.postForms
+        ).addRoutes(to: &routes)
+        NameSuggestionRoutes(
+            clock: microblog.clock, pictures: microblog.pictures, timelines: microblog.timelines,
+            viewers: parts.viewers
+        ).addRoutes(to: &routes)
+        UploadRoutes(
+            pictures: microblog.pictures, limits: parts.limits, webSessions: parts.webSessions,
+            attachments: attachments
+        ).addRoutes(to: &routes)
+        ScheduledPostPages(
+            accounts: microblog.accounts, clock: microblog.clock, pictures: microblog.pictures, posts: microblog.posts,
+            viewers: parts.viewers, frames: parts.frames, forms: parts.forms
+        ).addRoutes(to: &routes)
+        SharingRoutes().addRoutes(to: &routes)
+        EditingPages(
+            accounts: microblog.accounts, clock: microblog.clock, pictures: microblog.pictures, posts: microblog.posts,
+            timelines: microblog.timelines, webSessions: parts.webSessions, viewers: parts.viewers,
+            frames: parts.frames, forms: parts.forms, attachments: attachments
+        ).addRoutes(to: &routes)
+        DeletionPages(
+            posts: microblog.posts, timelines: microblog.timelines, viewers: parts.viewers, frames: parts.frames,
+            forms: parts.forms, flash: parts.flash
+        ).addRoutes(to: &routes)
+    }
 
-    /// - Parameter styles: the sources of further styles, each after a space.
-    private static func policy(styles: String) -> String {
-        "default-src 'self'; style-src 'self' 'sha256-\(Asset.styleDigest)' 'sha256-\(Asset.composerStyleDigest)' 'sha256-\(PageStyle.settingsDigest)'\(styles); object-src 'none'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'"
+    private func addNotifications(to routes: inout Routes) {
+        NotificationPages(
+            clock: microblog.clock, decisions: microblog.decisions, notifications: microblog.notifications,
+            relationships: microblog.relationships, timelines: microblog.timelines, viewers: parts.viewers,
+            frames: parts.frames, forms: parts.forms, flash: parts.flash, peopleLists: parts.peopleLists,
+            postForms: parts.postForms, postLists: parts.postLists
+        ).addRoutes(to: &routes)
+        MessagePages(
+            accounts: microblog.accounts, clock: microblog.clock, relationships: microblog.relationships,
+            timelines: microblog.timelines, viewers: parts.viewers, frames: parts.frames, forms: parts.forms,
+            flash: parts.flash, messageRecipients: parts.messageRecipients, remoteUsers: parts.remoteUsers
+        ).addRoutes(to: &routes)
+        LiveRoutes(
+            access: microblog.access, accounts: microblog.accounts, blogView: microblog.view,
+            moderation: microblog.moderation, sessions: microblog.sessions, timelines: microblog.timelines,
+            tuples: parts.tuples, viewers: parts.viewers, frames: parts.frames
+        ).addRoutes(to: &routes)
+        OfflinePages(accounts: microblog.accounts, frames: parts.frames).addRoutes(to: &routes)
+    }
+
+    private func addSearch(to routes: inout Routes) {
+        ExplorePages(
+            clock: microblog.clock, previews: microblog.previews, timelines: microblog.timelines,
+            viewers: parts.viewers, frames: parts.frames, peopleLists: parts.peopleLists
+        ).addRoutes(to: &routes)
+        let addressSearch = AddressSearch(
+            accounts: microblog.accounts, federation: microblog.federation, timelines: microblog.timelines)
+        SearchPages(
+            clock: microblog.clock, timelines: microblog.timelines, limits: parts.limits, viewers: parts.viewers,
+            frames: parts.frames, addressSearch: addressSearch, peopleLists: parts.peopleLists
+        ).addRoutes(to: &routes)
+    }
+
+    private func addSettings(to routes: inout Routes) {
+        ProfilePages(
+            accounts: microblog.accounts, pictures: microblog.pictures, limits: parts.limits,
+            webSessions: parts.webSessions, viewers: parts.viewers, forms: parts.forms,
+            settingsFrames: parts.settingsFrames
+        ).addRoutes(to: &routes)
+        AccountPages(
+            accounts: microblog.accounts, sessions: microblog.sessions, webSessions: parts.webSessions,
+            viewers: parts.viewers, frames: parts.frames, forms: parts.forms, settingsFrames: parts.settingsFrames
+        ).addRoutes(to: &routes)
+        SecurityPages(
+            clock: microblog.clock, sessions: microblog.sessions, site: microblog.site, viewers: parts.viewers,
+            frames: parts.frames, forms: parts.forms, flash: parts.flash, settingsFrames: parts.settingsFrames
+        ).addRoutes(to: &routes)
+        DevicePages(
+            clock: microblog.clock, notifications: microblog.notifications, sessions: microblog.sessions,
+            webSessions: parts.webSessions, viewers: parts.viewers, forms: parts.forms,
+            settingsFrames: parts.settingsFrames
+        ).addRoutes(to: &routes)
+        MailboxPages(
+            mail: microblog.mail, viewers: parts.viewers, frames: parts.frames, forms: parts.forms,
+            settingsFrames: parts.settingsFrames
+        ).addRoutes(to: &routes)
+        UnsubscribePages(mail: microblog.mail, viewers: parts.viewers, frames: parts.frames).addRoutes(to: &routes)
+        PreferencePages(
+            accounts: microblog.accounts, viewers: parts.viewers, forms: parts.forms,
+            settingsFrames: parts.settingsFrames
+        ).addRoutes(to: &routes)
+        FilterPages(
+            clock: microblog.clock, timelines: microblog.timelines, viewers: parts.viewers, forms: parts.forms,
+            flash: parts.flash, settingsFrames: parts.settingsFrames
+        ).addRoutes(to: &routes)
+        OldPostPages(
+            autoDeletion: microblog.autoDeletion, clock: microblog.clock, viewers: parts.viewers, frames: parts.frames,
+            forms: parts.forms, settingsFrames: parts.settingsFrames
+        ).addRoutes(to: &routes)
+        OwnDataPages(
+            clock: microblog.clock, exports: microblog.exports, imports: microblog.imports,
+            sessions: microblog.sessions, tuples: parts.tuples, viewers: parts.viewers, forms: parts.forms,
+            settingsFrames: parts.settingsFrames
+        ).addRoutes(to: &routes)
+        SuspendedDataPages(
+            exports: microblog.exports, sessions: microblog.sessions, passwords: parts.passwords,
+            webSessions: parts.webSessions, viewers: parts.viewers, frames: parts.frames
+        ).addRoutes(to: &routes)
+        MovingPages(
+            federation: microblog.federation, sessions: microblog.sessions, viewers: parts.viewers,
+            frames: parts.frames, forms: parts.forms, flash: parts.flash, remoteUsers: parts.remoteUsers,
+            settingsFrames: parts.settingsFrames
+        ).addRoutes(to: &routes)
+    }
+
+    private func addSignIn(to routes: inout Routes) {
+        let secondStep = SecondStepPages(
+            sessions: microblog.sessions, passwords: parts.passwords, webSessions: parts.webSessions,
+            viewers: parts.viewers, frames: parts.frames, signInForms: parts.signInForms)
+        secondStep.addRoutes(to: &routes)
+        SignInPages(
+            accounts: microblog.accounts, backups: microblog.backups, mail: microblog.mail,
+            restoreChoice: microblog.restoreChoice, sessions: microblog.sessions, site: microblog.site,
+            passwords: parts.passwords, webSessions: parts.webSessions, viewers: parts.viewers, frames: parts.frames,
+            secondStep: secondStep, setupSecret: parts.setupSecret, signInForms: parts.signInForms,
+            siteSummary: parts.siteSummary
+        ).addRoutes(to: &routes)
+        AuthorizationPages(
+            secrets: microblog.secrets, sessions: microblog.sessions, viewers: parts.viewers, frames: parts.frames,
+            forms: parts.forms
+        ).addRoutes(to: &routes)
+        NewPasswordPages(
+            sessions: microblog.sessions, passwords: parts.passwords, viewers: parts.viewers, frames: parts.frames,
+            secondStep: secondStep
+        ).addRoutes(to: &routes)
+        ForgottenPasswordPages(
+            mail: microblog.mail, limits: parts.limits, viewers: parts.viewers, frames: parts.frames
+        ).addRoutes(to: &routes)
+    }
+
+    private func addModeration(to routes: inout Routes) {
+        ReportingPages(
+            accounts: microblog.accounts, moderation: microblog.moderation, site: microblog.site,
+            timelines: microblog.timelines, viewers: parts.viewers, frames: parts.frames, forms: parts.forms,
+            flash: parts.flash
+        ).addRoutes(to: &routes)
+        AppealPages(
+            accounts: microblog.accounts, decisions: microblog.decisions, site: microblog.site,
+            passwords: parts.passwords, webSessions: parts.webSessions, viewers: parts.viewers, frames: parts.frames,
+            forms: parts.forms, decisionViews: parts.decisionViews, settingsFrames: parts.settingsFrames,
+            signInForms: parts.signInForms
+        ).addRoutes(to: &routes)
+    }
+
+    private func addSite(to routes: inout Routes) {
+        LanguageRoutes().addRoutes(to: &routes)
+        AboutPages(
+            accounts: microblog.accounts, site: microblog.site, viewers: parts.viewers, frames: parts.frames,
+            siteSummary: parts.siteSummary
+        ).addRoutes(to: &routes)
+        AnnouncementPages(
+            announcements: microblog.announcements, viewers: parts.viewers, frames: parts.frames, forms: parts.forms,
+            announcementViews: parts.announcementViews
+        ).addRoutes(to: &routes)
+        AppLinkRoutes(viewers: parts.viewers).addRoutes(to: &routes)
+        DemoRoutes(demoSample: microblog.demoSample, webSessions: parts.webSessions).addRoutes(to: &routes)
+        AssetRoutes(pictures: microblog.pictures, site: microblog.site).addRoutes(to: &routes)
     }
 }

@@ -182,7 +182,7 @@ struct ClusterPageTests {
     func tooFew() async {
         let status = await FakeCluster(leader: nil, reachable: [true, false, true], hasLearner: true).snapshot()
         let error = APIError(.serviceUnavailable, "no-leader", "nobody leads")
-        let (_, paragraphs) = WebPages.explanation(error, status, Languages.english)
+        let (_, paragraphs) = ErrorPages.explanation(error, status, Languages.english)
         #expect(paragraphs.first == "This server can reach 1 of 2 servers, and 2 are needed to change anything.")
     }
 

@@ -126,11 +126,29 @@ struct Feed: Sendable {
     }
 }
 
-extension WebPages {
+/// Serves the feeds of people and topics.
+final class FeedRoutes: Sendable {
+    private let accounts: AccountService
+    private let clock: BlogClock
+    private let site: SiteService
+    private let timelines: TimelineService
+    private let webSessions: WebSessions
+
+    init(
+        accounts: AccountService, clock: BlogClock, site: SiteService, timelines: TimelineService,
+        webSessions: WebSessions
+    ) {
+        self.accounts = accounts
+        self.clock = clock
+        self.site = site
+        self.timelines = timelines
+        self.webSessions = webSessions
+    }
+
     /// Adds the feeds' former addresses. The current ones are the pages' addresses with a suffix, and belong to the timelines.
-    func addFeeds(to routes: inout Routes) {
-        routes.on(.get, "/topics/:topic/atom") { try await feed(.topic($0.parameter("topic")), .atom, $0) }
-        routes.on(.get, "/users/:user/atom") { try await feed(.user(AccountName($0.parameter("user"))), .atom, $0) }
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.get, "/topics/:topic/atom") { [self] in try await feed(.topic($0.parameter("topic")), .atom, $0) }
+        routes.on(.get, "/users/:user/atom") { [self] in try await feed(.user(AccountName($0.parameter("user"))), .atom, $0) }
     }
 
     /// Shows only posts that everybody can read, because feed readers are not signed in.
@@ -145,7 +163,7 @@ extension WebPages {
         _ timeline: Timeline, _ kind: FeedKind, _ context: RequestContext, _ tab: PersonTab
     ) async throws -> Response {
         _ = try context.query()
-        let timeline = microblog.timelines.timeline(timeline, for: nil)
+        let timeline = timelines.timeline(timeline, for: nil)
         let name =
             switch timeline {
             case .topic(let name): name
@@ -157,15 +175,15 @@ extension WebPages {
         }
         let page = StatusPage(limit: GatewayLimits.postsPerPage)
         let selection = tab.selection(of: timeline, inFeed: true) ?? timeline.selection
-        let posts = try await microblog.timelines.statuses(selection, page, for: nil).statuses
-        guard try await !isNobody(timeline, hasPosts: !posts.isEmpty) else {
+        let posts = try await timelines.statuses(selection, page, for: nil).statuses
+        guard try await !accounts.isNobody(timeline, hasPosts: !posts.isEmpty) else {
             throw APIError(.notFound, "not-found", "there is nobody of that name")
         }
         let part = tab == .posts ? "" : ": \(tab.label(Languages.english))"
         let feed = Feed(
-            title: "\(name.prefix(64)) on \(microblog.site.current.name)\(part)",
+            title: "\(name.prefix(64)) on \(site.current.name)\(part)",
             timeline: timeline, tab: tab, posts: posts,
-            site: await sessions.siteID(), origin: context.origin.baseURL, clock: microblog.clock)
+            site: await webSessions.siteID(), origin: context.origin.baseURL, clock: clock)
         return feed.response(kind, to: context)
     }
 }

@@ -5,7 +5,7 @@ import WebBasics
 /// A cached page for viewers who are not signed in. Each of them gets a post form with a key of its own.
 struct CachedPage: Sendable {
     /// The placeholder for that key. It is random, so that no post can contain it.
-    static let key = PostFormView.newKey()
+    static let key = FormKey.random()
 
     private let status: HTTPStatus
     private let headers: HTTPFields
@@ -30,7 +30,7 @@ struct CachedPage: Sendable {
         if let whole { return whole.response(to: context, headers: headers) }
         var body = pieces[0]
         for piece in pieces.dropFirst() {
-            body += PostFormView.newKey().utf8
+            body += FormKey.random().utf8
             body += piece
         }
         return Response(status: status, headers: headers, body: ResponseBody(bytes: body))

@@ -1,19 +1,22 @@
 import ClusterStatus
-import HTTPServer
 import HTTPMessages
+import HTTPServer
 import Localization
 import Microblog
 import MicroblogHTTP
-import TupleSpace
 
 /// The pages that show errors.
-extension WebPages {
-    /// Returns a signed-out viewer if the cluster cannot say who it is, because these pages must work even then.
-    func anyViewer(_ context: RequestContext) async -> Viewer {
-        guard microblog.view.isServing else {
-            return Viewer(hasAccounts: microblog.accounts.isKnownToHaveAccounts, say: Self.language(context))
-        }
-        return (try? await viewer(context)) ?? Viewer(hasAccounts: false, say: Self.language(context))
+package final class ErrorPages: Sendable {
+    private let blogView: BlogView
+    private let cluster: any ClusterView
+    private let viewers: Viewers
+    private let frames: Frames
+
+    init(blogView: BlogView, cluster: any ClusterView, viewers: Viewers, frames: Frames) {
+        self.blogView = blogView
+        self.cluster = cluster
+        self.viewers = viewers
+        self.frames = frames
     }
 
     package func errorPage(_ error: APIError, _ context: RequestContext) async -> Response {
@@ -21,17 +24,17 @@ extension WebPages {
         if error.status == .methodNotAllowed, request.method == .get,
             request.headers[.accept]?.contains("text/html") == true
         {
-            return .redirect(Self.page(ofForm: request.uri.path))
+            return .redirect(WayBack.page(ofForm: request.uri.path))
         }
-        let (status, viewer) = (await cluster.snapshot(), await anyViewer(context))
-        if error.status == .serviceUnavailable, let refusal = microblog.view.state.refusal {
+        let (status, viewer) = (await cluster.snapshot(), await viewers.anyViewer(context))
+        if error.status == .serviceUnavailable, let refusal = blogView.state.refusal {
             return await unavailablePage(refusal, status, viewer, context)
         }
         let (heading, paragraphs) = Self.explanation(error, status, viewer.say)
         let view = ErrorView(
-            frame: await frame(heading, at: "/", viewer), status: error.status.code, heading: heading,
+            frame: await frames.frame(heading, at: "/", viewer), status: error.status.code, heading: heading,
             paragraphs: paragraphs)
-        return page(view, template: "error", status: error.status)
+        return .page(view, template: "error", status: error.status)
     }
 
     /// The page of a server that may not show its view of the site.
@@ -41,18 +44,18 @@ extension WebPages {
         let (say, isForm) = (viewer.say, context.request.method == .post)
         let heading = say("This site will be back soon")
         var paragraphs = [say(refusal.phrase)]
-        if microblog.view.state == .starting, status.leader == nil, status.voters.count > 1 {
+        if blogView.state == .starting, status.leader == nil, status.voters.count > 1 {
             paragraphs += Self.explanation(APIError(refusal), status, say).1
         } else if refusal.kind == .notReady {
             paragraphs.append(say("Nothing that was posted is lost. Try again in a moment."))
         }
         if isForm { paragraphs.append(say("Reload this page to send your form again.")) }
-        let address = Self.own(context.path + (context.request.uri.query.map { "?\($0)" } ?? ""))
-        var frame = await frame(heading, at: isForm ? "/" : address, viewer)
+        let address = WayBack.own(context.path + (context.request.uri.query.map { "?\($0)" } ?? ""))
+        var frame = await frames.frame(heading, at: isForm ? "/" : address, viewer)
         (frame.banner, frame.showsServers) = (nil, true)
         let view = ErrorView(
             frame: frame, status: 503, heading: heading, paragraphs: paragraphs, retry: isForm ? nil : address)
-        return page(view, template: "error", status: .serviceUnavailable)
+        return .page(view, template: "error", status: .serviceUnavailable)
     }
 
     static func explanation(_ error: APIError, _ status: ClusterStatus, _ say: Language) -> (String, [String]) {

@@ -5,7 +5,7 @@ import Localization
 import Microblog
 
 /// The guide through the first steps. The overview lists the open steps, and the page of a step leads to the next one.
-extension WebPages {
+final class FirstStepsGuide: Sendable {
     /// The pages that lead to the next step, each with the last step that it covers.
     private static let guidedPages: [String: FirstStep] = [
         AdminPage.site.rawValue: .previews, AdminPage.appearance.rawValue: .look, AdminPage.access.rawValue: .access,
@@ -13,22 +13,50 @@ extension WebPages {
         AdminPage.mail.rawValue: .mail, AdminPage.invitations.rawValue: .people,
     ]
 
+    private let access: AccessService
+    private let announcements: AnnouncementService
+    private let backups: BackupService
+    private let clock: BlogClock
+    private let log: FailureLog
+    private let mail: MailService
+    private let previews: PreviewService
+    private let sessions: SessionService
+    private let site: SiteService
+    private let cluster: any ClusterView
+
+    init(
+        access: AccessService, announcements: AnnouncementService, backups: BackupService, clock: BlogClock,
+        log: FailureLog, mail: MailService, previews: PreviewService, sessions: SessionService, site: SiteService,
+        cluster: any ClusterView
+    ) {
+        self.access = access
+        self.announcements = announcements
+        self.backups = backups
+        self.clock = clock
+        self.log = log
+        self.mail = mail
+        self.previews = previews
+        self.sessions = sessions
+        self.site = site
+        self.cluster = cluster
+    }
+
     /// The guide for the frame of a page. The page works without it.
-    func guide(at path: String, _ viewer: Viewer) async -> GuideView? {
+    func view(at path: String, _ viewer: Viewer) async -> GuideView? {
         guard let last = Self.guidedPages[path], let user = viewer.user, user.role == .admin else { return nil }
-        var view =
-            await microblog.log.attempt(to: "read the first steps") {
-                try await guide(after: last, user, viewer.say)
+        var guide =
+            await log.attempt(to: "read the first steps") {
+                try await view(after: last, user, viewer.say)
             } ?? nil
-        view?.savesForm = [AdminPage.site, .appearance, .access].contains { $0.rawValue == path }
-        return view
+        guide?.savesForm = [AdminPage.site, .appearance, .access].contains { $0.rawValue == path }
+        return guide
     }
 
     /// - Parameter last: the last step of the page that shows the guide.
     /// - Returns: nil if no later step is open.
-    func guide(after last: FirstStep? = nil, _ user: SignedInUser, _ say: Language) async throws -> GuideView? {
+    func view(after last: FirstStep? = nil, _ user: SignedInUser, _ say: Language) async throws -> GuideView? {
         let (status, all) = (await cluster.snapshot(), FirstStep.allCases)
-        let skipped = try await microblog.site.skippedSteps()
+        let skipped = try await site.skippedSteps()
         var open: [FirstStep] = []
         for step in all where !skipped.contains(step) {
             if try await isOpen(step, for: user, status) { open.append(step) }
@@ -40,21 +68,21 @@ extension WebPages {
     }
 
     private func isOpen(_ step: FirstStep, for user: SignedInUser, _ status: ClusterStatus) async throws -> Bool {
-        let (site, look) = (microblog.site.current, microblog.site.look)
+        let (site, look) = (self.site.current, self.site.look)
         return switch step {
         case .name: site.name == Site.defaultName && site.description.isEmpty
         case .rules: site.rules.isEmpty
         case .about: site.about.isEmpty
-        case .previews: !microblog.previews.isOn && !microblog.previews.isDecided
+        case .previews: !previews.isOn && !previews.isDecided
         case .look: look.theme == nil && look.pictures.isEmpty
-        case .announcement: microblog.announcements.counts(for: user.name).all == 0
-        case .access: microblog.access.current == .open
+        case .announcement: announcements.counts(for: user.name).all == 0
+        case .access: access.current == .open
         case .security:
-            !microblog.sessions.secondFactors.staff.contains { $0.account.name == user.name && $0.hasFactor }
-        case .mail: !microblog.mail.isOn
-        case .people: microblog.site.counts(now: microblog.clock.now).accounts < 2
+            !sessions.secondFactors.staff.contains { $0.account.name == user.name && $0.hasFactor }
+        case .mail: !mail.isOn
+        case .people: self.site.counts(now: clock.now).accounts < 2
         case .servers: status.members.count < 3 || status.members.contains { !$0.isReachable }
-        case .backup: try await microblog.backups.last() == nil
+        case .backup: try await backups.last() == nil
         }
     }
 }

@@ -85,8 +85,15 @@ struct FlashMessage: Encodable, Sendable {
     }
 }
 
-extension WebPages {
+/// Carries a notice across a redirect, in a sealed cookie.
+final class FlashCookies: Sendable {
     private static let noticeSeconds: UInt64 = 60
+
+    private let webSessions: WebSessions
+
+    init(webSessions: WebSessions) {
+        self.webSessions = webSessions
+    }
 
     /// - Parameter response: the redirect to the page that shows the notice.
     func send(
@@ -97,41 +104,21 @@ extension WebPages {
         var response = response
         if let address = notice.address { response.headers[.location] = address }
         let text = notice.encoded
-        let value = "\(text).\(try await sessions.seal("notice:\(text)", for: user))"
+        let value = "\(text).\(try await webSessions.seal("notice:\(text)", for: user))"
         response.headers[values: .setCookie].append(
-            await sessions.cookie("notice", value, for: Self.noticeSeconds, context))
+            await webSessions.cookie("notice", value, for: Self.noticeSeconds, context))
         return response
     }
 
     /// Reads the notice from its cookie. Returns nil if the seal is wrong, because somebody else may have made up the notice.
     func notice(_ context: RequestContext, for user: SignedInUser) async throws -> FlashMessage? {
-        guard let value = await sessions.values("notice", context, context.origin.isSecure).first else { return nil }
+        guard let value = await webSessions.values("notice", context, context.origin.isSecure).first else { return nil }
         let halves = value.split(separator: ".").map(String.init)
         guard halves.count == 2,
-            ConstantTime.areEqual(halves[1].utf8, try await sessions.seal("notice:\(halves[0])", for: user).utf8)
+            ConstantTime.areEqual(halves[1].utf8, try await webSessions.seal("notice:\(halves[0])", for: user).utf8)
         else { return nil }
         var notice = FlashMessage(encoded: halves[0])
-        notice?.end = await sessions.cookie("notice", "", for: 0, context)
+        notice?.end = await webSessions.cookie("notice", "", for: 0, context)
         return notice
-    }
-
-    /// Performs a form's action, and redirects to the form's page, which shows the result.
-    func answer(
-        _ context: RequestContext, _ form: Parameters? = nil, needs role: Account.Role = .user,
-        showing page: (Viewer, SignedInUser, FormOutcome) async throws -> Response,
-        _ body: (SignedInUser, Parameters) async throws -> String
-    ) async throws -> Response {
-        try await reply(to: context, form, needs: role, showing: page) { FlashMessage(try await body($0, $1)) }
-    }
-
-    /// The page that contains the form. People may load the form's own address, but they mean this page.
-    static func page(ofForm path: String) -> String {
-        let parts = path.split(separator: "/")
-        switch parts.first {
-        case "posts" where parts.count > 2: return "/posts/\(parts[1])"
-        case "account", "admin", "lists", "moderation", "notifications", "messages", "scheduled", "cluster":
-            return "/\(parts[0])"
-        default: return "/"
-        }
     }
 }

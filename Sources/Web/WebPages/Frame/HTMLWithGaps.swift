@@ -14,7 +14,7 @@ struct HTMLWithGaps: Sendable {
     }
 
     /// The beginning of all placeholders. It is random, so that no post can contain it. Its first byte is rare, which makes the search fast.
-    private static let mark = "~" + PostFormView.newKey()
+    private static let mark = "~" + FormKey.random()
 
     /// Each piece with the gap that follows it.
     private var pieces: [(html: HTML, gap: Gap?)] = []

@@ -24,20 +24,20 @@ extension LinkPreview {
     /// - Parameter origin: the beginning of this site's addresses.
     /// - Parameter description: the site's description.
     init(
-        _ timeline: Timeline, _ words: (path: String, title: String), _ microblog: Microblog, _ origin: String,
+        _ timeline: Timeline, _ words: (path: String, title: String), _ site: SiteService, _ accounts: AccountService, _ origin: String,
         description: String, _ say: Language
     ) {
-        let site = microblog.site.current
+        let siteName = site.current.name
         url = origin + words.path
-        title = site.name
+        title = siteName
         self.description = description
         image = origin + Asset.thumbnail.url
-        show(microblog.site.look, origin)
+        show(site.look, origin)
         switch timeline {
         case .everyone: return
-        case .topic: title = say("\(words.title) at \(site.name)")
+        case .topic: title = say("\(words.title) at \(siteName)")
         case .user(let name):
-            guard let account = microblog.accounts.account(named: name) else { return }
+            guard let account = accounts.account(named: name) else { return }
             title = "\(account.plainName) (@\(account.handle))"
             let note = account.shownProfile.note
             if !note.isEmpty { self.description = note.clipped(to: 200) }

@@ -1,7 +1,7 @@
 import HTMLTemplates
-import HTTPServer
 import Microblog
 import MicroblogHTTP
+import TupleSpace
 
 /// A form as it was sent. If it is refused, the next page shows it with everything that its sender typed, except passwords. This works on the finished
 /// page, so that it holds for every form.
@@ -104,11 +104,7 @@ struct SentForm: Encodable, Sendable {
     }
 }
 
-extension WebPages {
-    /// The viewer who sent a form. If a page with this form is shown now, it has everything that they typed.
-    func viewer(_ context: RequestContext, sending form: Parameters) async throws -> Viewer {
-        var viewer = try await viewer(context)
-        viewer.sent = SentForm(form, to: context.path)
-        return viewer
-    }
+extension BlogClock {
+    /// Whether a record was made a moment ago. Without JavaScript, a double click sends a form twice, and must not make two records.
+    func isJustMade(_ id: TupleID) -> Bool { now < time(of: id) + .seconds(10) }
 }

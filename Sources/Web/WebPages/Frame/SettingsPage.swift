@@ -45,8 +45,17 @@ struct SettingsHead: Encodable, Sendable {
     var problem: String?
 }
 
-extension SettingsPages {
-    func settings(
+/// Makes the frame and the tabs of the settings pages.
+final class SettingsFrames: Sendable {
+    private let mail: MailService
+    private let frames: Frames
+
+    init(mail: MailService, frames: Frames) {
+        self.mail = mail
+        self.frames = frames
+    }
+
+    func frame(
         _ page: SettingsPage, _ viewer: Viewer, _ outcome: FormOutcome
     ) async -> (frame: Frame, head: SettingsHead) {
         let say = viewer.say
@@ -56,8 +65,14 @@ extension SettingsPages {
             PageTab(url: $0.rawValue, label: $0.label(say), isCurrent: $0 == page)
         }
         return (
-            await pages.frame("\(page.label(say)) · \(say("Settings"))", at: page.rawValue, viewer),
+            await frames.frame("\(page.label(say)) · \(say("Settings"))", at: page.rawValue, viewer),
             SettingsHead(tabs: tabs, token: viewer.formToken, problem: outcome.problem)
         )
+    }
+
+    /// Whether the settings list this page. People can still remove their address after mail was turned off.
+    private func offersMailbox(to viewer: Viewer) async -> Bool {
+        guard !mail.isOn, let user = viewer.user else { return true }
+        return (try? await mail.addresses.confirmed(of: user.name)) != nil
     }
 }

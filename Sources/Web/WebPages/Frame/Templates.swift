@@ -1,10 +1,9 @@
-import Microblog
-import HTTPServer
-import MicroblogHTTP
-import Localization
 import HTMLTemplates
+import HTTPServer
+import Localization
+import Microblog
+import MicroblogHTTP
 import Synchronization
-import TupleJSON
 
 /// The templates of `Sources/Social/WebResources/Templates`, compiled for each language when it is first needed. Texts such as `[[Reply]]` are translated,
 /// and constants such as `[[@name]]` are filled in.
@@ -53,6 +52,12 @@ final class Templates: Sendable {
             }.joined()
     }
 
+    /// The script that only pages with the post form need.
+    private static func composerScript(in language: Language) -> HTML {
+        let texts = ScriptTexts.json(of: .composerScript, in: language)
+        return "<script src=\"\(Asset.composerScript.url)\" data-texts=\"\(texts)\" defer></script>"
+    }
+
     private static func constant(_ name: String, in language: Language) -> HTML {
         switch name {
         case "language": HTML(text: language.code)
@@ -64,7 +69,7 @@ final class Templates: Sendable {
         case "style": HTML(trusted: Asset.style)
         case "style file": HTML(text: Asset.styleFile.url)
         case "composer style": HTML(trusted: Asset.composerStyle)
-        case "composer": PostFormView.script(in: language)
+        case "composer": composerScript(in: language)
         case "settings style": HTML(trusted: PageStyle.settings)
         case "script": HTML(text: Asset.script.url)
         case "script texts": HTML(text: ScriptTexts.json(in: language))
@@ -75,5 +80,9 @@ final class Templates: Sendable {
         case "bird": Asset.inlineBird
         default: preconditionFailure("no template has [[@\(name)]]")
         }
+    }
+
+    static func piece(_ view: some Encodable, template: String, in language: Language) -> String {
+        String(decoding: shared.render(view, template, in: language), as: UTF8.self)
     }
 }

@@ -1,11 +1,8 @@
-import HTTPServer
-import MicroblogHTTP
-import HTTPMessages
 import Localization
 import Microblog
+import MicroblogHTTP
 import Pictures
 import RichText
-import WebBasics
 
 /// The person who looks at a page.
 struct Viewer: Sendable {
@@ -15,7 +12,7 @@ struct Viewer: Sendable {
     /// The token for the forms on the page.
     var formToken = ""
     /// Says which files the viewer may choose; nil on a site without accounts.
-    var microblog: Microblog?
+    var uploads: UploadOptions?
     /// The default visibility of the viewer's posts.
     var visibility = Visibility.public
     var access = SiteAccess.open
@@ -42,12 +39,15 @@ struct Viewer: Sendable {
     /// The index's revision before the user and their preferences were read.
     var revision: UInt64 = 0
 
+    /// Somebody who is not signed in, on a site with accounts.
+    static func visitor(_ say: Language) -> Viewer { Viewer(hasAccounts: true, say: say) }
+
     /// The file types of pictures that the viewer may choose.
-    var pictureTypes: String { microblog?.pictures.pictureTypes ?? "" }
+    var pictureTypes: String { uploads?.pictureTypes ?? "" }
     /// The names of their formats.
-    var pictureFormats: String { microblog?.pictures.pictureFormats.names ?? "" }
+    var pictureFormats: String { uploads?.pictureFormats ?? "" }
     /// The file types that the viewer may attach to a post.
-    var attachmentTypes: String { microblog?.pictures.attachmentTypes ?? "" }
+    var attachmentTypes: String { uploads?.attachmentTypes ?? "" }
 
     /// Whether the viewer posts under any name that they type.
     var choosesName: Bool { !hasAccounts && user == nil }
@@ -55,91 +55,19 @@ struct Viewer: Sendable {
     func shown(_ emoji: [CustomEmoji]) -> [CustomEmoji] { preferences.stopsEmoji ? emoji.map(\.still) : emoji }
 }
 
-extension WebPages {
-    func viewer(_ context: RequestContext) async throws -> Viewer {
-        let (say, revision) = (Self.language(context), microblog.view.revision)
-        let hasAccounts = try await microblog.accounts.hasAccounts()
-        guard hasAccounts || sessions.isDemo else { return Viewer(hasAccounts: false, say: say) }
-        guard let user = try await sessions.user(context) else {
-            // If the session ended while the user wrote, the form is shown again, with its picture fields.
-            return Viewer(
-                hasAccounts: hasAccounts, microblog: microblog, access: microblog.access.current,
-                isFederated: isFederated, say: say)
-        }
-        context.refusal.isAbout(user.name.text)
-        let preferences = microblog.accounts.preferences(of: user.name)
-        return Viewer(
-            user: user, hasAccounts: hasAccounts, formToken: try await sessions.formToken(user),
-            microblog: microblog,
-            visibility: preferences.visibility, access: microblog.access.current,
-            writtenLanguage: preferences.language ?? Self.browserLanguage(context),
-            quotePolicy: preferences.quotePolicy, postLength: microblog.site.current.postLength,
-            isUpgrading: !microblog.site.offers(.richPosts),
-            isFederated: isFederated,
-            approvesFollowers: preferences.approvesFollowers, preferences: preferences, say: say,
-            notice: try await notice(context, for: user)
-                ?? (user.lacksSecondFactor ? FlashMessage(say(BlogError.staffNeedFactor)) : nil),
-            renewedCookie: await sessions.renewedCookie(of: user, context), revision: revision)
+/// Says which files this server accepts. Few pages ask, so a viewer holds only a reference.
+final class UploadOptions: Sendable {
+    private let pictures: PictureService
+    private let site: SiteService
+
+    init(pictures: PictureService, site: SiteService) {
+        self.pictures = pictures
+        self.site = site
     }
 
-    /// Adds a page for signed-in people.
-    /// - Parameter role: the lowest role whose people can open the page.
-    func onPage(
-        _ routes: inout Routes, _ pattern: String, needs role: Account.Role, by threads: Routes.Threads? = nil,
-        _ answer: @escaping @Sendable (RequestContext, Viewer, SignedInUser) async throws -> Response
-    ) {
-        routes.on(.get, pattern, by: threads) { context in
-            let (viewer, user) = try await signedIn(context, needs: role)
-            return try await answer(context, viewer, user)
-        }
-    }
-
-    /// - Parameter form: the form that was sent, if any.
-    /// - Throws: a redirect to the sign-in page, which leads back here, or to the page with the form; 403 if the user's role is lower than `role`.
-    func signedIn(
-        _ context: RequestContext, sending form: Parameters? = nil, needs role: Account.Role = .user
-    ) async throws -> (Viewer, SignedInUser) {
-        let viewer = try await viewer(context)
-        guard let user = viewer.user else {
-            let query = context.request.uri.query.map { "?\($0)" } ?? ""
-            let back =
-                context.request.method == .get
-                ? context.path + query : form.flatMap { Self.wayBack($0) } ?? Self.page(ofForm: context.path)
-            throw ResponseInstead(.redirect("/login?back=\(PercentCoding.encode(back))"))
-        }
-        if role > .user, user.lacksSecondFactor { throw ResponseInstead(.redirect(SettingsPage.security.rawValue)) }
-        try Self.check(user, has: role)
-        return (viewer, user)
-    }
-
-    static func check(_ user: SignedInUser, has role: Account.Role) throws(APIError) {
-        guard user.role >= role else { throw APIError(BlogError.needs(role)) }
-    }
-
-    // MARK: - Language
-
-    private static let languageCookie = "starling-language"
-
-    /// The language that the viewer chose in this browser, or the best one for the browser's own settings.
-    static func language(_ context: RequestContext) -> Language {
-        let cookies = context.request.headers[values: .cookie].flatMap { $0.split(separator: ";") }
-        let chosen = cookies.lazy.compactMap { cookie -> Language? in
-            let halves = cookie.drop { $0 == " " }.split(separator: "=", maxSplits: 1)
-            return halves.count == 2 && halves[0] == languageCookie ? Languages.named(halves[1]) : nil
-        }
-        return chosen.first ?? Languages.best(for: context.request.headers[.acceptLanguage] ?? "")
-    }
-
-    func addLanguages(to routes: inout Routes) {
-        routes.on(.post, "/language") { context in
-            let form = try await Parameters.read(context)
-            guard let language = Languages.named(form["language"] ?? "") else {
-                throw APIError.malformed("'language' is one of \(Languages.all.map(\.code))")
-            }
-            let secure = context.origin.isSecure ? "; Secure" : ""
-            return .redirect(
-                Self.own(form["back"]),
-                cookies: "\(Self.languageCookie)=\(language.code); Path=/; Max-Age=31536000; SameSite=Lax\(secure)")
-        }
-    }
+    var pictureTypes: String { pictures.pictureTypes }
+    var pictureFormats: String { pictures.pictureFormats.names }
+    var attachmentTypes: String { pictures.attachmentTypes }
+    /// Whether the later posts of a thread can have files.
+    var threadsTakeFiles: Bool { site.offers(.filesInThreads) }
 }

@@ -3,8 +3,9 @@ import HTTPMessages
 import MicroblogHTTP
 import TupleSpace
 
-/// After an action, people are back where they were. Forms name that page in their field `back`, and it is always a page of this site.
-extension WebPages {
+/// After an action, people are back where they were. Forms name that page in their field `back`, and it is always a
+/// page of this site.
+enum WayBack {
     /// Returns the path if it belongs to this site, and otherwise `/`. Anybody can write another address into a link.
     static func own(_ path: String?) -> String {
         guard let path, path.hasPrefix("/"), !path.hasPrefix("//"), !path.hasPrefix("/\\"), path.utf8.count <= 8_000,
@@ -31,8 +32,19 @@ extension WebPages {
     }
 
     /// The page to which a form leads back, at a post if the page has it. Nil if the form names no page.
-    static func wayBack(_ form: Parameters, at post: TupleID? = nil) -> String? {
+    static func target(_ form: Parameters, at post: TupleID? = nil) -> String? {
         guard let back = form["back"], !back.isEmpty else { return nil }
         return own(back) + (post.map { "#post-\($0)" } ?? "")
+    }
+
+    /// The page that contains the form. People may load the form's own address, but they mean this page.
+    static func page(ofForm path: String) -> String {
+        let parts = path.split(separator: "/")
+        switch parts.first {
+        case "posts" where parts.count > 2: return "/posts/\(parts[1])"
+        case "account", "admin", "lists", "moderation", "notifications", "messages", "scheduled", "cluster":
+            return "/\(parts[0])"
+        default: return "/"
+        }
     }
 }

@@ -7,39 +7,62 @@ import TupleSpace
 import WebBasics
 
 /// The page where the owner of a collection changes its settings and its people.
-extension ListPages {
+final class CollectionEditingPages: Sendable {
     private static let suggestedPeople = 20
 
-    func addCollectionEditing(to routes: inout Routes) {
-        pages.onPage(&routes, "/collections/:id/edit", needs: .user) { try await editCollectionPage($0, $1, $2, .none) }
-        routes.on(.post, "/collections/:id/edit") { context in
-            try await pages.reply(to: context, showing: { try await editCollectionPage(context, $0, $1, $2) }) {
+    private let accounts: AccountService
+    private let relationships: RelationshipService
+    private let timelines: TimelineService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let flash: FlashCookies
+    private let peopleLists: PeopleLists
+
+    init(
+        accounts: AccountService, relationships: RelationshipService, timelines: TimelineService, viewers: Viewers,
+        frames: Frames, forms: Forms, flash: FlashCookies, peopleLists: PeopleLists
+    ) {
+        self.accounts = accounts
+        self.relationships = relationships
+        self.timelines = timelines
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.flash = flash
+        self.peopleLists = peopleLists
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, "/collections/:id/edit", needs: .user) { [self] in try await editCollectionPage($0, $1, $2, .none) }
+        routes.on(.post, "/collections/:id/edit") { [self] context in
+            try await forms.reply(to: context, showing: { try await editCollectionPage(context, $0, $1, $2) }) {
                 user, form in
                 let id = try ownCollection(context, user).collection.id
-                try await microblog.relationships.changeCollection(id, as: user) { $0 = $0.changed(by: form) }
-                let say = WebPages.language(context)
+                try await relationships.changeCollection(id, as: user) { $0 = $0.changed(by: form) }
+                let say = context.language
                 return FlashMessage(say("Collection saved."))
             }
         }
-        routes.on(.post, "/collections/:id/delete") { context in
-            let (_, viewer, user) = try await pages.submitted(context)
-            try await microblog.relationships.deleteCollection(
+        routes.on(.post, "/collections/:id/delete") { [self] context in
+            let (_, viewer, user) = try await forms.submitted(context)
+            try await relationships.deleteCollection(
                 try ownCollection(context, user).collection.id, as: user)
             let notice = FlashMessage(viewer.say("Collection deleted."))
-            return try await pages.send(notice, with: .redirect("/collections"), to: user, context)
+            return try await flash.send(notice, with: .redirect("/collections"), to: user, context)
         }
-        routes.on(.post, "/collections/:id/people/:user") { context in
-            try await pages.pressed(context) { user, form, say in
-                let (shown, account) = (try ownCollection(context, user), try pages.somebody(context))
+        routes.on(.post, "/collections/:id/people/:user") { [self] context in
+            try await forms.pressed(context) { user, form, say in
+                let (shown, account) = (try ownCollection(context, user), try accounts.addressedAccount(context))
                 let (name, title) = ("@\(account.handle)", shown.collection.name)
                 guard form.flag("set") else {
                     if let entry = shown.people.first(where: { $0.account.name == account.name }) {
-                        try await microblog.relationships.remove(
+                        try await relationships.remove(
                             entry.id, fromCollection: shown.collection.id, as: user)
                     }
                     return FlashMessage(say("\(name) is no longer in the collection “\(title)”."))
                 }
-                _ = try await microblog.relationships.add(account.name, toCollection: shown.collection.id, as: user)
+                _ = try await relationships.add(account.name, toCollection: shown.collection.id, as: user)
                 return FlashMessage(say("\(name) is in the collection “\(title)”."))
             }
         }
@@ -47,7 +70,7 @@ extension ListPages {
 
     /// - Throws: 404 for a collection of somebody else, which only its owner can change.
     private func ownCollection(_ context: RequestContext, _ user: SignedInUser) throws -> ShownCollection {
-        let shown = try collection(context, for: user.reader)
+        let shown = try relationships.collection(context, for: user.reader)
         guard shown.owner.name == user.name else {
             throw APIError(.notFound, "not-found", "there is no such collection")
         }
@@ -59,28 +82,28 @@ extension ListPages {
     ) async throws -> Response {
         let (shown, say) = (try ownCollection(context, user), viewer.say)
         let (collection, known) = (shown.collection, Set(shown.people.map(\.account.name)))
-        let url = Self.path(ofCollection: collection.id)
+        let url = PagePath.collection(collection.id)
         let sought = String((try context.query(allowing: "q")["q"] ?? "").prefix(100))
         // Looking for a name finds everybody. Otherwise, the page suggests people whom the user follows.
         let found =
             sought.isEmpty
-            ? microblog.timelines.accounts(
+            ? timelines.accounts(
                 followedBy: user.name, StatusPage(limit: StatusPage.limits.upperBound), for: user.reader
             ).accounts
-            : microblog.timelines.accounts(like: sought, limit: 2 * Self.suggestedPeople, for: user.reader)
+            : timelines.accounts(like: sought, limit: 2 * Self.suggestedPeople, for: user.reader)
         let others = found.filter { account in
             !known.contains(account.name)
-                && (account.name == user.name || microblog.accounts.preferences(of: account.name).isDiscoverable)
+                && (account.name == user.name || accounts.preferences(of: account.name).isDiscoverable)
         }.prefix(Self.suggestedPeople)
-        let back = context.request.method == .get ? WebPages.address(context) : "\(url)/edit"
+        let back = context.request.method == .get ? WayBack.address(context) : "\(url)/edit"
         func member(_ account: Account, isSet: Bool) -> FollowsView.Person {
-            var person = pages.personInList(account, back: back, viewer)
-            person.follow = membership(of: account, inCollection: url, isSet: isSet, back: back, viewer)
+            var person = peopleLists.personInList(account, back: back, viewer)
+            person.follow = Self.membership(of: account, inCollection: url, isSet: isSet, back: back, viewer)
             person.follow?.whose = person.name
             return person
         }
         let view = EditCollectionView(
-            frame: await pages.frame(collection.name, at: "\(url)/edit", viewer), token: viewer.formToken,
+            frame: await frames.frame(collection.name, at: "\(url)/edit", viewer), token: viewer.formToken,
             problem: outcome.problem, url: url, title: collection.name, fields: CollectionFields(collection),
             people: shown.people.map { member($0.account, isSet: true) }, sought: sought,
             others: others.map { member($0, isSet: false) },
@@ -89,11 +112,11 @@ extension ListPages {
                     ? say("Search for people to add them here.")
                     : say("Nobody else with that name can be added. Some people do not want to be in collections.")
                 : nil)
-        return pages.page(view, template: "editcollection", status: outcome.status)
+        return .page(view, template: "editcollection", status: outcome.status)
     }
 
     /// The button that adds somebody to a collection, or removes them.
-    func membership(
+    static func membership(
         of account: Account, inCollection url: String, isSet: Bool, back: String, _ viewer: Viewer
     ) -> RelationButton {
         RelationButton(

@@ -1,35 +1,50 @@
-import HTTPServer
 import HTTPMessages
+import HTTPServer
 import Localization
 import Microblog
 import MicroblogHTTP
-import TupleSpace
 
 /// Collections: people whom a user recommends to others.
-extension ListPages {
-    func addCollections(to routes: inout Routes) {
-        pages.onPage(&routes, "/collections", needs: .user) { await collectionsPage($1, $2, .none) }
-        routes.on(.post, "/collections") { context in
-            try await pages.reply(to: context, showing: { await collectionsPage($0, $1, $2) }) { user, form in
-                var wish = PeopleCollection(name: "").changed(by: form)
-                wish.language = microblog.accounts.preferences(of: user.name).language
-                let twin = microblog.relationships.collections(of: user.name, for: user.reader).map(\.collection)
-                    .first { $0.name == wish.name && isJustMade($0.id) }
-                let id =
-                    if let twin { twin.id } else {
-                        try await microblog.relationships.add(wish, with: [], as: user)
-                    }
-                let say = WebPages.language(context)
-                return FlashMessage(
-                    say("The collection is ready. Now add people to it."),
-                    address: "\(Self.path(ofCollection: id))/edit")
-            }
-        }
-        addCollectionPage(to: &routes)
-        addCollectionEditing(to: &routes)
+final class CollectionIndexPages: Sendable {
+    private let accounts: AccountService
+    private let clock: BlogClock
+    private let relationships: RelationshipService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+
+    init(
+        accounts: AccountService, clock: BlogClock, relationships: RelationshipService, viewers: Viewers,
+        frames: Frames, forms: Forms
+    ) {
+        self.accounts = accounts
+        self.clock = clock
+        self.relationships = relationships
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
     }
 
-    static func path(ofCollection id: TupleID) -> String { "/collections/\(id)" }
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, "/collections", needs: .user) { [self] in await collectionsPage($1, $2, .none) }
+        routes.on(.post, "/collections") { [self] context in
+            try await forms.reply(to: context, showing: { await collectionsPage($0, $1, $2) }) { user, form in
+                var wish = PeopleCollection(name: "").changed(by: form)
+                wish.language = accounts.preferences(of: user.name).language
+                let twin = relationships.collections(of: user.name, for: user.reader).map(\.collection)
+                    .first { $0.name == wish.name && clock.isJustMade($0.id) }
+                let id =
+                    if let twin { twin.id } else {
+                        try await relationships.add(wish, with: [], as: user)
+                    }
+                let say = context.language
+                return FlashMessage(
+                    say("The collection is ready. Now add people to it."),
+                    address: "\(PagePath.collection(id))/edit")
+            }
+        }
+        routes.on(.get, "/@:user/collections") { [self] in try await collectionsOfPerson($0) }
+    }
 
     /// The two kinds of lists of people, as tabs.
     static func tabsOfLists(_ current: String, _ say: Language) -> [PageTab] {
@@ -38,15 +53,12 @@ extension ListPages {
         }
     }
 
-    /// Whether a record was made a moment ago. Without JavaScript, a double click sends a form twice, and must not make two records.
-    func isJustMade(_ id: TupleID) -> Bool { microblog.clock.now < microblog.clock.time(of: id) + .seconds(10) }
-
     private func collectionsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
         let say = viewer.say
-        let own = microblog.relationships.collections(of: user.name, for: user.reader)
-        let others = microblog.relationships.collections(with: user).filter { $0.owner.name != user.name }
+        let own = relationships.collections(of: user.name, for: user.reader)
+        let others = relationships.collections(with: user).filter { $0.owner.name != user.name }
         let view = CollectionsView(
-            frame: await pages.frame(say("Collections"), at: "/collections", viewer), heading: say("Collections"),
+            frame: await frames.frame(say("Collections"), at: "/collections", viewer), heading: say("Collections"),
             tabs: Self.tabsOfLists("/collections", say), token: viewer.formToken, problem: outcome.problem,
             emptyText: own.isEmpty
                 ? say(
@@ -55,23 +67,23 @@ extension ListPages {
             collections: own.map { .init($0, isOwn: true, say) }, others: others.map { .init($0, isOwn: false, say) },
             othersHeading: others.isEmpty ? nil : say("Collections that include you"),
             fields: CollectionFields(PeopleCollection(name: "")))
-        return pages.page(view, template: "collections", status: outcome.status)
+        return .page(view, template: "collections", status: outcome.status)
     }
 
-    func collectionsOfPerson(_ context: RequestContext) async throws -> Response {
+    private func collectionsOfPerson(_ context: RequestContext) async throws -> Response {
         _ = try context.query()
-        let (viewer, account) = (try await pages.viewer(context), try pages.somebody(context))
+        let (viewer, account) = (try await viewers.viewer(context), try accounts.addressedAccount(context))
         let (say, name) = (viewer.say, account.plainName)
         let person = PagePath.person(account.name) ?? PagePath.id(ofPerson: account.name)
-        let found = microblog.relationships.collections(of: account.name, for: viewer.user?.reader)
+        let found = relationships.collections(of: account.name, for: viewer.user?.reader)
         let heading = say("Collections by \(name)")
-        var frame = await pages.frame(heading, at: "\(person)/collections", viewer)
-        frame.isUnlisted = !microblog.accounts.preferences(of: account.name).isIndexable
+        var frame = await frames.frame(heading, at: "\(person)/collections", viewer)
+        frame.isUnlisted = !accounts.preferences(of: account.name).isIndexable
         let view = CollectionsView(
             frame: frame, heading: heading, personURL: person,
             emptyText: found.isEmpty ? say("Nothing here yet.") : nil,
             collections: found.map { .init($0, isOwn: viewer.user?.name == account.name, say) })
-        return pages.page(view, template: "collections")
+        return .page(view, template: "collections")
     }
 }
 
@@ -124,7 +136,7 @@ struct CollectionsView: FramedView {
             let collection = shown.collection
             title = collection.name
             language = collection.language
-            url = ListPages.path(ofCollection: collection.id)
+            url = PagePath.collection(collection.id)
             description = collection.isSensitive || collection.description.isEmpty ? nil : collection.description
             by = isOwn ? nil : "@\(shown.owner.name)"
             people = say("\(shown.people.count) people")

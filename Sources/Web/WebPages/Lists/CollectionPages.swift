@@ -6,59 +6,72 @@ import MicroblogHTTP
 import TupleSpace
 import WebBasics
 
-/// The page of one collection, which everybody with its address can read. Readers follow its people there, and people who are in it can leave.
-extension ListPages {
-    func addCollectionPage(to routes: inout Routes) {
-        routes.on(.get, "/collections/:id") { context in
+/// The page of one collection, which everybody with its address can read. Readers follow its people there, and people
+/// who are in it can leave.
+final class CollectionPages: Sendable {
+    private let accounts: AccountService
+    private let relationships: RelationshipService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let peopleLists: PeopleLists
+
+    init(
+        accounts: AccountService, relationships: RelationshipService, viewers: Viewers, frames: Frames, forms: Forms,
+        peopleLists: PeopleLists
+    ) {
+        self.accounts = accounts
+        self.relationships = relationships
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.peopleLists = peopleLists
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.get, "/collections/:id") { [self] context in
             _ = try context.query()
-            return try await collectionPage(context, try await pages.viewer(context), .none)
+            return try await collectionPage(context, try await viewers.viewer(context), .none)
         }
-        routes.on(.post, "/collections/:id/follow") { context in
-            try await pages.reply(
+        routes.on(.post, "/collections/:id/follow") { [self] context in
+            try await forms.reply(
                 to: context,
                 showing: { viewer, _, outcome in
                     try await collectionPage(context, viewer, outcome)
                 }
             ) { user, form in
-                let shown = try collection(context, for: user.reader)
+                let shown = try relationships.collection(context, for: user.reader)
                 // Undo names the people.
                 guard let names = form["people"] else { return try await follow(shown, context, as: user) }
                 for name in names.split(separator: " ").prefix(BlogLimits.collectedPeople) {
-                    try await microblog.relationships.relate(AccountName(name), .follow, false, as: user)
+                    try await relationships.relate(AccountName(name), .follow, false, as: user)
                 }
-                let say = WebPages.language(context)
+                let say = context.language
                 return FlashMessage(say("You no longer follow these people."))
             }
         }
-        routes.on(.post, "/collections/:id/leave") { context in
-            try await pages.reply(
+        routes.on(.post, "/collections/:id/leave") { [self] context in
+            try await forms.reply(
                 to: context,
                 showing: { viewer, _, outcome in
                     try await collectionPage(context, viewer, outcome)
                 }
             ) { user, _ in
-                let shown = try collection(context, for: user.reader)
+                let shown = try relationships.collection(context, for: user.reader)
                 if let entry = shown.people.first(where: { $0.account.name == user.name }) {
-                    try await microblog.relationships.remove(entry.id, fromCollection: shown.collection.id, as: user)
+                    try await relationships.remove(entry.id, fromCollection: shown.collection.id, as: user)
                 }
-                let say = WebPages.language(context)
+                let say = context.language
                 return FlashMessage(say("You are no longer in this collection."))
             }
         }
-    }
-
-    func collection(_ context: RequestContext, for reader: Reader?) throws -> ShownCollection {
-        guard let id = TupleID(context.parameter("id")) else {
-            throw APIError(.notFound, "not-found", "there is no such collection")
-        }
-        return try microblog.relationships.collection(id, for: reader)
     }
 
     /// Follows everybody in the collection whom the user can follow.
     private func follow(
         _ shown: ShownCollection, _ context: RequestContext, as user: SignedInUser
     ) async throws -> FlashMessage {
-        let (relationships, say) = (microblog.relationships, WebPages.language(context))
+        let say = context.language
         var (followed, problem): ([AccountName], BlogError?) = ([], nil)
         for name in shown.people.map(\.account.name) where name != user.name {
             let known = relationships.relationship(of: user.name, to: name)
@@ -83,15 +96,15 @@ extension ListPages {
         _ context: RequestContext, _ viewer: Viewer, _ outcome: FormOutcome
     ) async throws -> Response {
         let (reader, say) = (viewer.user?.reader, viewer.say)
-        let shown = try collection(context, for: reader)
+        let shown = try relationships.collection(context, for: reader)
         let collection = shown.collection
         let owner = shown.owner
         let people = shown.people.map(\.account)
-        let path = Self.path(ofCollection: collection.id)
+        let path = PagePath.collection(collection.id)
         let address = context.origin.baseURL + path
-        var frame = await pages.frame(collection.name, at: path, viewer)
+        var frame = await frames.frame(collection.name, at: path, viewer)
         frame.isUnlisted =
-            !collection.isDiscoverable || !microblog.accounts.preferences(of: owner.name).isIndexable
+            !collection.isDiscoverable || !accounts.preferences(of: owner.name).isIndexable
         let summary = collection.description.isEmpty ? say("\(people.count) people") : collection.description
         frame.preview = LinkPreview(
             url: address, title: collection.name,
@@ -100,7 +113,7 @@ extension ListPages {
         let isOwn = reader?.name == owner.name
         let canFollow = people.contains { one in
             guard let reader, one.name != reader.name else { return false }
-            let known = microblog.relationships.relationship(of: reader.name, to: one.name)
+            let known = relationships.relationship(of: reader.name, to: one.name)
             return !known.isFollowing && !known.isBlocking
         }
         let view = CollectionView(
@@ -113,11 +126,11 @@ extension ListPages {
             cover: collection.isSensitive && !isOwn ? say("Sensitive content") : nil,
             isHidden: isOwn && !collection.isDiscoverable, path: path, editURL: isOwn ? "\(path)/edit" : nil,
             canFollow: canFollow, canLeave: people.contains { $0.name == reader?.name },
-            people: people.map { pages.personInList($0, back: path, viewer) }, address: address,
+            people: people.map { peopleLists.personInList($0, back: path, viewer) }, address: address,
             shareURL: viewer.user.map { _ in
                 "/compose?text=\(PercentCoding.encode(collection.name))&url=\(PercentCoding.encode(address))"
             })
-        return pages.page(view, template: "collection", status: outcome.status)
+        return .page(view, template: "collection", status: outcome.status)
     }
 }
 
@@ -146,4 +159,13 @@ struct CollectionView: FramedView {
     var address: String
     /// The form for a post with this address, or nil if the viewer is not signed in.
     var shareURL: String?
+}
+
+extension RelationshipService {
+    func collection(_ context: RequestContext, for reader: Reader?) throws -> ShownCollection {
+        guard let id = TupleID(context.parameter("id")) else {
+            throw APIError(.notFound, "not-found", "there is no such collection")
+        }
+        return try collection(id, for: reader)
+    }
 }

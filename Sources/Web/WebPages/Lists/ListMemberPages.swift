@@ -7,25 +7,46 @@ import TupleSpace
 import WebBasics
 
 /// The page of a list's settings and people, and the page of the lists that somebody is on.
-extension ListPages {
+final class ListMemberPages: Sendable {
     /// The number of people whom the page suggests for a list.
     private static let suggestedMembers = 20
 
-    func addListMembers(to routes: inout Routes) {
-        pages.onPage(&routes, "/lists/:id/edit", needs: .user) { try await listPage($0, $1, $2, .none) }
-        routes.on(.post, "/lists/:id/edit") { context in
-            try await pages.reply(to: context, showing: { try await listPage(context, $0, $1, $2) }) { user, form in
-                _ = try await microblog.relationships.changeList(try Self.listID(context), as: user) { list in
+    private let accounts: AccountService
+    private let relationships: RelationshipService
+    private let timelines: TimelineService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let peopleLists: PeopleLists
+
+    init(
+        accounts: AccountService, relationships: RelationshipService, timelines: TimelineService, viewers: Viewers,
+        frames: Frames, forms: Forms, peopleLists: PeopleLists
+    ) {
+        self.accounts = accounts
+        self.relationships = relationships
+        self.timelines = timelines
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.peopleLists = peopleLists
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, "/lists/:id/edit", needs: .user) { [self] in try await listPage($0, $1, $2, .none) }
+        routes.on(.post, "/lists/:id/edit") { [self] context in
+            try await forms.reply(to: context, showing: { try await listPage(context, $0, $1, $2) }) { user, form in
+                _ = try await relationships.changeList(try ListPages.listID(context), as: user) { list in
                     list = try list.changed(by: form)
                 }
-                let say = WebPages.language(context)
+                let say = context.language
                 return FlashMessage(say("List saved."))
             }
         }
-        routes.on(.post, "/lists/:id/people/:user") { context in
-            try await pages.pressed(context) { user, form, say in
-                let (id, account) = (try Self.listID(context), try pages.somebody(context))
-                let list = try microblog.relationships.list(id, of: user.name)
+        routes.on(.post, "/lists/:id/people/:user") { [self] context in
+            try await forms.pressed(context) { user, form, say in
+                let (id, account) = (try ListPages.listID(context), try accounts.addressedAccount(context))
+                let list = try relationships.list(id, of: user.name)
                 try await put(account, on: list, form.flag("set"), as: user)
                 let (name, title) = ("@\(account.handle)", list.title)
                 return FlashMessage(
@@ -34,12 +55,11 @@ extension ListPages {
                         : say("\(name) is no longer on the list “\(title)”."))
             }
         }
-        pages.onPage(&routes, "/users/:user/lists", needs: .user) { try await listsOfPerson($0, $1, $2) }
+        viewers.onPage(&routes, "/users/:user/lists", needs: .user) { [self] in try await listsOfPerson($0, $1, $2) }
     }
 
     /// A list shows only people whom its owner follows, so adding somebody also follows them.
     private func put(_ account: Account, on list: UserList, _ isSet: Bool, as user: SignedInUser) async throws {
-        let relationships = microblog.relationships
         guard isSet else { return try await relationships.remove([account.name], fromList: list.id, as: user) }
         // The user may have pressed the button twice.
         guard !relationships.lists(of: user.name, with: account.name).contains(where: { $0.id == list.id }) else {
@@ -60,25 +80,25 @@ extension ListPages {
     private func listPage(
         _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome
     ) async throws -> Response {
-        let (list, say) = (try microblog.relationships.list(try Self.listID(context), of: user.name), viewer.say)
+        let (list, say) = (try relationships.list(try ListPages.listID(context), of: user.name), viewer.say)
         let query = try context.query(allowing: "q", "before")
-        let (path, sought) = ("\(Self.path(of: list))/edit", String((query["q"] ?? "").prefix(100)))
-        let wanted = StatusPage(limit: WebPages.accountsPerPage, maxID: query["before"].flatMap(TupleID.init))
-        let found = try microblog.relationships.accounts(onList: list.id, of: user.name, wanted)
+        let (path, sought) = ("\(PagePath.list(list))/edit", String((query["q"] ?? "").prefix(100)))
+        let wanted = StatusPage(limit: PeopleLists.accountsPerPage, maxID: query["before"].flatMap(TupleID.init))
+        let found = try relationships.accounts(onList: list.id, of: user.name, wanted)
         let members = Set(
-            try microblog.relationships.accounts(onList: list.id, of: user.name, nil).accounts.map(\.name))
+            try relationships.accounts(onList: list.id, of: user.name, nil).accounts.map(\.name))
         let followed =
             sought.isEmpty
-            ? microblog.timelines.accounts(
+            ? timelines.accounts(
                 followedBy: user.name, StatusPage(limit: StatusPage.limits.upperBound), for: user.reader
             ).accounts
-            : microblog.timelines.accounts(
+            : timelines.accounts(
                 like: sought, isFollowed: true, limit: 2 * Self.suggestedMembers, for: user.reader)
         let others = followed.filter { !members.contains($0.name) }.prefix(Self.suggestedMembers)
-        let back = context.request.method == .get ? WebPages.address(context) : path
+        let back = context.request.method == .get ? WayBack.address(context) : path
         let view = ListView(
-            frame: await pages.frame(list.title, at: path, viewer), token: viewer.formToken, problem: outcome.problem,
-            listURL: Self.path(of: list), title: list.title, fields: ListFields(list, say),
+            frame: await frames.frame(list.title, at: path, viewer), token: viewer.formToken, problem: outcome.problem,
+            listURL: PagePath.list(list), title: list.title, fields: ListFields(list, say),
             people: found.accounts.map { member($0, of: list, isSet: true, back: back, viewer) },
             nextURL: found.accounts.count < wanted.limit ? nil : found.oldest.map { "\(path)?before=\($0)" },
             sought: sought, others: others.map { member($0, of: list, isSet: false, back: back, viewer) },
@@ -86,14 +106,14 @@ extension ListPages {
                 ? sought.isEmpty
                     ? say("Follow people to add them here.") : say("You follow nobody else with that name.")
                 : nil)
-        return pages.page(view, template: "list", status: outcome.status)
+        return .page(view, template: "list", status: outcome.status)
     }
 
     /// A person with the button that adds them to a list, or removes them.
     private func member(
         _ account: Account, of list: UserList, isSet: Bool, back: String, _ viewer: Viewer
     ) -> FollowsView.Person {
-        var person = pages.personInList(account, back: back, viewer)
+        var person = peopleLists.personInList(account, back: back, viewer)
         person.follow = membership(of: account, in: list, isSet: isSet, back: back, viewer)
         person.follow?.whose = person.name
         return person
@@ -103,39 +123,39 @@ extension ListPages {
         of account: Account, in list: UserList, isSet: Bool, back: String, _ viewer: Viewer
     ) -> RelationButton {
         RelationButton(
-            "\(Self.path(of: list))/people/\(PercentCoding.encode(account.name.text))",
+            "\(PagePath.list(list))/people/\(PercentCoding.encode(account.name.text))",
             (viewer.say("Add"), viewer.say("Remove")), isSet: isSet, back: back, viewer)
     }
 
     private func listsOfPerson(
         _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser
     ) async throws -> Response {
-        let (account, say) = (try pages.somebody(context), viewer.say)
+        let (account, say) = (try accounts.addressedAccount(context), viewer.say)
         let (name, path) = (account.plainName, "\(PagePath.id(ofPerson: account.name))/lists")
-        let known = Set(microblog.relationships.lists(of: user.name, with: account.name).map(\.id))
+        let known = Set(relationships.lists(of: user.name, with: account.name).map(\.id))
         let isFollowed =
             account.name == user.name
-            || microblog.relationships.relationship(of: user.name, to: account.name).isFollowing
-        let canCollect = account.name == user.name || microblog.accounts.preferences(of: account.name).isDiscoverable
-        let collections = canCollect ? microblog.relationships.collections(of: user.name, for: user.reader) : []
+            || relationships.relationship(of: user.name, to: account.name).isFollowing
+        let canCollect = account.name == user.name || accounts.preferences(of: account.name).isDiscoverable
+        let collections = canCollect ? relationships.collections(of: user.name, for: user.reader) : []
         let view = PersonListsView(
-            frame: await pages.frame(say("Lists with \(name)"), at: path, viewer),
+            frame: await frames.frame(say("Lists with \(name)"), at: path, viewer),
             heading: say("Lists with \(name)"),
             personURL: PagePath.person(account.name) ?? PagePath.id(ofPerson: account.name),
             hint: isFollowed ? nil : say("When you add them to a list, you also follow them."),
-            lists: microblog.relationships.lists(of: user.name).map { list in
+            lists: relationships.lists(of: user.name).map { list in
                 var button = membership(of: account, in: list, isSet: known.contains(list.id), back: path, viewer)
                 button.whose = list.title
-                return .init(title: list.title, url: Self.path(of: list), membership: button)
+                return .init(title: list.title, url: PagePath.list(list), membership: button)
             }, collectionsHeading: collections.isEmpty ? nil : say("Collections"),
             collections: collections.map { shown in
-                let url = Self.path(ofCollection: shown.collection.id)
+                let url = PagePath.collection(shown.collection.id)
                 let isSet = shown.people.contains { $0.account.name == account.name }
-                var button = membership(of: account, inCollection: url, isSet: isSet, back: path, viewer)
+                var button = CollectionEditingPages.membership(of: account, inCollection: url, isSet: isSet, back: path, viewer)
                 button.whose = shown.collection.name
                 return .init(title: shown.collection.name, url: url, membership: button)
             })
-        return pages.page(view, template: "personlists")
+        return .page(view, template: "personlists")
     }
 }
 

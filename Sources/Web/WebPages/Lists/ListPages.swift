@@ -1,14 +1,124 @@
 import HTTPServer
+import MicroblogHTTP
+import HTTPMessages
+import Localization
 import Microblog
+import TupleSpace
 
-/// The pages for lists and collections of people.
-struct ListPages: Sendable {
-    let pages: WebPages
+/// A user's lists of people, each with its own timeline.
+final class ListPages: Sendable {
+    private let clock: BlogClock
+    private let relationships: RelationshipService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let timelineViews: TimelineViews
 
-    var microblog: Microblog { pages.microblog }
+    init(
+        clock: BlogClock, relationships: RelationshipService, viewers: Viewers, frames: Frames, forms: Forms,
+        timelineViews: TimelineViews
+    ) {
+        self.clock = clock
+        self.relationships = relationships
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.timelineViews = timelineViews
+    }
 
     func addRoutes(to routes: inout Routes) {
-        addLists(to: &routes)
-        addCollections(to: &routes)
+        viewers.onPage(&routes, "/lists", needs: .user) { [self] in await listsPage($1, $2, .none) }
+        routes.on(.post, "/lists") { [self] context in
+            let form = try await Parameters.read(context)
+            return try await forms.reply(to: context, form, showing: { await listsPage($0, $1, $2, typed: form) }) {
+                user, form in
+                let wish = try UserList(title: "").changed(by: form)
+                let twin = relationships.lists(of: user.name).last
+                let list =
+                    if let twin, twin.title == wish.title, clock.isJustMade(twin.id) { twin } else {
+                        try await relationships.add(wish, as: user)
+                    }
+                let say = context.language
+                return FlashMessage(
+                    say("The list is ready. Now add people to it."), address: "\(PagePath.list(list))/edit")
+            }
+        }
+        viewers.onPage(&routes, "/lists/:id", needs: .user) { [self] in try await listTimeline($0, $1, $2) }
+        routes.on(.post, "/lists/:id/delete") { [self] context in
+            try await forms.reply(to: context, showing: { await listsPage($0, $1, $2) }) { user, _ in
+                try await relationships.deleteList(try Self.listID(context), as: user)
+                let say = context.language
+                return FlashMessage(say("List deleted."))
+            }
+        }
     }
+
+    static func listID(_ context: RequestContext) throws(APIError) -> TupleID {
+        guard let id = TupleID(context.parameter("id")) else {
+            throw APIError(.notFound, "not-found", "there is no such list")
+        }
+        return id
+    }
+
+    /// - Parameter form: the form that the user sent. The page shows it again if there is a problem with it.
+    private func listsPage(
+        _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome, typed form: Parameters? = nil
+    ) async -> Response {
+        let say = viewer.say
+        let lists = relationships.lists(of: user.name).map { list in
+            let people = try? relationships.accounts(onList: list.id, of: user.name, nil).accounts.count
+            return ListsView.Entry(title: list.title, url: PagePath.list(list), people: say("\(people ?? 0) people"))
+        }
+        let typed = outcome.problem.flatMap { _ in form.flatMap { try? UserList(title: "").changed(by: $0) } }
+        let view = ListsView(
+            frame: await frames.frame(say("Lists"), at: "/lists", viewer, place: .lists),
+            tabs: CollectionIndexPages.tabsOfLists("/lists", say),
+            token: viewer.formToken, problem: outcome.problem, lists: lists,
+            fields: ListFields(typed ?? UserList(title: ""), say))
+        return .page(view, template: "lists", status: outcome.status)
+    }
+
+    private func listTimeline(
+        _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser
+    ) async throws -> Response {
+        let list = try relationships.list(try Self.listID(context), of: user.name)
+        let say = viewer.say
+        var view = try await timelineViews.view(.list(list.id), list.title, at: PagePath.list(list), .lists, context, viewer)
+        view.emptyText = say("Nothing yet. Posts of the people on this list appear here.")
+        view.scopes = timelineViews.listTabs(of: user, at: PagePath.list(list), say)
+        view.listURL = "\(PagePath.list(list))/edit"
+        return .page(view, template: "timeline")
+    }
+}
+
+/// The settings of a list, as fields of a form.
+struct ListFields: Encodable, Sendable {
+    var title: String
+    var replies: [Choice]
+    var isExclusive: Bool
+    let titleLimit = UserList.titleLength
+
+    init(_ list: UserList, _ say: Language) {
+        title = list.title
+        isExclusive = list.isExclusive
+        replies = [
+            (UserList.Replies.list, say("To people on the list")), (.followed, say("To everybody I follow")),
+            (.nobody, say("None")),
+        ].map { Choice(value: $0.0.rawValue, label: $0.1, isChosen: $0.0 == list.replies) }
+    }
+}
+
+struct ListsView: FramedView {
+    struct Entry: Encodable, Sendable {
+        var title: String
+        var url: String
+        var people: String
+    }
+
+    var frame: Frame
+    var tabs: [PageTab]
+    var token: String
+    var problem: String?
+    var lists: [Entry]
+    var fields: ListFields
 }

@@ -69,24 +69,24 @@ enum LiveList: Sendable {
     }
 
     /// Counts the posts that are newer than `newest` and visible to the reader.
-    func countNewer(than newest: TupleID, for reader: Reader?, _ microblog: Microblog) async throws -> Int {
-        if case .home = self, let reader, case let preferences = microblog.accounts.preferences(of: reader.name),
+    func countNewer(than newest: TupleID, for reader: Reader?, _ accounts: AccountService, _ timelines: TimelineService) async throws -> Int {
+        if case .home = self, let reader, case let preferences = accounts.preferences(of: reader.name),
             preferences.narrowsHome
         {
             let page = StatusPage(limit: StatusPage.limits.upperBound, sinceID: newest)
-            let statuses = try await microblog.timelines.statuses(.home, page, for: reader).statuses
+            let statuses = try await timelines.statuses(.home, page, for: reader).statuses
             return statuses.count { preferences.showsOnHome($0, to: reader.name) }
         }
         return switch self {
-        case .home: try await microblog.timelines.countNewer(than: newest, in: .home, for: reader)
-        case .people(let list): try await microblog.timelines.countNewer(than: newest, in: .list(list), for: reader)
+        case .home: try await timelines.countNewer(than: newest, in: .home, for: reader)
+        case .people(let list): try await timelines.countNewer(than: newest, in: .list(list), for: reader)
         case .timeline(let timeline, let tab):
-            try await microblog.timelines.countNewer(
+            try await timelines.countNewer(
                 than: newest, in: tab?.selection(of: timeline) ?? timeline.selection, for: reader)
         case .conversation(let post):
-            try await microblog.timelines.countAnswers(to: post, newerThan: newest, for: reader)
+            try await timelines.countAnswers(to: post, newerThan: newest, for: reader)
         case .messages(let id):
-            reader.map { microblog.timelines.countDirects(newerThan: newest, in: id, for: $0.name) } ?? 0
+            reader.map { timelines.countDirects(newerThan: newest, in: id, for: $0.name) } ?? 0
         }
     }
 }

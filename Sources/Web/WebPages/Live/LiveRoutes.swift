@@ -7,18 +7,44 @@ import TupleAPI
 import TupleJSON
 import TupleSpace
 
-/// Tells an open page how many new posts, notifications and reports there are. Each event is the current state and not a change. So a browser that
-/// reconnects misses nothing and counts nothing twice, and notifications that were read on another device no longer count here.
-extension WebPages {
-    func addLive(to routes: inout Routes) {
-        routes.on(.get, "/live", by: .shared) { try await live($0) }
+/// Tells an open page how many new posts, notifications and reports there are. Each event is the current state and not
+/// a change. So a browser that reconnects misses nothing and counts nothing twice, and notifications that were read on
+/// another device no longer count here.
+final class LiveRoutes: Sendable {
+    private let access: AccessService
+    private let accounts: AccountService
+    private let blogView: BlogView
+    private let moderation: ModerationService
+    private let sessions: SessionService
+    private let timelines: TimelineService
+    private let tuples: TupleRoutes
+    private let viewers: Viewers
+    private let frames: Frames
+
+    init(
+        access: AccessService, accounts: AccountService, blogView: BlogView, moderation: ModerationService,
+        sessions: SessionService, timelines: TimelineService, tuples: TupleRoutes, viewers: Viewers, frames: Frames
+    ) {
+        self.access = access
+        self.accounts = accounts
+        self.blogView = blogView
+        self.moderation = moderation
+        self.sessions = sessions
+        self.timelines = timelines
+        self.tuples = tuples
+        self.viewers = viewers
+        self.frames = frames
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.get, "/live", by: .shared) { [self] in try await live($0) }
     }
 
     private func live(_ context: RequestContext) async throws -> Response {
         let query = try context.query(allowing: "list", "topic", "person", "tab", "post", "messages", "from")
         let list = try LiveList(query)
         guard let newest = TupleID(query["from"] ?? "0") else { throw APIError.malformed("'from' is a post's id") }
-        let user = try await viewer(context).user
+        let user = try await viewers.viewer(context).user
         if user == nil, case .people = list { throw BlogError(.signedOut, "You are signed out.") }
         if user == nil, case .home = list { throw BlogError(.signedOut, "You are signed out.") }
         var response = Response(
@@ -33,12 +59,12 @@ extension WebPages {
         response.body = context.streamBody { [self] writer in
             // Changes that arrive during a write lead to one further event, however many they are.
             let (signals, source) = AsyncStream.makeStream(of: Signal.self, bufferingPolicy: .bufferingNewest(1))
-            let changes = microblog.view.changes()
+            let changes = blogView.changes()
             source.yield(.change)
             let listening = Task {
                 _ = try? await ticket.run(on: context.connection) {
                     try await context.amongStreams {
-                        try await listen(to: changes, as: user) { signal in
+                        try await self.listen(to: changes, as: user) { signal in
                             // A signal takes the place of the one that waits, so it must include it.
                             var signal = signal
                             while case .dropped(let older) = source.yield(signal), !signal.isSuperset(of: older) {
@@ -89,7 +115,7 @@ extension WebPages {
                     signal(.change)
                 }
             }
-            group.addTask { [microblog, heartbeat = tuples.heartbeat] in
+            group.addTask { [self, heartbeat = tuples.heartbeat] in
                 while true {
                     for _ in 0..<GatewayLimits.pageBeats {
                         try await Task.sleep(for: heartbeat / GatewayLimits.pageBeats)
@@ -97,8 +123,8 @@ extension WebPages {
                     }
                     // No change reports a session that ended on another device, or a filter that has expired, so check
                     // them here.
-                    if let user, await !microblog.sessions.isSignedIn(user) { return }
-                    if user == nil, microblog.access.isClosed { return }
+                    if let user, await !sessions.isSignedIn(user) { return }
+                    if user == nil, access.isClosed { return }
                     signal(.change)
                 }
             }
@@ -124,15 +150,15 @@ extension WebPages {
     private func news(_ list: LiveList?, after newest: TupleID, for user: SignedInUser?) async throws -> JSON {
         var news: [JSON.Member] = []
         if let list {
-            news.append(.init("posts", .count(try await list.countNewer(than: newest, for: user?.reader, microblog))))
+            news.append(.init("posts", .count(try await list.countNewer(than: newest, for: user?.reader, accounts, timelines))))
         }
         if let user {
-            news.append(.init("notifications", .count(await unreadNotifications(of: user, upTo: 100))))
+            news.append(.init("notifications", .count(await frames.unreadNotifications(of: user, upTo: 100))))
             if user.role >= .moderator {
-                news.append(.init("reports", .count(microblog.moderation.openReports(for: user))))
+                news.append(.init("reports", .count(moderation.openReports(for: user))))
             }
             // Most people have no unread messages, and every event has this member.
-            let messages = microblog.timelines.unreadConversations(of: user)
+            let messages = timelines.unreadConversations(of: user)
             if messages > 0 { news.append(.init("messages", .count(messages))) }
         }
         return .object(news)

@@ -4,9 +4,18 @@ import HTTPMessages
 import Localization
 import Microblog
 
-/// The routes that help a browser when a server does not answer. The browser keeps the page `/offline`, which leads to the other servers.
-extension WebPages {
-    func addOffline(to routes: inout Routes) {
+/// The routes that help a browser when a server does not answer. The browser keeps the page `/offline`, which leads to
+/// the other servers.
+final class OfflinePages: Sendable {
+    private let accounts: AccountService
+    private let frames: Frames
+
+    init(accounts: AccountService, frames: Frames) {
+        self.accounts = accounts
+        self.frames = frames
+    }
+
+    func addRoutes(to routes: inout Routes) {
         // A service worker controls only pages beside and below its own address, so this is at the top.
         routes.on(.get, "/worker.js") { try Asset.worker.response(to: $0) }
         // The script asks this about a request that takes long: see retries.js.
@@ -16,12 +25,12 @@ extension WebPages {
             }
             return .text(context.isMissingRequest(id) ? "no" : "maybe")
         }
-        routes.on(.get, "/offline") { context in
+        routes.on(.get, "/offline") { [self] context in
             _ = try context.query()
             // Show the page as to visitors, because the next person at this browser may see it.
-            let viewer = Viewer(hasAccounts: try await microblog.accounts.hasAccounts(), say: Self.language(context))
+            let viewer = Viewer(hasAccounts: try await accounts.hasAccounts(), say: context.language)
             let heading = viewer.say("This server does not answer")
-            return page(OfflineView(frame: await frame(heading, at: "/", viewer)), template: "offline")
+            return .page(OfflineView(frame: await frames.frame(heading, at: "/", viewer)), template: "offline")
         }
     }
 }

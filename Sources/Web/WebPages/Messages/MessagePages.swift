@@ -6,68 +6,96 @@ import MicroblogHTTP
 import TupleSpace
 
 /// Private messages: direct posts, grouped into conversations as in the Mastodon API.
-extension WebPages {
-    func addMessages(to routes: inout Routes) {
-        onPage(&routes, "/messages", needs: .user) { try await conversations($0, $1, $2) }
-        onPage(&routes, "/messages/new", needs: .user) { context, viewer, _ in try await newMessage(context, viewer) }
+final class MessagePages: Sendable {
+    private let accounts: AccountService
+    private let clock: BlogClock
+    private let relationships: RelationshipService
+    private let timelines: TimelineService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let flash: FlashCookies
+    private let messageRecipients: MessageRecipients
+    private let remoteUsers: RemoteUsers
+
+    init(
+        accounts: AccountService, clock: BlogClock, relationships: RelationshipService, timelines: TimelineService,
+        viewers: Viewers, frames: Frames, forms: Forms, flash: FlashCookies, messageRecipients: MessageRecipients,
+        remoteUsers: RemoteUsers
+    ) {
+        self.accounts = accounts
+        self.clock = clock
+        self.relationships = relationships
+        self.timelines = timelines
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.flash = flash
+        self.messageRecipients = messageRecipients
+        self.remoteUsers = remoteUsers
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, "/messages", needs: .user) { [self] in try await conversations($0, $1, $2) }
+        viewers.onPage(&routes, "/messages/new", needs: .user) { [self] context, viewer, _ in try await newMessage(context, viewer) }
         // Notifications lead here, because a post does not tell its conversation.
-        onPage(&routes, "/messages/post/:id", needs: .user) { context, _, user in
-            .redirect(path(ofMessage: try Self.postID(context), for: user))
+        viewers.onPage(&routes, "/messages/post/:id", needs: .user) { [self] context, _, user in
+            .redirect(messageRecipients.path(ofMessage: try context.postID(), for: user))
         }
-        onPage(&routes, "/messages/:id", needs: .user) { try await conversation($0, $1, $2) }
-        routes.on(.post, "/messages/read") { context in
-            let (_, viewer, user) = try await submitted(context)
-            try await microblog.timelines.markAllConversationsAsRead(as: user)
+        viewers.onPage(&routes, "/messages/:id", needs: .user) { [self] in try await conversation($0, $1, $2) }
+        routes.on(.post, "/messages/read") { [self] context in
+            let (_, viewer, user) = try await forms.submitted(context)
+            try await timelines.markAllConversationsAsRead(as: user)
             let notice = FlashMessage(viewer.say("All conversations are marked as read."))
-            return try await send(notice, with: .redirect("/messages"), to: user, context)
+            return try await flash.send(notice, with: .redirect("/messages"), to: user, context)
         }
         for (path, isRead) in [("read", true), ("unread", false)] {
-            routes.on(.post, "/messages/:id/\(path)") { context in
-                let (_, viewer, user) = try await submitted(context)
+            routes.on(.post, "/messages/:id/\(path)") { [self] context in
+                let (_, viewer, user) = try await forms.submitted(context)
                 let id = try Self.conversationID(context)
-                _ = try await microblog.timelines.mark(conversation: id, asRead: isRead, as: user)
+                _ = try await timelines.mark(conversation: id, asRead: isRead, as: user)
                 let say = viewer.say
                 let notice = FlashMessage(isRead ? say("Marked as read.") : say("Marked as unread."))
-                return try await send(notice, with: .redirect("/messages"), to: user, context)
+                return try await flash.send(notice, with: .redirect("/messages"), to: user, context)
             }
         }
         addRemovals(to: &routes)
     }
 
     private func addRemovals(to routes: inout Routes) {
-        routes.on(.post, "/messages/:id/remove") { context in
-            let (_, viewer, user) = try await submitted(context)
+        routes.on(.post, "/messages/:id/remove") { [self] context in
+            let (_, viewer, user) = try await forms.submitted(context)
             let id = try Self.conversationID(context)
-            try await microblog.timelines.remove(conversation: id, as: user)
+            try await timelines.remove(conversation: id, as: user)
             let notice = FlashMessage(
                 viewer.say("Removed. The conversation comes back with the next message."),
                 undo: .init(action: "/messages/\(id)/restore"))
-            return try await send(notice, with: .redirect("/messages"), to: user, context)
+            return try await flash.send(notice, with: .redirect("/messages"), to: user, context)
         }
-        routes.on(.post, "/messages/:id/leave") { context in
-            let (_, viewer, user) = try await submitted(context)
+        routes.on(.post, "/messages/:id/leave") { [self] context in
+            let (_, viewer, user) = try await forms.submitted(context)
             let id = try Self.conversationID(context)
             try await mute(id, true, as: user)
-            try await microblog.timelines.remove(conversation: id, isForGood: true, as: user)
+            try await timelines.remove(conversation: id, isForGood: true, as: user)
             let notice = FlashMessage(
                 viewer.say("You left the conversation, and will not see new messages in it."),
                 undo: .init(action: "/messages/\(id)/restore", fields: [.init(name: "left", value: "yes")]))
-            return try await send(notice, with: .redirect("/messages"), to: user, context)
+            return try await flash.send(notice, with: .redirect("/messages"), to: user, context)
         }
-        routes.on(.post, "/messages/:id/restore") { context in
-            let (form, viewer, user) = try await submitted(context)
+        routes.on(.post, "/messages/:id/restore") { [self] context in
+            let (form, viewer, user) = try await forms.submitted(context)
             let id = try Self.conversationID(context)
             if form.flag("left") { try await mute(id, false, as: user) }
-            try await microblog.timelines.restore(conversation: id, as: user)
+            try await timelines.restore(conversation: id, as: user)
             let notice = FlashMessage(viewer.say("The conversation is back in the list."))
-            return try await send(notice, with: .redirect("/messages"), to: user, context)
+            return try await flash.send(notice, with: .redirect("/messages"), to: user, context)
         }
     }
 
     /// Stops notifications about a conversation, or resumes them.
     private func mute(_ id: UInt64, _ isSet: Bool, as user: SignedInUser) async throws {
-        let page = try await microblog.timelines.conversation(id, before: nil, upTo: 1, of: user)
-        try await microblog.relationships.muteConversation(of: page.conversation.last.id, isSet, as: user)
+        let page = try await timelines.conversation(id, before: nil, upTo: 1, of: user)
+        try await relationships.muteConversation(of: page.conversation.last.id, isSet, as: user)
     }
 
     private static func conversationID(_ context: RequestContext) throws(APIError) -> UInt64 {
@@ -77,18 +105,6 @@ extension WebPages {
         return id
     }
 
-    /// The address of a direct post in its conversation, or of the post itself if the user sees no such conversation.
-    func path(ofMessage post: TupleID, for user: SignedInUser) -> String {
-        microblog.timelines.conversation(with: post, of: user).map { "/messages/\($0)#post-\(post)" }
-            ?? PagePath.id(ofPost: post)
-    }
-
-    /// Marks the conversation of a direct post as read, because the viewer is reading the post on its own page.
-    func markAsRead(_ post: Status, by viewer: Viewer) async {
-        guard post.original.post.visibility == .direct, let user = viewer.user else { return }
-        try? await microblog.timelines.readConversation(with: post.original.id, as: user)
-    }
-
     // MARK: - The list
 
     private func conversations(
@@ -96,16 +112,16 @@ extension WebPages {
     ) async throws -> Response {
         let before = try context.query(allowing: "before")["before"].flatMap(TupleID.init)
         let wanted = StatusPage(limit: GatewayLimits.postsPerPage, maxID: before)
-        let newest = microblog.timelines.newestDirect(of: user)
-        let found = try await microblog.timelines.conversations(wanted, of: user)
+        let newest = timelines.newestDirect(of: user)
+        let found = try await timelines.conversations(wanted, of: user)
         let say = viewer.say
         var view = ConversationsView(
-            frame: await frame(say("Messages"), at: "/messages", viewer, place: .messages), token: viewer.formToken,
-            conversations: found.map { ConversationsView.Entry($0, for: user, microblog.clock, say) })
-        view.hasUnread = microblog.timelines.unreadConversations(of: user) > 0
+            frame: await frames.frame(say("Messages"), at: "/messages", viewer, place: .messages), token: viewer.formToken,
+            conversations: found.map { ConversationsView.Entry($0, for: user, clock, say) })
+        view.hasUnread = timelines.unreadConversations(of: user) > 0
         if before == nil { view.stream = LiveList.messages(nil).address(from: newest) }
         if found.count == wanted.limit, let last = found.last { view.olderURL = "/messages?before=\(last.last.id)" }
-        return page(view, template: "messages")
+        return .page(view, template: "messages")
     }
 
     // MARK: - One conversation
@@ -115,35 +131,35 @@ extension WebPages {
     ) async throws -> Response {
         let before = try context.query(allowing: "before")["before"].flatMap(TupleID.init)
         let id = try Self.conversationID(context)
-        let found = try await microblog.timelines.conversation(
+        let found = try await timelines.conversation(
             id, before: before, upTo: GatewayLimits.postsPerPage, of: user)
         let conversation = found.conversation
         if conversation.isUnread {
-            _ = try? await microblog.timelines.mark(conversation: id, asRead: true, as: user)
+            _ = try? await timelines.mark(conversation: id, asRead: true, as: user)
         }
         let (say, path) = (viewer.say, "/messages/\(id)")
         let people = conversation.people.filter { $0.name != user.name }
         let names = ConversationsView.names(of: conversation.people, say)
         var view = ConversationView(
-            frame: await frame(say("Conversation with \(names)"), at: path, viewer, place: .messages),
+            frame: await frames.frame(say("Conversation with \(names)"), at: path, viewer, place: .messages),
             token: viewer.formToken, id: String(id), names: names,
             people: people.map { .init(name: $0.plainName, url: PagePath.person($0.name) ?? "/") })
         view.posts = found.posts.map { status in
             let shown = status.withoutNames(of: conversation.people + [user.account])
-            var post = PostView(shown, microblog.clock, back: path, viewer: viewer, in: .thread, as: .thread)
+            var post = PostView(shown, clock, back: path, viewer: viewer, in: .thread, as: .thread)
             // The page says whom these reply to. Nobody can boost a private post.
             post.parent = nil
             post.topic = nil
             post.marks.removeAll { $0.action == "boost" }
-            post.notice = noticeOfUnknownPeople(in: status, viewer)
+            post.notice = remoteUsers.noticeOfUnknownPeople(in: status, viewer)
             return post.html
         }
         view.earlierURL = found.hasEarlier ? found.posts.first.map { "\(path)?before=\($0.id)" } : nil
         if before == nil {
             view.stream = LiveList.messages(id).address(from: conversation.last.id)
-            view.notice = Self.noticeOfOtherAdmins(for: people, say)
+            view.notice = RemoteUsers.noticeOfOtherAdmins(for: people, say)
             let reachable = people.filter {
-                $0.remote == nil || viewer.isFederated && microblog.accounts.holdsHandle($0)
+                $0.remote == nil || viewer.isFederated && accounts.holdsHandle($0)
             }
             if people.isEmpty || !reachable.isEmpty {
                 view.form = messageForm(to: reachable, back: path, viewer)
@@ -152,7 +168,7 @@ extension WebPages {
         } else {
             view.newestURL = path
         }
-        return page(view, template: "conversation")
+        return .page(view, template: "conversation")
     }
 
     // MARK: - Writing
@@ -169,8 +185,8 @@ extension WebPages {
             ? viewer.say("The admins of this site, and of each recipient’s instance, can read messages, too.")
             : viewer.say("The people who run this site can read messages, too.")
         let heading = viewer.say("New message")
-        let frame = await frame(heading, at: "/messages/new", viewer, place: .messages)
-        return page(ComposeView(frame: frame, heading: heading, form: form), template: "compose")
+        let frame = await frames.frame(heading, at: "/messages/new", viewer, place: .messages)
+        return .page(ComposeView(frame: frame, heading: heading, form: form), template: "compose")
     }
 
     private func messageForm(to people: [Account], back: String, _ viewer: Viewer) -> PostFormView {
@@ -180,46 +196,6 @@ extension WebPages {
         // The names become a part of the message, as apps write them, too.
         form.messageLimit = max(1, form.messageLimit - people.reduce(0) { $0 + $1.handle.text.count + 2 })
         return form
-    }
-
-    /// The message that new ones in a conversation reply to; nil if there is no such conversation.
-    func firstMessage(onPage path: String, _ viewer: Viewer) async -> TupleID? {
-        let parts = path.split(separator: "/")
-        guard let user = viewer.user, parts.count == 2, parts[0] == "messages", let id = UInt64(parts[1]) else {
-            return nil
-        }
-        return try? await microblog.timelines.conversation(id, before: nil, upTo: 1, of: user).first
-    }
-
-    /// The people in the field of recipients, and what is wrong with the other names.
-    func recipients(
-        _ text: String, _ origin: RequestOrigin, _ viewer: Viewer
-    ) async throws -> (people: [AccountName], problems: [String]) {
-        var (people, problems): ([AccountName], [String]) = ([], [])
-        for word in text.split(whereSeparator: { $0.isWhitespace || ",;，、；".contains($0) }) {
-            do {
-                let name = try await recipient(String(word.drop { $0 == "@" || $0 == "＠" }), origin, viewer)
-                if !people.contains(name) { people.append(name) }
-            } catch let problem as BlogError where problem.kind != .signedOut { problems.append(viewer.say(problem)) }
-        }
-        return (people, problems)
-    }
-
-    /// - Parameter origin: people may also write `bob@here`.
-    /// - Throws: the reason in words if there is no such person.
-    private func recipient(
-        _ text: String, _ origin: RequestOrigin, _ viewer: Viewer
-    ) async throws -> AccountName {
-        let name = origin.localName(text) ?? AccountName(text)
-        if let known = microblog.accounts.account(handle: name), !known.isStranger || known.remote != nil {
-            return known.handle
-        }
-        if name.isRemote, viewer.isFederated, let user = viewer.user,
-            case .person(let found)? = try await microblog.federation.find("@\(name)", by: user)
-        {
-            return microblog.accounts.account(named: found)?.handle ?? found
-        }
-        throw BlogError(.notFound, "There is no account \(String(text.prefix(64))).")
     }
 }
 

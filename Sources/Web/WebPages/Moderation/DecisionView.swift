@@ -1,5 +1,6 @@
 import Localization
 import Microblog
+import MicroblogHTTP
 import TupleSpace
 import WebBasics
 
@@ -60,7 +61,7 @@ struct DecisionView: Encodable, Sendable {
         canWithdraw = !isOwn && decision.kind == .warning && decision.ended == nil && !decision.hasOpenAppeal
         if !isOwn {
             (subjectURL, moderator) = (
-                ModerationPages.moderationPath(of: decision.name), shown(decision.moderator.text)
+                PagePath.moderation(of: decision.name), shown(decision.moderator.text)
             )
         }
         if isOwn, isInForce, decision.kind == .limit { effect = Self.effectOfLimit(say) }
@@ -87,14 +88,23 @@ struct DecisionView: Encodable, Sendable {
     }
 }
 
-extension ModerationPages {
+/// Prepares decisions for the person concerned, or for the staff.
+final class DecisionViews: Sendable {
+    private let clock: BlogClock
+    private let timelines: TimelineService
+
+    init(clock: BlogClock, timelines: TimelineService) {
+        self.clock = clock
+        self.timelines = timelines
+    }
+
     func views(of decisions: some Sequence<Decision>, _ viewer: Viewer) async throws -> [DecisionView] {
         var views: [DecisionView] = []
         for decision in decisions {
-            var view = DecisionView(decision, microblog.clock, viewer)
-            view.decidedPosts = try await microblog.timelines.statuses(decision.reportedPosts, for: viewer.user?.reader)
+            var view = DecisionView(decision, clock, viewer)
+            view.decidedPosts = try await timelines.statuses(decision.reportedPosts, for: viewer.user?.reader)
                 .map {
-                    PostView.Link(name: $0.original.post.excerpt(viewer.say), url: WebPages.path(of: $0))
+                    PostView.Link(name: $0.original.post.excerpt(viewer.say), url: PagePath.status($0))
                 }
             views.append(view)
         }

@@ -8,7 +8,42 @@ import TupleSpace
 import WebBasics
 
 /// The page of notifications, grouped as in the Mastodon API.
-extension WebPages {
+final class NotificationPages: Sendable {
+    /// The number of people with held notifications on the page. Others follow when these are accepted or rejected.
+    private static let shownStrangers = 20
+
+    private let clock: BlogClock
+    private let decisions: DecisionService
+    private let notifications: NotificationService
+    private let relationships: RelationshipService
+    private let timelines: TimelineService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let flash: FlashCookies
+    private let peopleLists: PeopleLists
+    private let postForms: PostForms
+    private let postLists: PostLists
+
+    init(
+        clock: BlogClock, decisions: DecisionService, notifications: NotificationService,
+        relationships: RelationshipService, timelines: TimelineService, viewers: Viewers, frames: Frames, forms: Forms,
+        flash: FlashCookies, peopleLists: PeopleLists, postForms: PostForms, postLists: PostLists
+    ) {
+        self.clock = clock
+        self.decisions = decisions
+        self.notifications = notifications
+        self.relationships = relationships
+        self.timelines = timelines
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.flash = flash
+        self.peopleLists = peopleLists
+        self.postForms = postForms
+        self.postLists = postLists
+    }
+
     private enum NotificationTab: String, CaseIterable {
         case all = "/notifications"
         case mentions = "/notifications/mentions"
@@ -22,39 +57,39 @@ extension WebPages {
         }
     }
 
-    func addNotifications(to routes: inout Routes) {
+    func addRoutes(to routes: inout Routes) {
         for tab in NotificationTab.allCases {
-            onPage(&routes, tab.rawValue, needs: .user) { try await notifications(tab, $0, $1, $2) }
+            viewers.onPage(&routes, tab.rawValue, needs: .user) { [self] in try await notifications(tab, $0, $1, $2) }
         }
-        routes.on(.post, "/notifications/clear") { context in
-            let (form, viewer, user) = try await submitted(context)
+        routes.on(.post, "/notifications/clear") { [self] context in
+            let (form, viewer, user) = try await forms.submitted(context)
             if let former = form["former"].flatMap(TupleID.init) {
-                try await microblog.notifications.clearNotifications(of: user, upTo: NotificationID(former))
+                try await notifications.clearNotifications(of: user, upTo: NotificationID(former))
                 return .redirect("/notifications")
             }
-            let former = try await microblog.notifications.clearNotifications(of: user)
+            let former = try await notifications.clearNotifications(of: user)
             let undo = FlashMessage.Undo(
                 action: "/notifications/clear", fields: [.init(name: "former", value: "\(former)")])
             let notice = FlashMessage(viewer.say("Your notifications are cleared"), undo: undo)
-            return try await send(notice, with: .redirect("/notifications"), to: user, context)
+            return try await flash.send(notice, with: .redirect("/notifications"), to: user, context)
         }
         // Servers of earlier versions lead here.
-        onPage(&routes, "/notifications/cleared", needs: .user) { context, viewer, _ in
+        viewers.onPage(&routes, "/notifications/cleared", needs: .user) { [self] context, viewer, _ in
             let former = try context.query(allowing: "former")["former"] ?? ""
             let say = viewer.say
-            var page = await form(
+            var page = await frames.form(
                 say("Your notifications are cleared"), viewer, action: "/notifications/clear", button: say("Undo"),
                 hidden: [("former", former)])
-            page.frame.path = Self.address(context)
+            page.frame.path = WayBack.address(context)
             page.links = [.init(text: say("Go to the posts"), url: "/")]
-            return show(page)
+            return .form(page)
         }
     }
 
     private func notifications(
         _ tab: NotificationTab, _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser
     ) async throws -> Response {
-        let (wanted, say, service) = (try Self.page(context), viewer.say, microblog.notifications)
+        let (wanted, say, service) = (try context.statusPage(), viewer.say, notifications)
         let newest = service.newestNotification(of: user)
         let all = viewer.preferences.notifications
         var selection = tab.selection
@@ -74,10 +109,10 @@ extension WebPages {
         {
             _ = try? await service.setMarker(.notifications, to: newest.tuple, as: user)
         }
-        let requests = microblog.relationships.requestCount(to: user.name)
+        let requests = relationships.requestCount(to: user.name)
         let held = isFirstPage ? try await peopleWithHeldNotifications(for: user, viewer) : []
         let view = NotificationsView(
-            frame: await frame(
+            frame: await frames.frame(
                 tab == .all ? say("Notifications") : say("Mentions"), at: tab.rawValue, viewer, place: .notifications),
             token: viewer.formToken,
             tabs: NotificationTab.allCases.map {
@@ -89,13 +124,13 @@ extension WebPages {
                 ? say("Nothing yet. You will see here who replies to you, likes your posts or follows you.")
                 : say("Nobody has mentioned you yet."),
             olderURL: try await address(of: tab, before: found.oldest, for: user))
-        return page(view, template: "notifications")
+        return .page(view, template: "notifications")
     }
 
     /// Returns nil if there are no older notifications. The size of a page does not tell, because filters may have hidden some groups.
     private func address(of tab: NotificationTab, before id: NotificationID?, for user: SignedInUser) async throws -> String? {
         guard let id else { return nil }
-        let older = try await microblog.notifications.notifications(
+        let older = try await notifications.notifications(
             of: user, only: tab.selection, StatusPage(limit: 1, maxID: id.tuple))
         return older.isEmpty ? nil : "\(tab.rawValue)?before=\(id)"
     }
@@ -104,17 +139,17 @@ extension WebPages {
         _ groups: [ShownNotificationGroup], lastRead: NotificationID, back: String,
         _ viewer: Viewer
     ) async throws -> [NotificationsView.Row] {
-        let parents = try await excerptedParents(
+        let parents = try await postLists.excerptedParents(
             groups.compactMap { $0.wholePost?.original.post.parent?.post }, viewer, in: .notifications)
         // A post may cause several notifications, but its id can be on a page only once.
         var shown: Set<TupleID> = []
         return groups.map { group in
             var row = NotificationsView.Row(isNew: group.latest.id > lastRead)
             guard let status = group.wholePost, shown.insert(status.id).inserted else {
-                row.summary = NotificationSummary(group, microblog, back: back, viewer)
+                row.summary = NotificationSummary(group, notifications, decisions, relationships, clock, back: back, viewer)
                 return row
             }
-            var post = PostView(status, microblog.clock, back: back, viewer: viewer, in: .notifications)
+            var post = PostView(status, clock, back: back, viewer: viewer, in: .notifications)
             post.showExcerpt(of: status.original.post.parent.flatMap { parents[$0.post] })
             post.cause = group.cause(viewer.say)
             post.topic = nil
@@ -136,15 +171,15 @@ extension WebPages {
         else { return }
         let (reader, back) = (viewer.user?.reader, Self.adding("replied=\(id)", to: back))
         guard query["reply"] == nil else {
-            rows[place].form = replyForm(to: status, back: back, viewer)
+            rows[place].form = postForms.replyForm(to: status, back: back, viewer)
             rows[place].form?.isOpen = true
             return
         }
-        let thread = try await microblog.timelines.thread(
+        let thread = try await timelines.thread(
             around: status.id, before: nil, since: nil, upTo: (1, GatewayLimits.repliesPerPage), for: reader)
         for reply in thread.below
         where reply.account.name == reader?.name && reply.original.post.parent?.post == status.id {
-            var post = PostView(reply, microblog.clock, back: back, viewer: viewer, in: nil)
+            var post = PostView(reply, clock, back: back, viewer: viewer, in: nil)
             post.isBelowParent = true
             post.topic = nil
             rows[place].post? += post.html
@@ -153,6 +188,22 @@ extension WebPages {
 
     private static func adding(_ parameter: String, to address: String) -> String {
         "\(address)\(address.contains("?") ? "&" : "?")\(parameter)"
+    }
+
+    /// The people whose notifications are held until the user accepts them. For example, an admin limits their
+    /// instance.
+    private func peopleWithHeldNotifications(for user: SignedInUser, _ viewer: Viewer) async throws -> [FollowsView.Person] {
+        let back = "/notifications"
+        return try await notifications.notificationRequests(of: user).prefix(Self.shownStrangers).map {
+            held in
+            var person = peopleLists.personInList(held.account, back: back, viewer)
+            person.follow = nil
+            person.note = held.lastStatus?.excerpt(in: .notifications, viewer.say)
+            var request = FollowRequestView(held.account, back: back, viewer)
+            request.path = "/notifications/people/\(PercentCoding.encode(held.account.name.text))"
+            person.request = request
+            return person
+        }
     }
 }
 

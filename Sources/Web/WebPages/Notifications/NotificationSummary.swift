@@ -32,13 +32,13 @@ struct NotificationSummary: Encodable, Sendable {
     /// The buttons for somebody who still waits for the reader to accept their follow.
     var request: FollowRequestView?
 
-    init(_ group: ShownNotificationGroup, _ microblog: Microblog, back: String, _ viewer: Viewer) {
+    init(_ group: ShownNotificationGroup, _ notifications: NotificationService, _ decisions: DecisionService, _ relationships: RelationshipService, _ clock: BlogClock, back: String, _ viewer: Viewer) {
         let say = viewer.say
         let kind = group.latest.kind
         let post = group.status?.original.post
-        let time = microblog.clock.time(of: group.latest.id.tuple)
+        let time = clock.time(of: group.latest.id.tuple)
         iso = Timestamp.iso8601(time)
-        relative = say.time(time, now: microblog.clock.now)
+        relative = say.time(time, now: clock.now)
         icon = kind.icon
         postURL = group.url
         isPrivate = post?.visibility.isClosed ?? false
@@ -46,18 +46,18 @@ struct NotificationSummary: Encodable, Sendable {
         excerpt =
             group.status?.excerpt(in: .notifications, say)
             ?? group.report.map { "@\($0.name) \($0.comment.prefix(200))" }
-        if let notice = microblog.notifications.accountNotice(group.latest) {
+        if let notice = notifications.accountNotice(group.latest) {
             sentenceHTML = HTML(text: say(notice.phrase))
             return
         }
-        if let decision = microblog.decisions.decision(of: group.latest) {
+        if let decision = decisions.decision(of: group.latest) {
             sentenceHTML = PostView.anchor(
                 SettingsPage.moderation.rawValue, "", HTML(text: say(decision.phrase)))
             postURL = SettingsPage.moderation.rawValue
             excerpt = say("Read the details")
             return
         }
-        if let shown = microblog.relationships.collection(of: group.latest, for: viewer.user?.reader) {
+        if let shown = relationships.collection(of: group.latest, for: viewer.user?.reader) {
             postURL = "/collections/\(shown.collection.id)"
             excerpt = shown.collection.name
         }
@@ -73,7 +73,7 @@ struct NotificationSummary: Encodable, Sendable {
                 name: "+" + say.number(group.peopleCount - people.count),
                 url: list ?? PagePath.person(reader.name).map { $0 + Follows.followers.rawValue })
         }
-        if kind == .followRequest, microblog.relationships.relationship(of: reader.name, to: group.account.name).isAsked
+        if kind == .followRequest, relationships.relationship(of: reader.name, to: group.account.name).isAsked
         {
             request = FollowRequestView(group.account, back: back, viewer)
         }
@@ -105,7 +105,7 @@ extension ShownNotificationGroup {
     private var isMessage: Bool { latest.kind == .mention && status?.original.post.visibility == .direct }
 
     fileprivate var url: String? {
-        status.map { isMessage ? "/messages/post/\($0.id)" : WebPages.path(of: $0) }
+        status.map { isMessage ? "/messages/post/\($0.id)" : PagePath.status($0) }
             ?? report.map { _ in "/moderation" }
     }
 

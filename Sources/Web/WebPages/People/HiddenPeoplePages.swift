@@ -39,18 +39,39 @@ enum HiddenList: String, CaseIterable, Sendable {
 }
 
 /// The lists of muted people and conversations, and of blocked people and instances, where users take these back.
-extension WebPages {
-    func addHiddenPeople(to routes: inout Routes) {
+final class HiddenPeoplePages: Sendable {
+    private let clock: BlogClock
+    private let relationships: RelationshipService
+    private let timelines: TimelineService
+    private let viewers: Viewers
+    private let forms: Forms
+    private let peopleLists: PeopleLists
+    private let settingsFrames: SettingsFrames
+
+    init(
+        clock: BlogClock, relationships: RelationshipService, timelines: TimelineService, viewers: Viewers,
+        forms: Forms, peopleLists: PeopleLists, settingsFrames: SettingsFrames
+    ) {
+        self.clock = clock
+        self.relationships = relationships
+        self.timelines = timelines
+        self.viewers = viewers
+        self.forms = forms
+        self.peopleLists = peopleLists
+        self.settingsFrames = settingsFrames
+    }
+
+    func addRoutes(to routes: inout Routes) {
         for list in HiddenList.allCases {
-            onPage(&routes, list.rawValue, needs: .user) { try await hiddenPage(list, $0, $1, $2) }
+            viewers.onPage(&routes, list.rawValue, needs: .user) { [self] in try await hiddenPage(list, $0, $1, $2) }
         }
-        routes.on(.post, "/servers/:host/block") { context in
-            try await pressed(context) { user, form, say in
+        routes.on(.post, "/servers/:host/block") { [self] context in
+            try await forms.pressed(context) { user, form, say in
                 let (host, isSet) = (context.parameter("host"), form.flag("set"))
-                try await microblog.relationships.block(host: host, isSet, as: user)
+                try await relationships.block(host: host, isSet, as: user)
                 let name = String(host.prefix(255))
                 guard isSet else { return FlashMessage(say("You no longer block \(name).")) }
-                let fields = [("set", "no"), ("back", Self.own(form["back"]))]
+                let fields = [("set", "no"), ("back", WayBack.own(form["back"]))]
                 let undo = FlashMessage.Undo(
                     action: context.path, fields: fields.map { .init(name: $0.0, value: $0.1) })
                 return FlashMessage(say("You blocked \(name)."), undo: undo)
@@ -66,38 +87,27 @@ extension WebPages {
             isSet: isBlocked, isPlain: true, back: back, viewer)
     }
 
-    /// Says why a person's page has no posts. The viewer may have blocked the person or their instance.
-    func emptyText(of name: AccountName, on tab: PersonTab, for viewer: Viewer) -> String {
-        let say = viewer.say
-        if let user = viewer.user {
-            let known = microblog.relationships.relationship(of: user.name, to: name)
-            if known.isBlocking { return say("You blocked \("@\(name)").") }
-            if known.isBlockingHost, let host = name.host { return say("You blocked \(String(host)).") }
-        }
-        return tab.emptyText(of: microblog.accounts.account(named: name), say)
-    }
-
     private func hiddenPage(
         _ list: HiddenList, _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser
     ) async throws -> Response {
         let say = viewer.say
         let wanted = StatusPage(
-            limit: Self.accountsPerPage, maxID: try context.query(allowing: "before")["before"].flatMap(TupleID.init))
-        var (frame, head) = await settingsPages.settings(.hidden, viewer, .none)
+            limit: PeopleLists.accountsPerPage, maxID: try context.query(allowing: "before")["before"].flatMap(TupleID.init))
+        var (frame, head) = await settingsFrames.frame(.hidden, viewer, .none)
         frame.path = list.rawValue
         var view = HiddenView(frame: frame, settings: head, tabs: HiddenList.tabs(list, viewer), hint: list.hint(say))
-        let back = Self.address(context)
+        let back = WayBack.address(context)
         let next: (count: Int, oldest: TupleID?)
         switch list {
         case .muted, .blocked:
             let found =
                 list == .muted
-                ? microblog.timelines.accounts(mutedBy: user.name, wanted)
-                : microblog.timelines.accounts(blockedBy: user.name, wanted)
+                ? timelines.accounts(mutedBy: user.name, wanted)
+                : timelines.accounts(blockedBy: user.name, wanted)
             view.people = found.accounts.map { hiddenPerson($0, list, back, viewer, user) }
             next = (found.accounts.count, found.oldest)
         case .servers:
-            let hosts = microblog.relationships.hosts(blockedBy: user.name)
+            let hosts = relationships.hosts(blockedBy: user.name)
             view.servers = hosts.map { host in
                 var button = Self.blockButton(host: host, true, back: back, viewer)
                 button.label = say("Unblock")
@@ -106,12 +116,12 @@ extension WebPages {
             }
             next = (hosts.count, nil)
         case .conversations:
-            let found = microblog.relationships.mutedConversations(of: user.name, wanted)
-            let posts = try await microblog.timelines.statuses(found.map(\.first), for: user.reader)
+            let found = relationships.mutedConversations(of: user.name, wanted)
+            let posts = try await timelines.statuses(found.map(\.first), for: user.reader)
             view.conversations = found.map { conversation in
                 let post = posts.first { $0.id == conversation.first }
                 return .init(
-                    name: post?.account.displayName ?? post?.account.handle.text, url: post.map(Self.path),
+                    name: post?.account.displayName ?? post?.account.handle.text, url: post.map(PagePath.status),
                     text: post?.excerpt(in: .thread, say) ?? say("a post that is gone"),
                     language: post?.original.post.details.language,
                     unmute: RelationButton(
@@ -122,23 +132,23 @@ extension WebPages {
         }
         view.isEmpty = view.people.isEmpty && view.servers.isEmpty && view.conversations.isEmpty
         if next.count == wanted.limit { view.nextURL = next.oldest.map { "\(list.rawValue)?before=\($0)" } }
-        return page(view, template: "hidden")
+        return .page(view, template: "hidden")
     }
 
     private func hiddenPerson(
         _ account: Account, _ list: HiddenList, _ back: String, _ viewer: Viewer, _ user: SignedInUser
     ) -> FollowsView.Person {
         let (say, path) = (viewer.say, PagePath.id(ofPerson: account.name))
-        var person = personInList(account, back: back, viewer)
+        var person = peopleLists.personInList(account, back: back, viewer)
         person.follow =
             list == .muted
             ? RelationButton("\(path)/mute", (say("Mute"), say("Unmute")), isSet: true, back: back, viewer)
             : RelationButton("\(path)/block", (say("Block"), say("Unblock")), isSet: true, back: back, viewer)
         person.follow?.whose = person.name
         person.note = nil
-        let end = microblog.relationships.followOptions(of: user.name, about: account.name).mutedUntil
-        if list == .muted, let end, end > microblog.clock.now {
-            person.note = say("Ends in \(say.span(end.since(microblog.clock.now)))")
+        let end = relationships.followOptions(of: user.name, about: account.name).mutedUntil
+        if list == .muted, let end, end > clock.now {
+            person.note = say("Ends in \(say.span(end.since(clock.now)))")
         }
         return person
     }

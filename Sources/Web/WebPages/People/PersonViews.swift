@@ -1,11 +1,8 @@
 import HTMLTemplates
-import RichText
-import HTTPServer
-import MicroblogHTTP
-import HTTPMessages
 import Localization
 import Microblog
-import TupleSpace
+import MicroblogHTTP
+import RichText
 import WebBasics
 
 /// The head of a person's page, with the buttons for its reader.
@@ -97,42 +94,31 @@ struct RelationButton: Encodable, Sendable {
     }
 }
 
-extension WebPages {
-    func addPeople(to routes: inout Routes) {
-        for tab in PersonTab.usual where tab != .posts {
-            routes.on(.get, "/@:user\(tab.rawValue)", by: .shared) { try await timeline(.user(Self.user($0)), $0, tab) }
-            for kind in FeedKind.allCases {
-                routes.on(.get, "/@:user\(tab.rawValue)\(kind.suffix)", by: .shared) {
-                    try await feed(.user(Self.user($0)), kind, $0, tab)
-                }
-            }
-        }
-        routes.on(.get, "/@:user/tagged/:topic", by: .shared) { context in
-            let topic = context.parameter("topic")
-            if let (name, kind) = FeedKind.split(topic) {
-                return try await feed(.user(Self.user(context)), kind, context, .tagged(name))
-            }
-            return try await timeline(.user(Self.user(context)), context, .tagged(topic))
-        }
-        addFollows(to: &routes)
-        // Here and not with the other collections: it must come before the pages of posts, whose pattern it also matches.
-        routes.on(.get, "/@:user/collections") { try await listPages.collectionsOfPerson($0) }
-    }
+/// Makes the head of a person's page.
+final class PersonViews: Sendable {
+    private let accounts: AccountService
+    private let pictures: PictureService
+    private let relationships: RelationshipService
+    private let remoteUsers: RemoteUsers
 
-    /// The person in the path. As in Mastodon, `/@ann@this.host` is ann.
-    static func user(_ context: RequestContext) -> AccountName {
-        let name = context.parameter("user")
-        return name.contains("@") ? context.origin.localName(name) ?? AccountName(name) : AccountName(name)
+    init(
+        accounts: AccountService, pictures: PictureService, relationships: RelationshipService,
+        remoteUsers: RemoteUsers
+    ) {
+        self.accounts = accounts
+        self.pictures = pictures
+        self.relationships = relationships
+        self.remoteUsers = remoteUsers
     }
 
     /// Returns nil if there is no such account.
     func person(_ name: AccountName, _ tab: PersonTab?, back: String, _ viewer: Viewer) -> PersonView? {
-        guard let account = microblog.accounts.account(named: name), account.name == name else { return nil }
-        let counts = microblog.accounts.counts(of: name)
+        guard let account = accounts.account(named: name), account.name == name else { return nil }
+        let counts = accounts.counts(of: name)
         let say = viewer.say
-        let page = withHandle(.user(name)).path ?? PagePath.id(ofPerson: name)
+        let page = remoteUsers.withHandle(.user(name)).path ?? PagePath.id(ofPerson: name)
         let isSuspended = account.standing == .suspended
-        let count = microblog.relationships.collections(of: name, for: viewer.user?.reader).count
+        let count = relationships.collections(of: name, for: viewer.user?.reader).count
         let collections =
             count == 0 ? [] : [PersonView.Figure(text: say("\(count) collections"), url: "\(page)/collections")]
         let figures: [PersonView.Figure] =
@@ -147,7 +133,7 @@ extension WebPages {
         var request: FollowRequestView?
         if let user = viewer.user, user.name != name {
             let path = PagePath.id(ofPerson: name)
-            let known = microblog.relationships.relationship(of: user.name, to: name)
+            let known = relationships.relationship(of: user.name, to: name)
             follow = [.follow(name, known, back: back, viewer)]
             if known.hasAsked { follow[0].state = say("Requested") }
             if known.isAsked { request = FollowRequestView(account, back: back, viewer) }
@@ -166,7 +152,7 @@ extension WebPages {
                     at: 1)
             }
             if known.isFollowing {
-                let options = microblog.relationships.followOptions(of: user.name, about: name)
+                let options = relationships.followOptions(of: user.name, about: name)
                 choices = [
                     .init(
                         "\(path)/notify", (say("Notify me of their posts"), say("Stop notifying me of their posts")),
@@ -177,19 +163,19 @@ extension WebPages {
                 ]
             }
             if let host = name.host {
-                others.append(Self.blockButton(host: String(host), known.isBlockingHost, back: back, viewer))
+                others.append(HiddenPeoplePages.blockButton(host: String(host), known.isBlockingHost, back: back, viewer))
             }
         }
         let profile = account.shownProfile
-        let emoji = viewer.shown(microblog.pictures.emoji(of: account))
+        let emoji = viewer.shown(pictures.emoji(of: account))
         func html(_ text: FormattedText) -> HTML {
-            TextHTML(people: microblog.accounts.people(mentionedIn: text.text)).html(of: text, emoji: emoji)
+            TextHTML(people: accounts.people(mentionedIn: text.text)).html(of: text, emoji: emoji)
         }
         var person = PersonView(
             nameHTML: HTMLRenderer.html(of: account.displayName ?? account.handle.text, with: emoji),
-            user: shownName(of: account, to: viewer),
+            user: remoteUsers.shownName(of: account, to: viewer),
             face: Avatar.url(of: account, isLarge: true), header: profile.header.map { "/media/\($0)" },
-            role: isSuspended ? say("suspended") : account.role == .user ? nil : ActivityText.role(account.role, say),
+            role: isSuspended ? say("suspended") : account.role == .user ? nil : account.role.label(say),
             noteHTML: profile.note.isEmpty ? nil : html(account.bio),
             fields: account.formattedFields.map {
                 .init(
@@ -212,29 +198,31 @@ extension WebPages {
             ]
             if let role = viewer.user?.role, role >= .moderator, account.remote != nil || !account.isStranger {
                 person.links.append(
-                    .init(name: say("Moderate this account"), url: ModerationPages.moderationPath(of: name)))
+                    .init(name: say("Moderate this account"), url: PagePath.moderation(of: name)))
             }
         }
-        person.moved = successor(of: account, for: viewer)
+        person.moved = remoteUsers.successor(of: account, for: viewer)
         person.request = request
-        if person.moved == nil { person.followHint = Self.followHint(for: account, viewer) }
+        if person.moved == nil { person.followHint = RemoteUsers.followHint(for: account, viewer) }
         person.show(remote: account, to: viewer)
         return person
     }
 
     /// - Parameter tab: the current tab, which is there in any case.
     private func tabs(of name: AccountName, on tab: PersonTab?) -> [PersonTab] {
-        let hidden: [PersonTab] = microblog.accounts.preferences(of: name).showsMedia ? [] : [.pictures]
+        let hidden: [PersonTab] = accounts.preferences(of: name).showsMedia ? [] : [.pictures]
         let tabs = PersonTab.usual.filter { $0 == tab || !hidden.contains($0) }
         return tabs + [tab].compactMap { $0 }.filter { !tabs.contains($0) }
     }
 
-    func follow(topic: String, back: String, _ viewer: Viewer) -> RelationButton? {
-        guard let user = viewer.user, PagePath.topic(topic) != nil else { return nil }
-        let isFollowed = microblog.timelines.topic(topic, for: user.reader, now: microblog.clock.now).isFollowed
-        return RelationButton(
-            "\(PagePath.id(ofTopic: topic))/follow", (viewer.say("Follow this topic"), viewer.say("Unfollow")),
-            isSet: isFollowed, back: back,
-            viewer)
+    /// Says why a person's page has no posts. The viewer may have blocked the person or their instance.
+    func emptyText(of name: AccountName, on tab: PersonTab, for viewer: Viewer) -> String {
+        let say = viewer.say
+        if let user = viewer.user {
+            let known = relationships.relationship(of: user.name, to: name)
+            if known.isBlocking { return say("You blocked \("@\(name)").") }
+            if known.isBlockingHost, let host = name.host { return say("You blocked \(String(host)).") }
+        }
+        return tab.emptyText(of: accounts.account(named: name), say)
     }
 }

@@ -1,18 +1,27 @@
-import Federation
-import HTTPServer
-import MicroblogHTTP
 import HTTPMessages
+import HTTPServer
 import Localization
 import Microblog
+import MicroblogHTTP
 import TupleSpace
 
 /// Buttons that change what a user has to do with a person or a topic: follow, mute, block.
-extension WebPages {
-    func addRelations(to routes: inout Routes) {
-        routes.on(.post, "/users/:user/follow") { context in
-            try await pressed(context) { user, form, say in
-                let (account, isSet) = (try somebody(context), form.flag("set"))
-                let (relationships, name) = (microblog.relationships, "@\(account.handle)")
+final class RelationRoutes: Sendable {
+    private let accounts: AccountService
+    private let relationships: RelationshipService
+    private let forms: Forms
+
+    init(accounts: AccountService, relationships: RelationshipService, forms: Forms) {
+        self.accounts = accounts
+        self.relationships = relationships
+        self.forms = forms
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.post, "/users/:user/follow") { [self] context in
+            try await forms.pressed(context) { user, form, say in
+                let (account, isSet) = (try accounts.addressedAccount(context), form.flag("set"))
+                let name = "@\(account.handle)"
                 let wasFollowed = relationships.relationship(of: user.name, to: account.name).isFollowing
                 try await relationships.relate(account.name, .follow, isSet, as: user)
                 if isSet, relationships.relationship(of: user.name, to: account.name).hasAsked {
@@ -28,9 +37,9 @@ extension WebPages {
                         : wasFollowed ? say("You no longer follow \(name).") : say("You do not follow \(name)."))
             }
         }
-        routes.on(.post, "/users/:user/mute") { context in
+        routes.on(.post, "/users/:user/mute") { [self] context in
             try await hidden(context) { user, account, form, say in
-                try await microblog.relationships.relate(account.name, .mute, form.flag("set"), as: user)
+                try await relationships.relate(account.name, .mute, form.flag("set"), as: user)
                 let name = "@\(account.handle)"
                 return form.flag("set")
                     ? FlashMessage(say("You muted \(name)."), undo: .init(action: context.path))
@@ -38,9 +47,9 @@ extension WebPages {
             }
         }
         for days: UInt64 in [1, 7] {
-            routes.on(.post, "/users/:user/mute/\(days)") { context in
+            routes.on(.post, "/users/:user/mute/\(days)") { [self] context in
                 try await hidden(context) { user, account, _, say in
-                    try await microblog.relationships.mute(
+                    try await relationships.mute(
                         account.name, hearsThem: false, seconds: days * 86_400, as: user)
                     let name = "@\(account.handle)"
                     return FlashMessage(
@@ -50,13 +59,13 @@ extension WebPages {
         }
         onFollowOption(&routes, "notify") { $0.wantsNotifications = $1 }
         onFollowOption(&routes, "hide-boosts") { $0.hidesBoosts = $1 }
-        routes.on(.post, "/users/:user/block") { context in
+        routes.on(.post, "/users/:user/block") { [self] context in
             try await hidden(context) { try await block(context, $0, $1, $2, $3) }
         }
-        routes.on(.post, "/topics/:topic/follow") { context in
-            try await pressed(context) { user, form, say in
+        routes.on(.post, "/topics/:topic/follow") { [self] context in
+            try await forms.pressed(context) { user, form, say in
                 let (topic, isSet) = (context.parameter("topic"), form.flag("set"))
-                try await microblog.relationships.follow(topic: topic, isSet, as: user)
+                try await relationships.follow(topic: topic, isSet, as: user)
                 let name = "#\(topic.prefix(64))"
                 return FlashMessage(isSet ? say("You now follow \(name).") : say("You no longer follow \(name)."))
             }
@@ -66,29 +75,21 @@ extension WebPages {
     private func onFollowOption(
         _ routes: inout Routes, _ path: String, _ change: @escaping @Sendable (inout FollowOptions, Bool) -> Void
     ) {
-        routes.on(.post, "/users/:user/\(path)") { context in
-            try await pressed(context) { user, form, say in
-                let name = try somebody(context).name
-                var options = microblog.relationships.followOptions(of: user.name, about: name)
+        routes.on(.post, "/users/:user/\(path)") { [self] context in
+            try await forms.pressed(context) { user, form, say in
+                let name = try accounts.addressedAccount(context).name
+                var options = relationships.followOptions(of: user.name, about: name)
                 change(&options, form.flag("set"))
-                try await microblog.relationships.setFollowOptions(options, about: name, as: user)
+                try await relationships.setFollowOptions(options, about: name, as: user)
                 return FlashMessage(say("Saved"))
             }
         }
     }
 
-    /// The person whom the address names.
-    func somebody(_ context: RequestContext) throws(APIError) -> Account {
-        guard let account = microblog.accounts.account(named: AccountName(context.parameter("user"))) else {
-            throw APIError(.notFound, "not-found", "there is nobody of that name")
-        }
-        return account
-    }
-
     private func block(
         _ context: RequestContext, _ user: SignedInUser, _ account: Account, _ form: Parameters, _ say: Language
     ) async throws -> FlashMessage {
-        let (relationships, name) = (microblog.relationships, "@\(account.handle)")
+        let name = "@\(account.handle)"
         let known = relationships.relationship(of: user.name, to: account.name)
         let wasFollowed = known.isFollowing || known.hasAsked
         try await relationships.relate(account.name, .block, form.flag("set"), as: user)
@@ -102,7 +103,7 @@ extension WebPages {
         var notice = FlashMessage(say("You blocked \(name)."), undo: undo)
         // The page of a post by this person is not there any more.
         let pages = [account.name, account.handle].compactMap(PagePath.person)
-        if pages.contains(where: { Self.own(form["back"]).hasPrefix("\($0)/") }) { notice.address = pages.first }
+        if pages.contains(where: { WayBack.own(form["back"]).hasPrefix("\($0)/") }) { notice.address = pages.first }
         return notice
     }
 
@@ -115,12 +116,12 @@ extension WebPages {
     ) async throws -> Response {
         let form = try await Parameters.read(context)
         let posts = (form["posts"] ?? "").split(separator: "-").compactMap { TupleID($0) }
-        return try await pressed(context, form, at: posts.last.map { "post-\($0)" }) { user, form, say in
-            var notice = try await body(user, try somebody(context), form, say)
+        return try await forms.pressed(context, form, at: posts.last.map { "post-\($0)" }) { user, form, say in
+            var notice = try await body(user, try accounts.addressedAccount(context), form, say)
             // Undo leads back to the post.
             let former = posts.reversed().map(String.init)
             notice.undo?.fields += [
-                .init(name: "set", value: "no"), .init(name: "back", value: Self.own(form["back"])),
+                .init(name: "set", value: "no"), .init(name: "back", value: WayBack.own(form["back"])),
                 .init(name: "posts", value: former.joined(separator: "-")),
             ]
             return notice

@@ -7,13 +7,28 @@ import MicroblogHTTP
 import TupleSpace
 
 /// Remote users and conversations, as signed-in users see them.
-extension WebPages {
-    var isFederated: Bool { microblog.federation.setting?.state == .on }
+final class RemoteUsers: Sendable {
+    private let accounts: AccountService
+    private let clock: BlogClock
+    private let federation: FederationService
+    private let outbox: OutboxService
+    private let timelines: TimelineService
+
+    init(
+        accounts: AccountService, clock: BlogClock, federation: FederationService, outbox: OutboxService,
+        timelines: TimelineService
+    ) {
+        self.accounts = accounts
+        self.clock = clock
+        self.federation = federation
+        self.outbox = outbox
+        self.timelines = timelines
+    }
 
     /// The full name by which other instances know a local user, such as `@ada@blog.example`; nil if there is no public
     /// address.
     func fullName(of name: AccountName) -> String? {
-        microblog.federation.ownAddress.map { "@\(name)@\($0.accountDomain)" }
+        federation.ownAddress.map { "@\(name)@\($0.accountDomain)" }
     }
 
     /// The name on a person's page, without the first `@`. Friends on other instances find local users only by the full
@@ -27,8 +42,8 @@ extension WebPages {
 
     /// Names a remote user's timeline by their current handle. The key stays if that handle is the key of another account.
     func withHandle(_ timeline: Timeline) -> Timeline {
-        guard case .user(let key) = timeline, key.isRemote, let handle = microblog.accounts.account(named: key)?.handle,
-            microblog.accounts.account(named: handle)?.name == key
+        guard case .user(let key) = timeline, key.isRemote, let handle = accounts.account(named: key)?.handle,
+            accounts.account(named: handle)?.name == key
         else { return timeline }
         return .user(handle)
     }
@@ -40,10 +55,10 @@ extension WebPages {
         guard case .user(let name) = timeline, name.isRemote, viewer.isFederated, let user = viewer.user else {
             return nil
         }
-        guard microblog.accounts.account(named: name) != nil else {
-            return .redirect(Self.address(ofSearch: "@\(name)"))
+        guard accounts.account(named: name) != nil else {
+            return .redirect(PagePath.search("@\(name)"))
         }
-        await microblog.federation.refresh(name, for: user)
+        await federation.refresh(name, for: user)
         return nil
     }
 
@@ -51,11 +66,10 @@ extension WebPages {
     ///   here.
     func readable(_ post: TupleID, for viewer: Viewer) async throws -> Status {
         do {
-            return try await microblog.timelines.status(post, for: viewer.user?.reader)
+            return try await timelines.status(post, for: viewer.user?.reader)
         } catch let problem as BlogError where problem.kind == .notFound && viewer.user == nil && viewer.isFederated {
-            let federation = microblog.federation
             guard let site = federation.setting.flatMap({ SiteAddress($0.address) }),
-                let id = try await microblog.outbox.uri(of: post, at: site), id.hasPrefix("https://"),
+                let id = try await outbox.uri(of: post, at: site), id.hasPrefix("https://"),
                 site.target(of: id) == nil, federation.post(uri: id)?.isForAll == true
             else { throw problem }
             throw ResponseInstead(.redirect(id))
@@ -66,31 +80,31 @@ extension WebPages {
     /// - Returns: the same post. It may have a parent now.
     func complete(_ status: Status, for viewer: Viewer) async throws -> Status {
         guard let user = viewer.user, viewer.isFederated else { return status }
-        await microblog.federation.completeThread(around: status.original.id, for: user)
+        await federation.completeThread(around: status.original.id, for: user)
         guard status.original.post.remote != nil else { return status }
-        return try await microblog.timelines.status(status.id, for: user.reader)
+        return try await timelines.status(status.id, for: user.reader)
     }
 
     /// The local or remote account to which somebody has moved.
     func successor(of account: Account, for viewer: Viewer) -> PostView.Link? {
         if let remote = account.remote {
             guard let id = remote.successor else { return nil }
-            let site = microblog.federation.setting.flatMap { SiteAddress($0.address) }
+            let site = federation.setting.flatMap { SiteAddress($0.address) }
             if case .person(let name)? = site?.target(of: id) {
                 return .init(name: "@\(name)", url: PagePath.person(AccountName(name)))
             }
-            guard let known = microblog.federation.person(id: id) else {
+            guard let known = federation.person(id: id) else {
                 // The search asks the other instance.
-                return .init(name: id, url: Self.address(ofSearch: id))
+                return .init(name: id, url: PagePath.search(id))
             }
             return .init(name: "@\(known.handle)", url: PagePath.person(AccountName(known.name)))
         }
-        return microblog.federation.moving(of: account.name).successor.map { name in
+        return federation.moving(of: account.name).successor.map { name in
             guard viewer.user == nil, let host = name.host else {
                 return .init(name: "@\(name)", url: PagePath.person(name))
             }
             // Visitors go to the other instance. Most use this path.
-            let page = microblog.accounts.account(named: name)?.remotePage
+            let page = accounts.account(named: name)?.remotePage
             return .init(name: "@\(name)", url: page ?? "https://\(host)/@\(name.text.dropLast(host.count + 1))")
         }
     }
@@ -112,9 +126,9 @@ extension WebPages {
     func noticeOfUnknownPeople(in status: Status, _ viewer: Viewer) -> String? {
         let (id, author, _) = status.original
         guard viewer.isFederated, viewer.user?.name == author.name else { return nil }
-        let (written, now) = (microblog.clock.time(of: id), microblog.clock.now)
+        let (written, now) = (clock.time(of: id), clock.now)
         guard written + Self.searchTime < now, now < written + Self.noticeLifetime else { return nil }
-        let names = microblog.outbox.unreachedPeople(in: id).map { "@\($0)" }
+        let names = outbox.unreachedPeople(in: id).map { "@\($0)" }
         return names.isEmpty ? nil : viewer.say("Not sent to \(names.joined(separator: ", ")): nobody was found there.")
     }
 
@@ -129,20 +143,9 @@ extension WebPages {
     /// conversations.
     func remotePage(of timeline: Timeline, _ viewer: Viewer) -> Response? {
         guard viewer.user == nil, case .user(let name) = timeline,
-            let page = microblog.accounts.account(named: name)?.remotePage
+            let page = accounts.account(named: name)?.remotePage
         else { return nil }
         return .redirect(page)
-    }
-
-    /// Lets a user who reports a remote user forward the report to that instance's moderators. Returns nil for local
-    /// users.
-    func choiceToForward(reportAbout account: Account, _ say: Language) -> FormPage.Field? {
-        guard let server = microblog.moderation.instanceToNotify(about: account.name) else { return nil }
-        var field = FormPage.Field(
-            name: "forward", label: say("Also tell the moderators of \(server.prefix(64))?"),
-            hint: say("They get your words and the post, but not your name."))
-        field.choices = [.init(value: "no", label: say("No")), .init(value: "yes", label: say("Yes"))]
-        return field
     }
 }
 

@@ -6,24 +6,34 @@ import MicroblogHTTP
 import TupleSpace
 
 /// A page with only the post form, for phones and for text that other apps share.
-extension WebPages {
-    func addCompose(to routes: inout Routes) {
-        addNames(to: &routes)
-        addUploads(to: &routes)
-        routes.on(.get, "/compose") { context in
+final class ComposePages: Sendable {
+    private let timelines: TimelineService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let postForms: PostForms
+
+    init(timelines: TimelineService, viewers: Viewers, frames: Frames, postForms: PostForms) {
+        self.timelines = timelines
+        self.viewers = viewers
+        self.frames = frames
+        self.postForms = postForms
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.get, "/compose") { [self] context in
             // The parameters after `url` come from pages of earlier versions, whose server no longer responds.
             let query = try context.query(
                 allowing: "text", "title", "url", "topic", "answers", "warning", "visibility", "key", "option1",
                 "option2", "option3", "option4", "duration", "several", "quote", "quotable")
-            let viewer = try await viewer(context)
-            if viewer.hasAccounts { _ = try await signedIn(context) }
+            let viewer = try await viewers.viewer(context)
+            if viewer.hasAccounts { _ = try await viewers.signedIn(context) }
             let shared = [query["title"], query["text"], query["url"]].compactMap { $0 }.filter { !$0.isEmpty }
             // The browser keeps no draft of a shared text. So put the form's key into the address: a user who loads the page again, or comes
             // back to it, does not post the text twice.
             if !shared.isEmpty, query["key"] == nil, let query = context.request.uri.query {
-                return .redirect("\(context.path)?\(query)&key=\(PostFormView.newKey())")
+                return .redirect("\(context.path)?\(query)&key=\(FormKey.random())")
             }
-            var form = PostFormView(back: Self.formerPage(context) ?? "/", viewer: viewer)
+            var form = PostFormView(back: WayBack.formerPage(context) ?? "/", viewer: viewer)
             form.isOpen = true
             form.isFocused = true
             form.message = PostRules.plain(message: String(shared.joined(separator: "\n").prefix(10_000)))
@@ -37,19 +47,19 @@ extension WebPages {
                 // If the parent post is gone or hidden from the user, the new post is not a reply. Other errors are
                 // thrown, such as `notReady`.
                 do {
-                    let status = try await microblog.timelines.status(id, for: viewer.user?.reader)
+                    let status = try await timelines.status(id, for: viewer.user?.reader)
                     let answered = status.original
                     form.inReplyTo = id.description
                     heading = viewer.say("Reply to \(answered.account.plainName)")
                     audience = audience ?? PostAudience(answering: answered.post, by: viewer)
                     isPrivate = answered.post.visibility == .direct
                     staysHere = answered.post.details.isMembersOnly
-                    continueConversation(of: status, in: &form, viewer)
+                    postForms.continueConversation(of: status, in: &form, viewer)
                 } catch let problem as BlogError where problem.kind == .notFound {}
             }
             let quotes = query["quote"].flatMap(TupleID.init)
-            if let user = viewer.user, let quoted = try await quoted(quotes, by: user) {
-                form.quoted = quotedView(quoted, viewer)
+            if let user = viewer.user, let quoted = try await postForms.quoted(quotes, by: user) {
+                form.quoted = postForms.quotedView(quoted, viewer)
                 heading = viewer.say("Quote this post")
                 if quoted.original.post.visibility == .private { audience = audience ?? PostAudience(.private) }
                 staysHere = staysHere || quoted.original.post.details.isMembersOnly
@@ -57,15 +67,10 @@ extension WebPages {
             form.audiences = (audience ?? PostAudience(of: viewer)).choices(
                 isPrivate: isPrivate, staysHere: staysHere, viewer)
             // With this key, the form makes only one post, even if both servers receive it.
-            if let key = query["key"], Self.isKey(key) { form.key = key }
-            let frame = await frame(heading, at: "/compose", viewer, place: .compose)
-            return page(ComposeView(frame: frame, heading: heading, form: form), template: "compose")
+            if let key = query["key"], FormKey.isValid(key) { form.key = key }
+            let frame = await frames.frame(heading, at: "/compose", viewer, place: .compose)
+            return .page(ComposeView(frame: frame, heading: heading, form: form), template: "compose")
         }
-    }
-
-    /// Whether a form's key can be one of ours. Other texts are ignored.
-    static func isKey(_ text: String) -> Bool {
-        (8...64).contains(text.utf8.count) && text.allSatisfy(\.isHexDigit)
     }
 }
 

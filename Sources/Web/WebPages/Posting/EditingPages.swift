@@ -1,53 +1,80 @@
+import Federation
 import HTMLTemplates
-import RichText
-import HTTPServer
-import MicroblogHTTP
 import HTTPMessages
+import HTTPServer
 import Localization
 import Microblog
+import MicroblogHTTP
 import TupleSpace
 import WebBasics
 
 /// Lets authors edit their posts, and shows the earlier versions to everybody who can read a post.
-extension WebPages {
-    func addEditing(to routes: inout Routes) {
-        onPage(&routes, "/posts/:id/edit", needs: .user) { context, viewer, user in
-            let status = try await own(context, user)
-            return await editPage(editForm(status, viewer, back: Self.formerPage(context)), status, viewer)
+final class EditingPages: Sendable {
+    private let accounts: AccountService
+    private let clock: BlogClock
+    private let pictures: PictureService
+    private let posts: PostService
+    private let timelines: TimelineService
+    private let webSessions: WebSessions
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let attachments: FormAttachments
+
+    init(
+        accounts: AccountService, clock: BlogClock, pictures: PictureService, posts: PostService,
+        timelines: TimelineService, webSessions: WebSessions, viewers: Viewers, frames: Frames, forms: Forms,
+        attachments: FormAttachments
+    ) {
+        self.accounts = accounts
+        self.clock = clock
+        self.pictures = pictures
+        self.posts = posts
+        self.timelines = timelines
+        self.webSessions = webSessions
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.attachments = attachments
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, "/posts/:id/edit", needs: .user) { [self] context, viewer, user in
+            let status = try await timelines.ownPost(context, user)
+            return await editPage(editForm(status, viewer, back: WayBack.formerPage(context)), status, viewer)
         }
-        routes.on(.post, "/posts/:id/edit") { try await edit($0) }
-        addDeleting(to: &routes)
-        routes.on(.get, "/posts/:id/history") { context in
+        routes.on(.post, "/posts/:id/edit") { [self] in try await edit($0) }
+        routes.on(.get, "/posts/:id/history") { [self] context in
             _ = try context.query()
-            return try await history(of: try Self.postID(context), try await viewer(context))
+            return try await history(of: try context.postID(), try await viewers.viewer(context))
         }
     }
 
     private func edit(_ context: RequestContext) async throws -> Response {
-        let read = try await formWithFiles(context, by: try await sessions.user(context))
-        let (sent, viewer, user) = try await submitted(context, read)
-        let status = try await own(context, user)
-        var form = editForm(status, viewer, back: Self.wayBack(sent), sent: sent)
+        let read = try await attachments.formWithFiles(context, by: try await webSessions.user(context))
+        let (sent, viewer, user) = try await forms.submitted(context, read)
+        let status = try await timelines.ownPost(context, user)
+        var form = editForm(status, viewer, back: WayBack.target(sent), sent: sent)
         do {
             var details = Self.details(sent, of: status)
             details.images = try await attachments(sent, of: status, shownIn: &form, as: user, viewer.say)
             guard form.problems.isEmpty else { return await editPage(form, status, viewer, .unprocessableContent) }
             if status.original.post.pictures.isEmpty, !details.images.isEmpty,
-                microblog.accounts.preferences(of: user.name).isSensitive
+                accounts.preferences(of: user.name).isSensitive
             {
                 details.isSensitive = true
             }
             let message = context.origin.withLocalNames(sent["message"] ?? "")
-            try await microblog.posts.edit(status.id, message, details, as: user)
+            try await posts.edit(status.id, message, details, as: user)
             if let policy = sent["quotable"].flatMap(QuotePolicy.init) {
-                try await microblog.posts.setQuotePolicy(policy, of: status.id, as: user)
+                try await posts.setQuotePolicy(policy, of: status.id, as: user)
             }
         } catch {
-            guard let (problem, code) = Self.problem(error, viewer.say) else { throw error }
+            guard let (problem, code) = Forms.problem(error, viewer.say) else { throw error }
             form.problems = [problem]
             return await editPage(form, status, viewer, code)
         }
-        return Self.forScript(.redirect(Self.wayBack(sent, at: status.id) ?? Self.path(of: status)), context)
+        return Response.forScript(.redirect(WayBack.target(sent, at: status.id) ?? PagePath.status(status)), context)
     }
 
     /// Details that the form does not contain stay unchanged.
@@ -68,11 +95,11 @@ extension WebPages {
             var images = status.original.post.details.images
             for (index, image) in images.enumerated() {
                 guard let text = sent["description\(index + 1)"], text != image.description else { continue }
-                images[index] = try await microblog.pictures.describe(image.id, text, as: user)
+                images[index] = try await pictures.describe(image.id, text, as: user)
             }
             return images
         }
-        let found = try await pictures(sent, of: user)
+        let found = try await attachments.pictures(sent, of: user)
         form.pictures = found.pictures.map(\.view)
         form.problems = found.problems.map { say($0.sentence) }
         form.pictureFields = PictureField.all(describedBy: found.descriptions)
@@ -101,7 +128,7 @@ extension WebPages {
         form.isMarkdown = details.isMarkdown
         form.languages = PostLanguage.options(chosen: details.language ?? "")
         form.pictures = post.pictures.map { shown in
-            var view = Picture(shown).view
+            var view = EnteredPicture(shown).view
             view.description = sent["about\(view.id)"] ?? view.description
             return view
         }
@@ -117,13 +144,13 @@ extension WebPages {
     {
         let heading = viewer.say("Edit post")
         var view = ComposeView(
-            frame: await frame(heading, at: "/posts/\(status.id)/edit", viewer), heading: heading, form: form,
-            cancel: form.back.isEmpty ? Self.path(of: status) : nil)
+            frame: await frames.frame(heading, at: "/posts/\(status.id)/edit", viewer), heading: heading, form: form,
+            cancel: form.back.isEmpty ? PagePath.status(status) : nil)
         // The form has what was typed already, and the files that came with it.
         view.frame.sent = nil
         view.form.hasProblems = !form.problems.isEmpty
         view.form.problemsTitle = viewer.say("There are \(form.problems.count) problems:")
-        return page(view, template: "compose", status: code)
+        return .page(view, template: "compose", status: code)
     }
 
     // MARK: - Earlier versions
@@ -131,11 +158,10 @@ extension WebPages {
     private func history(of id: TupleID, _ viewer: Viewer) async throws -> Response {
         let reader = viewer.user?.reader
         let say = viewer.say
-        let clock = microblog.clock
-        let status = try await microblog.timelines.status(id, for: reader)
-        let (author, path) = (status.original.account, Self.path(of: status))
-        let versions = try await microblog.timelines.history(of: status.original.id, for: reader)
-        var frame = await frame(say("Earlier versions"), at: "/posts/\(id)/history", viewer)
+        let status = try await timelines.status(id, for: reader)
+        let (author, path) = (status.original.account, PagePath.status(status))
+        let versions = try await timelines.history(of: status.original.id, for: reader)
+        var frame = await frames.frame(say("Earlier versions"), at: "/posts/\(id)/history", viewer)
         frame.isUnlisted = true
         let view = HistoryView(
             frame: frame, postURL: path, isCut: versions.first?.number ?? 1 > 1,
@@ -149,23 +175,15 @@ extension WebPages {
                     iso: Timestamp.iso8601(since),
                     readable: Timestamp.readable(since),
                     relative: say.time(since, now: clock.now),
-                    warning: Self.warning(of: details, say), language: details.language,
-                    html: TextHTML(people: microblog.accounts.people(mentionedIn: words)).html(
+                    warning: PostView.warning(of: details, say), language: details.language,
+                    html: TextHTML(people: accounts.people(mentionedIn: words)).html(
                         of: details.body(of: words)),
                     pictures: details.images.map {
                         PostView.Picture(
-                            microblog.pictures.shown($0, of: author.name, in: status.original.id, for: reader?.name))
+                            pictures.shown($0, of: author.name, in: status.original.id, for: reader?.name))
                     }, options: details.poll?.options ?? [])
             })
-        return page(view, template: "history")
-    }
-}
-
-extension WebPages {
-    /// The warning that hides a version until the reader opens it.
-    static func warning(of details: PostDetails, _ say: Language) -> String? {
-        if !details.warning.isEmpty { return details.warning }
-        return details.isSensitive && !details.images.isEmpty ? say("\(details.images.count) sensitive pictures") : nil
+        return .page(view, template: "history")
     }
 }
 
@@ -189,4 +207,15 @@ struct HistoryView: FramedView {
     var isCut: Bool
     /// The newest version comes first.
     var versions: [Version]
+}
+
+extension TimelineService {
+    /// - Throws: 404 if there is no such post, or 403 if the user is not its author.
+    func ownPost(_ context: RequestContext, _ user: SignedInUser) async throws -> Status {
+        let status = try await status(try context.postID(), for: user.reader)
+        guard status.account.name == user.name, case .post = status.content else {
+            throw APIError(.forbidden, "not-allowed", "only its author may change a post")
+        }
+        return status
+    }
 }

@@ -13,7 +13,7 @@ struct EnteredPost: Sendable {
         /// The end of the names of its fields for files.
         let suffix: String
         var text: String
-        var pictures: [Picture] = []
+        var pictures: [EnteredPicture] = []
         var descriptions: [Int: String]
 
         /// Nil if the form has neither a text nor a file for this post.
@@ -21,7 +21,7 @@ struct EnteredPost: Sendable {
             let suffix = "-\(number)"
             self.suffix = suffix
             text = PostRules.plain(message: form["part\(number)"] ?? "")
-            descriptions = WebPages.descriptions(form, suffix: suffix)
+            descriptions = FormAttachments.descriptions(form, suffix: suffix)
             let hasFile =
                 form["media\(suffix)"] != nil
                 || form.uploads.contains { $0.key.hasSuffix(suffix) && !$0.value.fileName.isEmpty }
@@ -55,7 +55,7 @@ struct EnteredPost: Sendable {
     var to: String?
     /// The recipients who have an account.
     var recipients: [AccountName] = []
-    var pictures: [Picture] = []
+    var pictures: [EnteredPicture] = []
     /// The descriptions of pictures that the server does not have, by the numbers of their fields.
     var descriptions: [Int: String]
     var poll: PollDraft
@@ -79,7 +79,7 @@ struct EnteredPost: Sendable {
         quotePolicy = QuotePolicy(rawValue: value("quotable")) ?? viewer.quotePolicy
         replyPolicy = QuotePolicy(rawValue: value("replies")) ?? .everybody
         isMarkdown = value("markdown") == "yes"
-        (descriptions, poll) = (WebPages.descriptions(form), PollDraft(form))
+        (descriptions, poll) = (FormAttachments.descriptions(form), PollDraft(form))
         schedule = EnteredTime(time: value("time"), zone: value("zone"))
     }
 
@@ -128,12 +128,12 @@ struct EnteredPost: Sendable {
         rest.pictures = part.pictures
         rest.descriptions = part.descriptions
         rest.poll = PollDraft()
-        if WebPages.isKey(key) { rest.key = Asset.digest(of: Array(key.utf8)) }
+        if FormKey.isValid(key) { rest.key = Asset.digest(of: Array(key.utf8)) }
         return rest
     }
 
     var idempotencyKey: IdempotencyKey? {
-        guard WebPages.isKey(key) else { return nil }
+        guard FormKey.isValid(key) else { return nil }
         var fields = [user, topic, message, answers?.description ?? "", warning]
         fields.append(visibility == .public ? "" : visibility.rawValue)
         // Most posts have none of the following. Servers of all versions compute the same digest for them.

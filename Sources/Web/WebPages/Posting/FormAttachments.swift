@@ -6,7 +6,7 @@ import MicroblogHTTP
 import TupleSpace
 
 /// A picture, video or sound that came with a post's form.
-struct Picture: Sendable {
+struct EnteredPicture: Sendable {
     var image: AttachedPicture
     /// The address of a picture or poster that the owner can see, even before it is posted.
     var address: String?
@@ -27,10 +27,19 @@ extension ShownPicture {
     var thumbnail: String? { small?.address ?? (kind == .image ? address : nil) }
 }
 
-extension WebPages {
+/// Reads and stores the files that come with a post's form.
+final class FormAttachments: Sendable {
     /// How long a form waits for the conversion of its video.
     private static let conversionWait = Duration.seconds(8)
-    static let expiredAttachment = BlogError(.notFound, "An attachment has expired. Choose it again.")
+    private static let expiredAttachment = BlogError(.notFound, "An attachment has expired. Choose it again.")
+
+    private let pictures: PictureService
+    private let limits: RequestLimits
+
+    init(pictures: PictureService, limits: RequestLimits) {
+        self.pictures = pictures
+        self.limits = limits
+    }
 
     /// Stores each file for a while, so that a form that is shown again still has it.
     /// - Parameter isConfirmed: false if another site may have sent the form. It then changes no stored description.
@@ -38,14 +47,14 @@ extension WebPages {
     /// - Returns: the stored files, and the problems and descriptions of the others.
     func pictures(
         _ form: Parameters, suffix: String = "", of user: SignedInUser, isConfirmed: Bool = true
-    ) async throws -> (pictures: [Picture], problems: [Phrase], descriptions: [Int: String]) {
+    ) async throws -> (pictures: [EnteredPicture], problems: [Phrase], descriptions: [Int: String]) {
         var (pictures, problems) = try await uploadedEarlier(form, suffix: suffix, of: user, isConfirmed: isConfirmed)
         var descriptions = Self.descriptions(form, suffix: suffix)
         for index in 1...BlogLimits.picturesPerPost {
             guard let sent = form.uploads["picture\(index)\(suffix)"], !sent.fileName.isEmpty else { continue }
             do {
                 let description = descriptions[index] ?? ""
-                let image = try await microblog.pictures.upload(sent, description: description, as: user, limits)
+                let image = try await self.pictures.upload(sent, description: description, as: user, limits)
                 pictures.append(try await picture(image.id, of: user, waiting: Self.conversionWait))
                 descriptions[index] = nil
             } catch let problem as BlogError where problem.kind != .signedOut {
@@ -89,16 +98,16 @@ extension WebPages {
     /// Files that were uploaded before, with the descriptions that the form gives them.
     private func uploadedEarlier(_ form: Parameters, suffix: String, of user: SignedInUser, isConfirmed: Bool)
         async throws -> (
-            [Picture], [Phrase]
+            [EnteredPicture], [Phrase]
         )
     {
-        var (pictures, problems): ([Picture], [Phrase]) = ([], [])
+        var (pictures, problems): ([EnteredPicture], [Phrase]) = ([], [])
         // An edit may have a full set of old files and one of new files. The microblog then names the limit.
         for text in form.all("media\(suffix)").prefix(2 * BlogLimits.picturesPerPost) {
             do {
                 var picture = try await picture(TupleID(text) ?? .zero, of: user, waiting: Self.conversionWait)
                 if let typed = form["about\(text)"]?.replacing("\r\n", with: "\n"), typed != picture.image.description {
-                    if isConfirmed { _ = try await microblog.pictures.describe(picture.image.id, typed, as: user) }
+                    if isConfirmed { _ = try await self.pictures.describe(picture.image.id, typed, as: user) }
                     picture.image.description = typed
                 }
                 pictures.append(picture)
@@ -110,15 +119,24 @@ extension WebPages {
     }
 
     /// - Throws: a `BlogError` if the user has no such file, or if its conversion has failed.
-    func picture(_ id: TupleID, of user: SignedInUser, waiting time: Duration) async throws -> Picture {
-        guard var record = try await microblog.pictures.image(id), record.owner == user.name else {
+    func picture(_ id: TupleID, of user: SignedInUser, waiting time: Duration) async throws -> EnteredPicture {
+        guard var record = try await pictures.image(id), record.owner == user.name else {
             throw Self.expiredAttachment
         }
-        if record.isProcessing { record = await microblog.pictures.processed(id, within: time) ?? record }
+        if record.isProcessing { record = await pictures.processed(id, within: time) ?? record }
         if let problem = record.problem { throw problem }
-        var picture = Picture(microblog.pictures.shown(AttachedPicture(id, record), of: user.name, for: user.name))
-        picture.digest = try await microblog.pictures.digest(ofPicture: id)
+        var picture = EnteredPicture(pictures.shown(AttachedPicture(id, record), of: user.name, for: user.name))
+        picture.digest = try await pictures.digest(ofPicture: id)
         picture.isProcessing = record.isProcessing
         return picture
+    }
+
+    /// - Parameter user: nil drops the files.
+    func formWithFiles(
+        _ context: RequestContext, by user: SignedInUser?, upTo limit: Int = GatewayLimits.sentPicturesBytes
+    ) async throws -> Parameters {
+        try await Parameters.read(
+            context, upTo: limit,
+            uploadsTo: try user.map { try pictures.uploads.request(by: $0.name) })
     }
 }

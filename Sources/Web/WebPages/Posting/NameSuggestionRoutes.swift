@@ -6,16 +6,29 @@ import MicroblogHTTP
 import TupleJSON
 import TupleSpace
 
-/// Suggests names of people, topics and emoji while the user types one: `/names?begin=@al`. The page's script shows them below the text.
-extension WebPages {
+/// Suggests names of people, topics and emoji while the user types one: `/names?begin=@al`. The page's script shows
+/// them below the text.
+final class NameSuggestionRoutes: Sendable {
     private static let shownNames = 5
     /// The most custom emoji in the picker. People find the others by typing.
     private static let shownCustomEmoji = 200
 
-    func addNames(to routes: inout Routes) {
-        routes.on(.get, "/names") { context in
+    private let clock: BlogClock
+    private let pictures: PictureService
+    private let timelines: TimelineService
+    private let viewers: Viewers
+
+    init(clock: BlogClock, pictures: PictureService, timelines: TimelineService, viewers: Viewers) {
+        self.clock = clock
+        self.pictures = pictures
+        self.timelines = timelines
+        self.viewers = viewers
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.get, "/names") { [self] context in
             let begin = try context.query(allowing: "begin")["begin"] ?? ""
-            let reader = try await viewer(context).user?.reader
+            let reader = try await viewers.viewer(context).user?.reader
             guard begin.count <= PostRules.topicLength.upperBound + 1 else { return .json(.array([])) }
             switch begin.first {
             case "@": return .json(.array(people(begin, reader).map(Self.json)))
@@ -30,16 +43,16 @@ extension WebPages {
     private func people(_ begin: String, _ reader: Reader?) -> [Account] {
         let friends =
             reader == nil
-            ? [] : microblog.timelines.accounts(like: begin, isFollowed: true, limit: Self.shownNames, for: reader)
+            ? [] : timelines.accounts(like: begin, isFollowed: true, limit: Self.shownNames, for: reader)
         let known = Set(friends.map(\.name) + [reader?.name].compactMap { $0 })
         // This result may contain the known people, too, so ask for that many more.
-        let others = microblog.timelines.accounts(like: begin, limit: Self.shownNames + known.count, for: reader)
+        let others = timelines.accounts(like: begin, limit: Self.shownNames + known.count, for: reader)
         return Array((friends + others.filter { !known.contains($0.name) }).prefix(Self.shownNames))
     }
 
     private func topics(_ begin: String, _ reader: Reader?) -> [JSON] {
         guard !begin.isEmpty else { return [] }
-        return microblog.timelines.topics(like: begin, limit: Self.shownNames, for: reader, now: microblog.clock.now)
+        return timelines.topics(like: begin, limit: Self.shownNames, for: reader, now: clock.now)
             // A hashtag can contain no other characters.
             .filter { $0.name.allSatisfy { $0.isLetter || $0.isNumber || $0 == "_" } }
             .map { .object([.init("name", .string("#\($0.name)"))]) }
@@ -47,7 +60,7 @@ extension WebPages {
 
     /// The site's own emoji come first. An empty text asks for the content of the picker.
     private func emoji(_ begin: String) -> [JSON] {
-        let custom = microblog.pictures.emoji.filter { begin.isEmpty || $0.code.lowercased().contains(begin) }
+        let custom = pictures.emoji.filter { begin.isEmpty || $0.code.lowercased().contains(begin) }
             .prefix(begin.isEmpty ? Self.shownCustomEmoji : Self.shownNames - 1)
         let standardEmoji =
             begin.isEmpty

@@ -119,18 +119,6 @@ struct PostFormView: Encodable, Sendable {
     /// Whether the form asks for the author's name.
     var asksForName = true
 
-    /// The script that only pages with this form need.
-    static func script(in language: Language) -> HTML {
-        let texts = ScriptTexts.json(of: .composerScript, in: language)
-        return "<script src=\"\(Asset.composerScript.url)\" data-texts=\"\(texts)\" defer></script>"
-    }
-
-    /// A random key with 128 bits.
-    static func newKey() -> String {
-        var generator = SystemRandomNumberGenerator()
-        return String(generator.next(), radix: 16) + String(generator.next(), radix: 16)
-    }
-
     /// An empty form. Its key makes it a single post, however often it is sent.
     init(back: String, viewer: Viewer) {
         question = viewer.say("What’s on your mind?")
@@ -140,7 +128,7 @@ struct PostFormView: Encodable, Sendable {
         pictureFormats = viewer.pictureFormats
         takesVideo = viewer.attachmentTypes != viewer.pictureTypes
         isUpgrading = viewer.isUpgrading
-        partsTakeFiles = viewer.microblog?.site.offers(.filesInThreads) ?? false
+        partsTakeFiles = viewer.uploads?.threadsTakeFiles ?? false
         hasOpenFollowers = viewer.isFederated && viewer.user != nil && !viewer.approvesFollowers
         sendsDirectPosts = viewer.isFederated && viewer.user != nil
         token = viewer.formToken
@@ -148,7 +136,7 @@ struct PostFormView: Encodable, Sendable {
         replyPolicies = QuotePolicy.everybody.replyChoices(viewer.say)
         asksForName = viewer.choosesName
         user = viewer.user?.name.text ?? ""
-        key = Self.newKey()
+        key = FormKey.random()
         self.back = back
         audiences = PostAudience(of: viewer).choices(viewer)
         languages = PostLanguage.options(chosen: viewer.writtenLanguage ?? viewer.say.code)

@@ -1,17 +1,27 @@
-import HTTPServer
-import HTTPMessages
+import HTMLTemplates
 import Localization
 import Microblog
-import MicroblogHTTP
 import TupleSpace
 
 /// The values with which the post form begins.
-extension WebPages {
+final class PostForms: Sendable {
+    private let accounts: AccountService
+    private let clock: BlogClock
+    private let posts: PostService
+    private let site: SiteService
+
+    init(accounts: AccountService, clock: BlogClock, posts: PostService, site: SiteService) {
+        self.accounts = accounts
+        self.clock = clock
+        self.posts = posts
+        self.site = site
+    }
+
     /// The form for a reply, or nil if the viewer is not signed in or may not reply.
     func replyForm(to status: Status, back: String, _ viewer: Viewer) -> PostFormView? {
         let (id, author, post) = status.original
         guard post.mayReply, let user = viewer.user else { return nil }
-        let mayPost = microblog.site.rights(of: post.topic, for: user.name)?.mayPost(user) ?? true
+        let mayPost = site.rights(of: post.topic, for: user.name)?.mayPost(user) ?? true
         var form = PostFormView(back: back, viewer: viewer)
         // Do not repeat the topic of a closed post. It may be a word of that post, and other people may read the reply.
         form.inReplyTo = id.description
@@ -22,7 +32,7 @@ extension WebPages {
         continueConversation(of: status, in: &form, viewer)
         if post.visibility == .direct {
             form.sendsDirectPosts = false
-            form.notice = Self.noticeOfOtherAdmins(for: [author] + post.mentioned, viewer.say)
+            form.notice = RemoteUsers.noticeOfOtherAdmins(for: [author] + post.mentioned, viewer.say)
         }
         return form
     }
@@ -34,17 +44,41 @@ extension WebPages {
         form.hasWarning = !form.warning.isEmpty
         guard form.message.isEmpty else { return }
         let others = post.mentioned.filter { $0.name != viewer.user?.name && $0.name != author.name }
-        form.message = others.filter(microblog.accounts.holdsHandle).map { "@\($0.handle) " }.joined()
+        form.message = others.filter(accounts.holdsHandle).map { "@\($0.handle) " }.joined()
     }
 
-    /// The browser's first language, even if the pages are not translated into it. Nil if the viewer chose another language for the pages.
-    static func browserLanguage(_ context: RequestContext) -> String? {
-        let wishes = context.request.headers[.acceptLanguage] ?? ""
-        let code = wishes.prefix { $0.isASCII && $0.isLetter }.lowercased()
-        guard (2...3).contains(code.count), language(context).code == Languages.best(for: wishes).code else {
-            return nil
+    /// The post that the form of a new one names as quoted.
+    func quoted(_ id: TupleID?, by user: SignedInUser) async throws -> Status? {
+        guard let id else { return nil }
+        return try await posts.quotable(id, by: user)
+    }
+
+    /// The same post as the form shows it.
+    func quotedView(_ status: Status, _ viewer: Viewer) -> QuotedView {
+        let (id, account, _) = status.original
+        let source = PostSource(status, clock, viewer: viewer, in: nil)
+        return QuotedView(
+            id: id.description,
+            html: PostView.html(of: Quote(.accepted, id, by: account.name), source, viewer.say))
+    }
+}
+
+/// The quoted post in the form for a new one.
+struct QuotedView: Encodable, Sendable {
+    var id: String
+    var html: HTML
+}
+
+extension QuotePolicy {
+    static func choices(chosen: QuotePolicy, _ say: Language) -> [Choice] {
+        allCases.map { .init(value: $0.rawValue, label: $0.label(say), isChosen: $0 == chosen) }
+    }
+
+    private func label(_ say: Language) -> String {
+        switch self {
+        case .everybody: say("Everybody")
+        case .followers: say("Followers only")
+        case .nobody: say("Only me")
         }
-        // The list of languages has one entry for Norwegian.
-        return code == "nb" ? "no" : code
     }
 }

@@ -5,41 +5,81 @@ import Localization
 import Microblog
 import TupleSpace
 
-/// The post form. It leads back when the post is made. Otherwise, it is shown again with everything that the user typed.
-extension WebPages {
-    func post(_ context: RequestContext) async throws -> Response {
+/// The post form. It leads back when the post is made. Otherwise, it is shown again with everything that the user
+/// typed.
+final class PostingRoutes: Sendable {
+    private let accounts: AccountService
+    private let clock: BlogClock
+    private let posts: PostService
+    private let store: any SharedTupleStore
+    private let timelines: TimelineService
+    private let positions: LatestPosition
+    private let webSessions: WebSessions
+    private let viewers: Viewers
+    private let flash: FlashCookies
+    private let attachments: FormAttachments
+    private let messageRecipients: MessageRecipients
+    private let postForms: PostForms
+    private let refusedPosts: RefusedPosts
+
+    init(
+        accounts: AccountService, clock: BlogClock, posts: PostService, store: any SharedTupleStore,
+        timelines: TimelineService, positions: LatestPosition, webSessions: WebSessions, viewers: Viewers,
+        flash: FlashCookies, attachments: FormAttachments, messageRecipients: MessageRecipients, postForms: PostForms,
+        refusedPosts: RefusedPosts
+    ) {
+        self.accounts = accounts
+        self.clock = clock
+        self.posts = posts
+        self.store = store
+        self.timelines = timelines
+        self.positions = positions
+        self.webSessions = webSessions
+        self.viewers = viewers
+        self.flash = flash
+        self.attachments = attachments
+        self.messageRecipients = messageRecipients
+        self.postForms = postForms
+        self.refusedPosts = refusedPosts
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.post, "/posts") { [self] in try await post($0) }
+    }
+
+    private func post(_ context: RequestContext) async throws -> Response {
         _ = try context.query()
         let (form, viewer) = try await readPostForm(context)
         var entered = EnteredPost(form, viewer)
         // Whatever the form says, nobody replies to a private message in public by accident.
-        let isPrivate = entered.to != nil || entered.answers.map(microblog.timelines.isDirect) ?? false
+        let isPrivate = entered.to != nil || entered.answers.map(timelines.isDirect) ?? false
         if isPrivate { entered.visibility = .direct }
         var pictureProblems: [String] = []
         if !viewer.choosesName {
             let user = try await author(of: entered, form, context, viewer)
             entered.user = user.name.text
             do {
-                pictureProblems = try await addPictures(to: &entered, form, of: user, viewer.say)
+                pictureProblems = try await attachments.addPictures(to: &entered, form, of: user, viewer.say)
             } catch let failure as Failure {
-                return await failed(entered, failure, viewer)
+                return await refusedPosts.failed(entered, failure, viewer)
             }
             do {
-                entered.quoted = try await quoted(entered.quotes, by: user)
+                entered.quoted = try await postForms.quoted(entered.quotes, by: user)
             } catch let problem as BlogError where problem.kind == .notFound {
                 // The user may still post the text without the quote.
                 entered.quotes = nil
-                return await refused(entered, [], others: [viewer.say(problem)], viewer, status: .notFound)
+                return await refusedPosts.refused(entered, [], others: [viewer.say(problem)], viewer, status: .notFound)
             }
         }
         var recipientProblems: [String] = []
         if let to = entered.to {
-            (entered.recipients, recipientProblems) = try await recipients(to, context.origin, viewer)
+            (entered.recipients, recipientProblems) = try await messageRecipients.recipients(to, context.origin, viewer)
             if to.allSatisfy(\.isWhitespace), entered.answers == nil {
                 recipientProblems = [viewer.say("Enter at least one name.")]
             }
-            if let answered = entered.answers, !microblog.timelines.isDirect(answered) {
+            if let answered = entered.answers, !timelines.isDirect(answered) {
                 // The first message was deleted while the user wrote. The conversation goes on.
-                entered.answers = await firstMessage(onPage: entered.back, viewer) ?? answered
+                entered.answers = await messageRecipients.firstMessage(onPage: entered.back, viewer) ?? answered
             }
         }
         // The microblog chooses the topic for a signed-in user who names none: a reply may keep its parent's.
@@ -53,7 +93,7 @@ extension WebPages {
         await addressParts(of: &entered, viewer)
         let others = recipientProblems + threadProblems(entered, viewer)
         guard problems.isEmpty, pictureProblems.isEmpty, others.isEmpty else {
-            return await refused(entered, problems, pictures: pictureProblems, others: others, viewer)
+            return await refusedPosts.refused(entered, problems, pictures: pictureProblems, others: others, viewer)
         }
         return try await publish(entered, context, viewer)
     }
@@ -64,8 +104,8 @@ extension WebPages {
         var names = EnteredPost.names(in: entered.text)
         // If the parent post cannot be read, posting reports that.
         if let id = entered.answers,
-            let author = try? await microblog.timelines.status(id, for: user.reader).original.account,
-            author.name != user.name, microblog.accounts.holdsHandle(author)
+            let author = try? await timelines.status(id, for: user.reader).original.account,
+            author.name != user.name, accounts.holdsHandle(author)
         {
             names.insert(author.handle, at: 0)
         }
@@ -101,7 +141,7 @@ extension WebPages {
             }
             let id = try await post(first, context.origin, viewer)
             // The microblog may have given the first post fewer readers than the form asked for.
-            if microblog.timelines.isDirect(id) { entered.visibility = .direct }
+            if timelines.isDirect(id) { entered.visibility = .direct }
             var last = id
             while let rest = entered.rest(after: last) {
                 entered = rest
@@ -109,26 +149,26 @@ extension WebPages {
             }
             return try await posted(id, first, context, viewer)
         } catch let problem as PostError {
-            return await refused(entered, [problem], viewer)
+            return await refusedPosts.refused(entered, [problem], viewer)
         } catch let failure as Failure {
-            return await failed(entered, failure, viewer)
+            return await refusedPosts.failed(entered, failure, viewer)
         } catch let problem as BlogError
             where problem.kind == .notFound && entered.answers != nil && entered.quoted == nil
         {
-            return await refused(lostAnswer: entered, viewer)
+            return await refusedPosts.refused(lostAnswer: entered, viewer)
         } catch let problem as BlogError {
-            return await refused(entered, [], others: [viewer.say(problem)], viewer, status: APIError(problem).status)
+            return await refusedPosts.refused(entered, [], others: [viewer.say(problem)], viewer, status: APIError(problem).status)
         }
     }
 
     private func readPostForm(_ context: RequestContext) async throws -> (Parameters, Viewer) {
-        let viewer = try await viewer(context)
+        let viewer = try await viewers.viewer(context)
         guard ["application/x-www-form-urlencoded", "multipart/form-data"].contains(context.mediaType) else {
             throw APIError(.unsupportedMediaType, "unsupported-media-type", "a form must be sent as browsers do")
         }
         let form: Parameters
         if !viewer.choosesName {
-            form = try await formWithFiles(context, by: viewer.user)
+            form = try await attachments.formWithFiles(context, by: viewer.user)
         } else {
             form = try await Parameters.read(context)
         }
@@ -147,23 +187,23 @@ extension WebPages {
         of entered: EnteredPost, _ form: Parameters, _ context: RequestContext, _ viewer: Viewer
     ) async throws -> SignedInUser {
         // The page's script keeps the pictures itself.
-        let hasNewPictures = !Self.isSentByScript(context) && form.uploads.values.contains { !$0.isEmpty }
+        let hasNewPictures = !context.isSentByScript && form.uploads.values.contains { !$0.isEmpty }
         guard let user = viewer.user else {
             throw ResponseInstead(
-                await refused(
+                await refusedPosts.refused(
                     entered, viewer.say("You are signed out"),
                     viewer.say("Sign in on another page, then press Post here: your text is still there."),
                     losesPictures: hasNewPictures, viewer))
         }
         do {
-            try await sessions.check(form, user)
+            try await webSessions.check(form, user)
         } catch let error as APIError where error.code == "old-form" {
             // Another site's form may have led the user here. Show its content, and post it only when the user presses the button of our own form.
             var entered = entered
             entered.user = user.name.text
-            let problems = try? await addPictures(to: &entered, form, of: user, isConfirmed: false, viewer.say)
+            let problems = try? await attachments.addPictures(to: &entered, form, of: user, isConfirmed: false, viewer.say)
             throw ResponseInstead(
-                await refused(
+                await refusedPosts.refused(
                     entered, viewer.say("Press Post again"),
                     viewer.say("You have signed in as \(user.name) since this form was made."),
                     losesPictures: hasNewPictures && problems != [], viewer))
@@ -183,19 +223,19 @@ extension WebPages {
         draft.details.isMarkdown = entered.isMarkdown
         draft.details.warning = entered.warning
         draft.details.images = entered.pictures.map(\.image)
-        let preferences = microblog.accounts.preferences(of: user.name)
+        let preferences = accounts.preferences(of: user.name)
         draft.details.language = entered.language ?? preferences.language
         draft.details.isSensitive = preferences.isSensitive && !entered.pictures.isEmpty
-        draft.details.poll = try entered.poll.poll(from: microblog.clock.now)
+        draft.details.poll = try entered.poll.poll(from: clock.now)
         return draft
     }
 
     private func post(_ entered: EnteredPost, _ origin: RequestOrigin, _ viewer: Viewer) async throws -> TupleID {
         let key = entered.idempotencyKey
         if let user = viewer.user {
-            return try await microblog.posts.post(try draft(entered, origin, by: user), as: user, key: key)
+            return try await posts.post(try draft(entered, origin, by: user), as: user, key: key)
         }
-        let result = try await PostStore(store: microblog.store).post(
+        let result = try await PostStore(store: store).post(
             user: entered.user, topic: entered.usedTopic, message: entered.message, key: key)
         positions.advance(to: result.position)
         return result.id
@@ -207,15 +247,15 @@ extension WebPages {
     {
         let (draft, key) = (try draft(entered, context.origin, by: user), entered.idempotencyKey)
         let notice: String
-        if let time = try entered.schedule.moment(after: microblog.clock.now) {
-            _ = try await microblog.posts.schedule(draft, at: time, as: user, key: key)
+        if let time = try entered.schedule.moment(after: clock.now) {
+            _ = try await posts.schedule(draft, at: time, as: user, key: key)
             notice = say("Your post is scheduled.")
         } else {
-            _ = try await microblog.posts.postWhenProcessed(draft, as: user, key: key)
+            _ = try await posts.postWhenProcessed(draft, as: user, key: key)
             notice = say("Your file is being converted. The post will be published as soon as it is ready.")
         }
-        return Self.forScript(
-            try await send(FlashMessage(notice), with: .redirect("/scheduled"), to: user, context), context)
+        return Response.forScript(
+            try await flash.send(FlashMessage(notice), with: .redirect("/scheduled"), to: user, context), context)
     }
 
     /// Leads back to where the user was, at the new post if it is there. If the form names no page, leads to one that shows the post.
@@ -224,32 +264,16 @@ extension WebPages {
     ) async throws -> Response {
         let fallback =
             entered.answers.map { "/posts/\($0)#post-\(id)" } ?? (entered.visibility == .public ? "/" : "/posts/\(id)")
-        let back = Self.own(entered.back)
+        let back = WayBack.own(entered.back)
         // The front page has only public posts. Without the new post, people would not know whether it was posted.
         let isShown = !entered.back.isEmpty && (entered.visibility == .public || back != "/")
         var response = Response.redirect(isShown ? "\(back)#post-\(id)" : fallback)
         if entered.to != nil, let user = viewer.user {
             // A message is in its conversation.
-            response = .redirect(path(ofMessage: id, for: user))
+            response = .redirect(messageRecipients.path(ofMessage: id, for: user))
         } else if let user = viewer.user, !entered.back.isEmpty {
-            response = try await send(FlashMessage(viewer.say("Posted")), with: response, to: user, context)
+            response = try await flash.send(FlashMessage(viewer.say("Posted")), with: response, to: user, context)
         }
-        return Self.forScript(response, context)
+        return Response.forScript(response, context)
     }
-
-    /// The page's script cannot see the end of a redirect's address, which names the post. So it gets another status.
-    static func forScript(_ redirect: Response, _ context: RequestContext) -> Response {
-        var response = redirect
-        if isSentByScript(context) { response.status = .created }
-        return response
-    }
-
-    private static func isSentByScript(_ context: RequestContext) -> Bool {
-        context.request.headers[.prefer] == "return=minimal"
-    }
-}
-
-extension HTTPField.Name {
-    /// The header with the client's preferences for the response (RFC 7240). The name is valid, so this cannot fail.
-    fileprivate static let prefer = HTTPField.Name("Prefer")!
 }

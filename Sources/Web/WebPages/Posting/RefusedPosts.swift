@@ -7,7 +7,17 @@ import Microblog
 import TupleSpace
 
 /// Shows the post form again, with its problems and everything that is not posted yet.
-extension WebPages {
+final class RefusedPosts: Sendable {
+    private let timelines: TimelineService
+    private let frames: Frames
+    private let postForms: PostForms
+
+    init(timelines: TimelineService, frames: Frames, postForms: PostForms) {
+        self.timelines = timelines
+        self.frames = frames
+        self.postForms = postForms
+    }
+
     /// - Parameter others: problems that only the microblog can find.
     func refused(
         _ entered: EnteredPost, _ problems: [PostError], pictures: [String] = [], others: [String] = [],
@@ -89,7 +99,7 @@ extension WebPages {
     }
 
     private func form(_ entered: EnteredPost, key: String, _ viewer: Viewer) -> PostFormView {
-        var form = PostFormView(back: Self.own(entered.back), viewer: viewer)
+        var form = PostFormView(back: WayBack.own(entered.back), viewer: viewer)
         form.key = key.isEmpty ? form.key : key
         form.user = entered.user
         form.topic = entered.topic
@@ -97,14 +107,14 @@ extension WebPages {
         form.inReplyTo = entered.answers?.description
         form.warning = entered.warning
         form.audiences = entered.audience.choices(
-            isPrivate: entered.answers.map(microblog.timelines.isDirect) ?? false, viewer)
+            isPrivate: entered.answers.map(timelines.isDirect) ?? false, viewer)
         if let to = entered.to {
             form.recipients = .init(names: to, isFixed: entered.answers != nil)
             form.question = viewer.say("Write a message")
         }
         if let language = entered.language { form.languages = PostLanguage.options(chosen: language) }
         form.quoted =
-            entered.quoted.map { quotedView($0, viewer) }
+            entered.quoted.map { postForms.quotedView($0, viewer) }
             ?? entered.quotes.map { QuotedView(id: $0.description, html: "") }
         form.replyPolicies = entered.replyPolicy.replyChoices(viewer.say)
         form.isMarkdown = entered.isMarkdown
@@ -130,7 +140,7 @@ extension WebPages {
         form.hasProblems = true
         form.isOpen = true
         let heading = viewer.say("Not posted yet")
-        let view = ComposeView(frame: await frame(heading, at: "/compose", viewer), heading: heading, form: form)
-        return page(view, template: "compose", status: status)
+        let view = ComposeView(frame: await frames.frame(heading, at: "/compose", viewer), heading: heading, form: form)
+        return .page(view, template: "compose", status: status)
     }
 }

@@ -8,20 +8,41 @@ import TupleSpace
 import WebBasics
 
 /// The page of a user's scheduled posts. Somebody who lost the phone that scheduled them can cancel them here.
-extension WebPages {
-    func addScheduled(to routes: inout Routes) {
-        onPage(&routes, "/scheduled", needs: .user) { await scheduledPage($1, $2) }
-        routes.on(.post, "/scheduled/:id/cancel") { context in
-            try await answer(context, showing: scheduledPage) { user, _ in
-                try await microblog.posts.cancel(scheduled: try Self.postID(context), as: user)
-                let say = Self.language(context)
+final class ScheduledPostPages: Sendable {
+    private let accounts: AccountService
+    private let clock: BlogClock
+    private let pictures: PictureService
+    private let posts: PostService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+
+    init(
+        accounts: AccountService, clock: BlogClock, pictures: PictureService, posts: PostService, viewers: Viewers,
+        frames: Frames, forms: Forms
+    ) {
+        self.accounts = accounts
+        self.clock = clock
+        self.pictures = pictures
+        self.posts = posts
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, "/scheduled", needs: .user) { [self] in await scheduledPage($1, $2) }
+        routes.on(.post, "/scheduled/:id/cancel") { [self] context in
+            try await forms.answer(context, showing: scheduledPage) { user, _ in
+                try await posts.cancel(scheduled: try context.postID(), as: user)
+                let say = context.language
                 return say("Deleted. It will not be published.")
             }
         }
-        routes.on(.post, "/scheduled/:id/publish") { context in
-            try await reply(to: context, showing: scheduledPage) { user, _ in
-                let status = try await microblog.posts.publish(scheduled: try Self.postID(context), as: user)
-                let say = Self.language(context)
+        routes.on(.post, "/scheduled/:id/publish") { [self] context in
+            try await forms.reply(to: context, showing: scheduledPage) { user, _ in
+                let status = try await posts.publish(scheduled: try context.postID(), as: user)
+                let say = context.language
                 return FlashMessage(say("Published."), address: PagePath.post(status.id, by: user.name))
             }
         }
@@ -30,14 +51,14 @@ extension WebPages {
     private func scheduledPage(
         _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome = .none
     ) async -> Response {
-        let (say, now) = (viewer.say, microblog.clock.now)
-        let all = microblog.posts.scheduledPosts(StatusPage(limit: BlogLimits.scheduledPosts), of: user)
+        let (say, now) = (viewer.say, clock.now)
+        let all = self.posts.scheduledPosts(StatusPage(limit: BlogLimits.scheduledPosts), of: user)
             .withinResponseLimits
         var records: [TupleID: PictureRecord] = [:]
         for later in all {
             // A video or sound is its post's only attachment. The list is shown even if its state cannot be read.
             guard let first = later.draft.details.images.first else { continue }
-            records[later.id] = try? await microblog.pictures.image(first.id)
+            records[later.id] = try? await pictures.image(first.id)
         }
         let posts = all.sorted { ($0.time, $0.id) < ($1.time, $1.id) }.map { later in
             let (draft, details) = (later.draft, later.draft.details)
@@ -50,18 +71,18 @@ extension WebPages {
                 isProcessing: isProcessing, failure: failure.map { say($0) },
                 audience: PostAudience(draft.visibility, isMembersOnly: draft.details.isMembersOnly).label(say),
                 isPrivate: draft.visibility.isClosed || draft.details.isMembersOnly,
-                warning: Self.warning(of: details, say),
-                html: withLinks(draft.quoted?.added(to: draft.message) ?? draft.message),
+                warning: PostView.warning(of: details, say),
+                html: accounts.withLinks(draft.quoted?.added(to: draft.message) ?? draft.message),
                 beginning: draft.message.clipped(to: 40),
                 pictures: details.images.map {
-                    Picture(microblog.pictures.shown($0, of: user.name, for: user.name)).view
+                    EnteredPicture(pictures.shown($0, of: user.name, for: user.name)).view
                 }, options: details.poll?.options ?? [])
         }
         let view = ScheduledView(
-            frame: await frame(say("Scheduled posts"), at: "/scheduled", viewer), token: viewer.formToken,
+            frame: await frames.frame(say("Scheduled posts"), at: "/scheduled", viewer), token: viewer.formToken,
             problem: outcome.problem, posts: posts, hasPosts: !posts.isEmpty,
             hasMissed: posts.contains(where: \.isMissed))
-        return page(view, template: "scheduled", status: outcome.status)
+        return .page(view, template: "scheduled", status: outcome.status)
     }
 }
 

@@ -5,8 +5,8 @@ import Microblog
 import WebBasics
 
 /// Addresses that the buttons of other sites open, because other microblogs have them.
-extension WebPages {
-    func addSharing(to routes: inout Routes) {
+final class SharingRoutes: Sendable {
+    func addRoutes(to routes: inout Routes) {
         // Mastodon, X and Bluesky have these for a new post with a text.
         for path in ["/share", "/intent/post", "/intent/tweet", "/intent/compose"] {
             routes.on(.get, path) { context in

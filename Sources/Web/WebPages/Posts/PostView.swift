@@ -360,3 +360,11 @@ extension PostContent {
         return text.isEmpty && !pictures.isEmpty ? say("\(pictures.count) pictures") : String(text)
     }
 }
+
+extension PostView {
+    /// The warning that hides a version until the reader opens it.
+    static func warning(of details: PostDetails, _ say: Language) -> String? {
+        if !details.warning.isEmpty { return details.warning }
+        return details.isSensitive && !details.images.isEmpty ? say("\(details.images.count) sensitive pictures") : nil
+    }
+}

@@ -8,7 +8,17 @@ import TupleSpace
 import WebBasics
 
 /// Finds the person or post whose full name or URL somebody enters as a search.
-extension WebPages {
+final class AddressSearch: Sendable {
+    private let accounts: AccountService
+    private let federation: FederationService
+    private let timelines: TimelineService
+
+    init(accounts: AccountService, federation: FederationService, timelines: TimelineService) {
+        self.accounts = accounts
+        self.federation = federation
+        self.timelines = timelines
+    }
+
     enum Finding {
         /// The path of the page.
         case page(String)
@@ -22,16 +32,16 @@ extension WebPages {
         guard viewer.isFederated else { return nil }
         guard let user = viewer.user else {
             // Strangers must not make this server contact other instances.
-            let site = microblog.federation.setting.flatMap { SiteAddress($0.address) }
+            let site = federation.setting.flatMap { SiteAddress($0.address) }
             guard viewer.hasAccounts, let site, RemoteAddress(text, at: site) != nil else { return nil }
-            let signIn = "/login?back=\(PercentCoding.encode(Self.address(context)))"
+            let signIn = "/login?back=\(PercentCoding.encode(WayBack.address(context)))"
             return .problem(
                 .init(text: viewer.say("Sign in to find people and posts on other instances."), url: signIn))
         }
         do {
-            switch try await microblog.federation.find(text, by: user) {
+            switch try await federation.find(text, by: user) {
             // Without an account, the person's page would lead back here.
-            case .person(let name)? where microblog.accounts.account(named: name) != nil:
+            case .person(let name)? where accounts.account(named: name) != nil:
                 return PagePath.person(name).map(Finding.page)
             case .post(let id)?: return .page(PagePath.id(ofPost: id))
             default: return nil
@@ -44,10 +54,10 @@ extension WebPages {
     /// The page to which a URL of this site leads; nil if there is no such page for this reader.
     private func ownPage(at address: String, _ origin: RequestOrigin, _ viewer: Viewer) async throws -> String? {
         switch PagePath.target(ofCopied: address, origin: origin) {
-        case .person(let name)?: microblog.accounts.account(named: name).flatMap { PagePath.person($0.name) }
+        case .person(let name)?: accounts.account(named: name).flatMap { PagePath.person($0.name) }
         case .topic(let name)?: PagePath.topic(name)
         case .post(let id)?:
-            try await microblog.timelines.statuses([id], for: viewer.user?.reader).first.map(Self.path)
+            try await timelines.statuses([id], for: viewer.user?.reader).first.map(PagePath.status)
         case nil: nil
         }
     }

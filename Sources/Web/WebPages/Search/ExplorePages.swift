@@ -6,7 +6,26 @@ import Microblog
 import MicroblogHTTP
 
 /// Trends and the directory. They list the same as the Mastodon API, at the addresses of Mastodon's pages.
-extension WebPages {
+final class ExplorePages: Sendable {
+    private let clock: BlogClock
+    private let previews: PreviewService
+    private let timelines: TimelineService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let peopleLists: PeopleLists
+
+    init(
+        clock: BlogClock, previews: PreviewService, timelines: TimelineService, viewers: Viewers, frames: Frames,
+        peopleLists: PeopleLists
+    ) {
+        self.clock = clock
+        self.previews = previews
+        self.timelines = timelines
+        self.viewers = viewers
+        self.frames = frames
+        self.peopleLists = peopleLists
+    }
+
     private enum ExploreTab: String, CaseIterable {
         case posts = "/explore"
         case topics = "/explore/tags"
@@ -23,8 +42,8 @@ extension WebPages {
         }
     }
 
-    func addExplore(to routes: inout Routes) {
-        for tab in ExploreTab.allCases { routes.on(.get, tab.rawValue) { try await explore(tab, $0) } }
+    func addRoutes(to routes: inout Routes) {
+        for tab in ExploreTab.allCases { routes.on(.get, tab.rawValue) { [self] in try await explore(tab, $0) } }
     }
 
     private func explore(_ tab: ExploreTab, _ context: RequestContext) async throws -> Response {
@@ -35,12 +54,11 @@ extension WebPages {
         guard let order = DirectoryOrder(rawValue: query["order"] ?? "active") else {
             throw APIError.malformed("'order' is active or new")
         }
-        let (viewer, back, limit) = (try await viewer(context), Self.address(context), GatewayLimits.postsPerPage)
+        let (viewer, back, limit) = (try await viewers.viewer(context), WayBack.address(context), GatewayLimits.postsPerPage)
         let reader = viewer.user?.reader
         let say = viewer.say
-        let timelines = microblog.timelines
         var view = ExploreView(
-            frame: await frame("\(tab.label(say)) · \(say("Explore"))", at: back, viewer, place: .explore),
+            frame: await frames.frame("\(tab.label(say)) · \(say("Explore"))", at: back, viewer, place: .explore),
             tabs: ExploreTab.allCases.map { PageTab(url: $0.rawValue, label: $0.label(say), isCurrent: $0 == tab) })
         // Some of the listed people do not want search engines to find them.
         view.frame.isUnlisted = true
@@ -61,24 +79,24 @@ extension WebPages {
             }
             view.isEmpty = posts.isEmpty
             view.lead = say("Recent posts with the most likes, boosts and replies")
-            view.posts = posts.map { PostView($0, microblog.clock, back: back, viewer: viewer).html }
+            view.posts = posts.map { PostView($0, clock, back: back, viewer: viewer).html }
         case .topics:
             let topics = shown(timelines.popularTopics(limit: limit + 1, offset: offset, for: reader))
             view.lead = say("Topics that the most people are writing about")
-            view.topics = topics.compactMap { topicInList($0, back: back, viewer) }
+            view.topics = topics.compactMap { peopleLists.topicInList($0, back: back, viewer) }
         case .links:
-            let pages = shown(microblog.previews.trending(limit: limit + 1, offset: offset, for: reader))
+            let pages = shown(previews.trending(limit: limit + 1, offset: offset, for: reader))
             view.lead = say("Links that the most people shared in the last week")
             view.links = pages.map(\.card.html)
         case .people:
             let people = shown(timelines.directory(order, limit: limit + 1, offset: offset, for: reader))
-            view.people = people.map { personInList($0, back: back, viewer) }
+            view.people = people.map { peopleLists.personInList($0, back: back, viewer) }
             view.orders = [
                 PageTab(url: tab.rawValue, label: say("Recently active"), isCurrent: order == .active),
                 PageTab(url: "\(tab.rawValue)?order=new", label: say("New members"), isCurrent: order == .new),
             ]
         }
-        return page(view, template: "explore")
+        return .page(view, template: "explore")
     }
 }
 

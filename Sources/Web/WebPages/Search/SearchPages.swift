@@ -1,48 +1,64 @@
 import HTMLTemplates
-import HTTPServer
-import MicroblogHTTP
 import HTTPMessages
+import HTTPServer
 import Localization
 import Microblog
+import MicroblogHTTP
 import TupleSpace
-import WebBasics
 
 /// The search page: people, topics and posts.
-extension WebPages {
+final class SearchPages: Sendable {
     private static let searchLength = 500
     /// The numbers of people and of topics above the posts, and on the pages that show only people or topics.
     private static let fewResults = 3
     private static let manyResults = 40
 
-    func addSearch(to routes: inout Routes) {
-        routes.on(.get, "/search") { try await search($0) }
+    private let clock: BlogClock
+    private let timelines: TimelineService
+    private let limits: RequestLimits
+    private let viewers: Viewers
+    private let frames: Frames
+    private let addressSearch: AddressSearch
+    private let peopleLists: PeopleLists
+
+    init(
+        clock: BlogClock, timelines: TimelineService, limits: RequestLimits, viewers: Viewers, frames: Frames,
+        addressSearch: AddressSearch, peopleLists: PeopleLists
+    ) {
+        self.clock = clock
+        self.timelines = timelines
+        self.limits = limits
+        self.viewers = viewers
+        self.frames = frames
+        self.addressSearch = addressSearch
+        self.peopleLists = peopleLists
     }
 
-    static func address(ofSearch text: String, _ more: String = "") -> String {
-        "/search?q=\(PercentCoding.encode(text))\(more)"
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.get, "/search") { [self] in try await search($0) }
     }
 
     private func search(_ context: RequestContext) async throws -> Response {
         let fields = try context.query(allowing: "q", "before", "only", "add", "from", "topic", "newer", "older")
         let text = String((fields["q"] ?? "").prefix(Self.searchLength))
-        if let whole = Self.adding(fields, to: text) { return .redirect(Self.address(ofSearch: whole)) }
-        let (viewer, back) = (try await viewer(context), Self.address(context))
+        if let whole = Self.adding(fields, to: text) { return .redirect(PagePath.search(whole)) }
+        let (viewer, back) = (try await viewers.viewer(context), WayBack.address(context))
         let (reader, say) = (viewer.user?.reader, viewer.say)
-        let query = PostQuery(text, microblog.clock, localName: context.origin.localName)
+        let query = PostQuery(text, clock, localName: context.origin.localName)
         let title = query.parts.isEmpty ? say("Search") : say("Search for “\(text.prefix(64))”")
         var view = SearchView(
-            frame: await frame(title, at: query.parts.isEmpty ? "/search" : back, viewer, place: .explore), text: text,
+            frame: await frames.frame(title, at: query.parts.isEmpty ? "/search" : back, viewer, place: .explore), text: text,
             additions: Self.additions(viewer))
         guard !query.parts.isEmpty else {
-            view.suggestions = suggestions(viewer, back: "/search")
+            view.suggestions = peopleLists.suggestions(viewer, back: "/search")
             view.addressHint = Self.addressHint(for: viewer)
-            return page(view, template: "search")
+            return .page(view, template: "search")
         }
         if viewer.hasAccounts, viewer.user?.role != .admin {
             try limits.count(.search, of: reader?.name.text ?? context.origin.network)
         }
         let isFirstPage = fields["before"] == nil && fields["only"] == nil
-        switch isFirstPage ? try await find(address: text, context, viewer) : nil {
+        switch isFirstPage ? try await addressSearch.find(address: text, context, viewer) : nil {
         case .page(let path)?: return .redirect(path)
         case .problem(let hint)?: view.hints = [hint]
         case nil: break
@@ -53,13 +69,13 @@ extension WebPages {
         // A condition is about posts, so it finds neither people nor topics.
         if query.isPlain, before == nil { findNames(text, only: fields["only"], in: &view, context, viewer) }
         if fields["only"] == nil {
-            let found = try await microblog.timelines.search(
+            let found = try await timelines.search(
                 query, within: (below: before, above: nil), limit: GatewayLimits.postsPerPage, for: reader)
-            view.olderURL = found.next.map { Self.address(ofSearch: text, "&before=\($0)") }
+            view.olderURL = found.next.map { PagePath.search(text, "&before=\($0)") }
             let highlight = SearchHighlight(query)
             // Results are not grouped into conversations.
             view.posts = found.statuses.filter { !$0.isHidden(in: .public) }.map {
-                var post = PostView($0, microblog.clock, back: back, viewer: viewer)
+                var post = PostView($0, clock, back: back, viewer: viewer)
                 post.messageHTML = highlight.marked(post.messageHTML)
                 return post.html
             }
@@ -74,7 +90,7 @@ extension WebPages {
             // Somebody who enters only a friend's first name may not know that the server needs the full one.
             if query.isPlain { view.addressHint = Self.addressHint(for: viewer) }
         }
-        return page(view, template: "search")
+        return .page(view, template: "search")
     }
 
     /// Says how to find remote users; nil if the viewer cannot.
@@ -114,11 +130,11 @@ extension WebPages {
     private func describe(_ query: PostQuery, in view: inout SearchView, for reader: Reader?, _ say: Language) {
         for (place, part) in query.parts.enumerated() {
             if !part.isWords || part.isExcluded {
-                let rest = Self.address(ofSearch: query.text(replacing: place))
+                let rest = PagePath.search(query.text(replacing: place))
                 view.conditions.append(.init(text: part.text, url: rest, label: say("Remove \(part.text)")))
             }
-            if let problem = microblog.timelines.problem(with: part, for: reader) {
-                let url = part.correction.map { Self.address(ofSearch: query.text(replacing: place, by: $0)) }
+            if let problem = timelines.problem(with: part, for: reader) {
+                let url = part.correction.map { PagePath.search(query.text(replacing: place, by: $0)) }
                 view.hints.append(.init(text: say(problem.sentence), url: url))
             }
         }
@@ -130,21 +146,21 @@ extension WebPages {
     private func findNames(
         _ text: String, only: String?, in view: inout SearchView, _ context: RequestContext, _ viewer: Viewer
     ) {
-        let (reader, back) = (viewer.user?.reader, Self.address(context))
+        let (reader, back) = (viewer.user?.reader, WayBack.address(context))
         // One more tells whether there are more.
         func limit(_ kind: String) -> Int { only == nil ? Self.fewResults + 1 : only == kind ? Self.manyResults : 0 }
         func shown(_ count: Int) -> Int { only == nil ? min(count, Self.fewResults) : count }
         let people =
             context.origin.localName(text).map {
-                microblog.timelines.accounts(like: $0.text, withBlocked: true, limit: limit("people"), for: reader)
+                timelines.accounts(like: $0.text, withBlocked: true, limit: limit("people"), for: reader)
             } ?? []
-        let topics = microblog.timelines.topics(
-            like: text, limit: limit("topics"), for: reader, now: microblog.clock.now)
-        view.people = people.prefix(shown(people.count)).map { personInList($0, back: back, viewer) }
-        view.topics = topics.prefix(shown(topics.count)).compactMap { topicInList($0, back: back, viewer) }
-        if people.count > view.people.count { view.morePeopleURL = Self.address(ofSearch: text, "&only=people") }
+        let topics = timelines.topics(
+            like: text, limit: limit("topics"), for: reader, now: clock.now)
+        view.people = people.prefix(shown(people.count)).map { peopleLists.personInList($0, back: back, viewer) }
+        view.topics = topics.prefix(shown(topics.count)).compactMap { peopleLists.topicInList($0, back: back, viewer) }
+        if people.count > view.people.count { view.morePeopleURL = PagePath.search(text, "&only=people") }
         if topics.count > Self.fewResults, only == nil {
-            view.moreTopicsURL = Self.address(ofSearch: text, "&only=topics")
+            view.moreTopicsURL = PagePath.search(text, "&only=topics")
         }
     }
 }

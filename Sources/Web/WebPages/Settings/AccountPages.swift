@@ -5,25 +5,43 @@ import Localization
 import Microblog
 
 /// The account page: the password, invitations and deletion.
-extension SettingsPages {
-    func addAccount(to routes: inout Routes) {
-        addProfile(to: &routes)
-        addDevices(to: &routes)
-        addPreferences(to: &routes)
-        pages.onPage(&routes, SettingsPage.account.rawValue, needs: .user) { await accountPage($1, $2) }
-        routes.on(.post, SettingsPage.account.rawValue) { context in
+final class AccountPages: Sendable {
+    private let accounts: AccountService
+    private let sessions: SessionService
+    private let webSessions: WebSessions
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let settingsFrames: SettingsFrames
+
+    init(
+        accounts: AccountService, sessions: SessionService, webSessions: WebSessions, viewers: Viewers, frames: Frames,
+        forms: Forms, settingsFrames: SettingsFrames
+    ) {
+        self.accounts = accounts
+        self.sessions = sessions
+        self.webSessions = webSessions
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.settingsFrames = settingsFrames
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, SettingsPage.account.rawValue, needs: .user) { [self] in await accountPage($1, $2) }
+        routes.on(.post, SettingsPage.account.rawValue) { [self] context in
             try await change(context) { user, form in
-                try await pages.asked(user, context) {
-                    try await microblog.sessions.changePassword(
+                try await forms.checkingPassword(user, context) {
+                    try await sessions.changePassword(
                         of: user, from: form["old"] ?? "", to: form["password"] ?? "")
                 }
-                let say = WebPages.language(context)
+                let say = context.language
                 return say("Your password has been changed, and you are signed out everywhere else.")
             }
         }
-        routes.on(.post, "/account/invite") { context in
+        routes.on(.post, "/account/invite") { [self] context in
             try await change(context) { user, _ in
-                let code = try await microblog.accounts.invite(as: .user, by: user)
+                let code = try await accounts.invite(as: .user, by: user)
                 return invitation(code, context)
             }
         }
@@ -31,52 +49,52 @@ extension SettingsPages {
     }
 
     private func addLeaving(to routes: inout Routes) {
-        routes.on(.post, "/account/delete") { context in
-            let (form, viewer, user) = try await pages.submitted(context)
+        routes.on(.post, "/account/delete") { [self] context in
+            let (form, viewer, user) = try await forms.submitted(context)
             do {
-                try await pages.asked(user, context) {
-                    try await microblog.accounts.deleteAccount(of: user, password: form["password"] ?? "")
+                try await forms.checkingPassword(user, context) {
+                    try await accounts.deleteAccount(of: user, password: form["password"] ?? "")
                 }
             } catch let problem as BlogError {
                 return await accountPage(viewer, user, .problem(viewer.say(problem)))
             } catch let error as APIError where error.status == .tooManyRequests {
                 return await accountPage(viewer, user, .problem(viewer.say.waiting(error)))
             }
-            return await pages.signInPages.signedOut(context, to: "/account/deleted")
+            return await webSessions.signedOut(context, to: "/account/deleted")
         }
-        routes.on(.get, "/account/deleted") { context in
+        routes.on(.get, "/account/deleted") { [self] context in
             _ = try context.query()
-            let viewer = try await pages.viewer(context)
+            let viewer = try await viewers.viewer(context)
             let say = viewer.say
-            var page = await pages.form(
+            var page = await frames.form(
                 say("Your account has been deleted"), viewer, action: "/account/deleted", button: nil)
             page.paragraphs = [
                 say("Everything that you wrote here has been deleted. Nobody else can use your name."),
                 say("If you come back one day, sign up with another name and import what you downloaded."),
             ]
             page.links = [.init(text: say("Go to the posts"), url: "/")]
-            return pages.show(page)
+            return .form(page)
         }
     }
 
-    func invitation(_ code: String, _ context: RequestContext) -> String {
-        let say = WebPages.language(context)
+    private func invitation(_ code: String, _ context: RequestContext) -> String {
+        let say = context.language
         return say("Invitation for one person, valid for a week: \(context.origin.baseURL)/signup?invitation=\(code)")
     }
 
     private func change(
         _ context: RequestContext, _ body: (SignedInUser, Parameters) async throws -> String
     ) async throws -> Response {
-        try await pages.answer(context, showing: { await accountPage($0, $1, $2) }, body)
+        try await forms.answer(context, showing: { await accountPage($0, $1, $2) }, body)
     }
 
     private func accountPage(
         _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome = .none
     ) async -> Response {
-        let (frame, head) = await settings(.account, viewer, outcome)
+        let (frame, head) = await settingsFrames.frame(.account, viewer, outcome)
         let view = AccountView(
             frame: frame, settings: head, name: user.name.text, canInvite: user.role >= .moderator)
-        return pages.page(view, template: "password", status: outcome.status)
+        return .page(view, template: "password", status: outcome.status)
     }
 }
 

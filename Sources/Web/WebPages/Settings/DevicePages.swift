@@ -7,40 +7,61 @@ import TupleSpace
 import WebBasics
 
 /// The list of devices on which a user is signed in. A lost phone can be signed out here.
-extension SettingsPages {
-    func addDevices(to routes: inout Routes) {
-        pages.onPage(&routes, SettingsPage.devices.rawValue, needs: .user) { try await devicesPage($1, $2) }
-        routes.on(.post, "/account/sessions/:id/end") { context in
-            try await pages.answer(context, showing: devicesPage) { user, _ in
-                let say = WebPages.language(context)
+final class DevicePages: Sendable {
+    private let clock: BlogClock
+    private let notifications: NotificationService
+    private let sessions: SessionService
+    private let webSessions: WebSessions
+    private let viewers: Viewers
+    private let forms: Forms
+    private let settingsFrames: SettingsFrames
+
+    init(
+        clock: BlogClock, notifications: NotificationService, sessions: SessionService, webSessions: WebSessions,
+        viewers: Viewers, forms: Forms, settingsFrames: SettingsFrames
+    ) {
+        self.clock = clock
+        self.notifications = notifications
+        self.sessions = sessions
+        self.webSessions = webSessions
+        self.viewers = viewers
+        self.forms = forms
+        self.settingsFrames = settingsFrames
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, SettingsPage.devices.rawValue, needs: .user) { [self] in try await devicesPage($1, $2) }
+        routes.on(.post, "/account/sessions/:id/end") { [self] context in
+            try await forms.answer(context, showing: devicesPage) { user, _ in
+                let say = context.language
                 guard let id = TupleID(context.parameter("id")),
-                    try await microblog.sessions.endSession(id, of: user)
+                    try await sessions.endSession(id, of: user)
                 else { return say("That device was signed out already.") }
                 return say("That device is signed out.")
             }
         }
-        routes.on(.post, "/account/push") { context in
-            try await pages.answer(context, showing: devicesPage) { user, form in
-                let say = WebPages.language(context)
-                var subscription = try await pages.sessions.push.subscription(
+        routes.on(.post, "/account/push") { [self] context in
+            try await forms.answer(context, showing: devicesPage) { user, form in
+                let say = context.language
+                var subscription = try await webSessions.push.subscription(
                     form, of: user, token: "", origin: context.origin.baseURL)
                 subscription.isStandard = true
                 subscription.language = say.code
-                try await microblog.notifications.push(subscription, of: user)
+                try await notifications.push(subscription, of: user)
                 return say("This device now gets notifications.")
             }
         }
-        routes.on(.post, "/account/push/end") { context in
-            try await pages.answer(context, showing: devicesPage) { user, _ in
-                try await microblog.notifications.push(nil, of: user)
-                let say = WebPages.language(context)
+        routes.on(.post, "/account/push/end") { [self] context in
+            try await forms.answer(context, showing: devicesPage) { user, _ in
+                try await notifications.push(nil, of: user)
+                let say = context.language
                 return say("This device no longer gets notifications.")
             }
         }
-        routes.on(.post, SettingsPage.devices.rawValue) { context in
-            try await pages.answer(context, showing: devicesPage) { user, _ in
-                try await microblog.sessions.endSessions(of: user.name, but: user.session)
-                let say = WebPages.language(context)
+        routes.on(.post, SettingsPage.devices.rawValue) { [self] context in
+            try await forms.answer(context, showing: devicesPage) { user, _ in
+                try await sessions.endSessions(of: user.name, but: user.session)
+                let say = context.language
                 return say("You are signed out everywhere else.")
             }
         }
@@ -49,9 +70,9 @@ extension SettingsPages {
     private func devicesPage(
         _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome = .none
     ) async throws -> Response {
-        let (frame, head) = await settings(.devices, viewer, outcome)
-        let (say, clock) = (viewer.say, microblog.clock)
-        let devices = try await microblog.sessions.sessions(of: user).map { record in
+        let (frame, head) = await settingsFrames.frame(.devices, viewer, outcome)
+        let say = viewer.say
+        let devices = try await sessions.sessions(of: user).map { record in
             let since = clock.time(of: record.id)
             return DevicesView.Device(
                 id: record.id.description, name: record.title(say), access: record.scopes.summary(say),
@@ -61,9 +82,9 @@ extension SettingsPages {
         // The current device comes first.
         let view = DevicesView(
             frame: frame, settings: head, devices: devices.filter(\.isThis) + devices.filter { !$0.isThis },
-            hasOthers: devices.count > 1, pushKey: pages.sessions.push.serverKey,
-            endpoint: microblog.notifications.pushSubscription(of: user)?.endpoint)
-        return pages.page(view, template: "devices", status: outcome.status)
+            hasOthers: devices.count > 1, pushKey: webSessions.push.serverKey,
+            endpoint: notifications.pushSubscription(of: user)?.endpoint)
+        return .page(view, template: "devices", status: outcome.status)
     }
 }
 

@@ -6,31 +6,50 @@ import Microblog
 import TupleSpace
 
 /// The pages where users make, edit and delete their filters of posts.
-extension SettingsPages {
-    func addFilters(to routes: inout Routes) {
+final class FilterPages: Sendable {
+    private let clock: BlogClock
+    private let timelines: TimelineService
+    private let viewers: Viewers
+    private let forms: Forms
+    private let flash: FlashCookies
+    private let settingsFrames: SettingsFrames
+
+    init(
+        clock: BlogClock, timelines: TimelineService, viewers: Viewers, forms: Forms, flash: FlashCookies,
+        settingsFrames: SettingsFrames
+    ) {
+        self.clock = clock
+        self.timelines = timelines
+        self.viewers = viewers
+        self.forms = forms
+        self.flash = flash
+        self.settingsFrames = settingsFrames
+    }
+
+    func addRoutes(to routes: inout Routes) {
         let path = SettingsPage.filters.rawValue
-        pages.onPage(&routes, path, needs: .user) { await filtersPage($1, $2, .none) }
-        pages.onPage(&routes, "\(path)/new", needs: .user) { await filterForm(Self.newFilter, $1, $2, .none) }
-        routes.on(.post, path) { context in
+        viewers.onPage(&routes, path, needs: .user) { [self] in await filtersPage($1, $2, .none) }
+        viewers.onPage(&routes, "\(path)/new", needs: .user) { [self] in await filterForm(Self.newFilter, $1, $2, .none) }
+        routes.on(.post, path) { [self] context in
             try await save(context, Self.newFilter) { filter, form, user in
                 let new = try changed(filter, form)
-                let twin = microblog.timelines.filters(of: user.name).last
-                guard twin.map({ $0.title != new.title || !pages.listPages.isJustMade($0.id) }) ?? true else { return }
-                _ = try await microblog.timelines.add(new, as: user)
+                let twin = timelines.filters(of: user.name).last
+                guard twin.map({ $0.title != new.title || !clock.isJustMade($0.id) }) ?? true else { return }
+                _ = try await timelines.add(new, as: user)
             }
         }
-        pages.onPage(&routes, "\(path)/:id", needs: .user) { context, viewer, user in
+        viewers.onPage(&routes, "\(path)/:id", needs: .user) { [self] context, viewer, user in
             await filterForm(try filter(context, user), viewer, user, .none)
         }
-        routes.on(.post, "\(path)/:id") { context in
+        routes.on(.post, "\(path)/:id") { [self] context in
             try await save(context, nil) { known, form, user in
-                _ = try await microblog.timelines.changeFilter(known.id, as: user) { $0 = try changed($0, form) }
+                _ = try await timelines.changeFilter(known.id, as: user) { $0 = try changed($0, form) }
             }
         }
-        routes.on(.post, "\(path)/:id/delete") { context in
-            try await pages.reply(to: context, showing: { await filtersPage($0, $1, $2) }) { user, _ in
-                try await microblog.timelines.deleteFilter(try filter(context, user).id, as: user)
-                let say = WebPages.language(context)
+        routes.on(.post, "\(path)/:id/delete") { [self] context in
+            try await forms.reply(to: context, showing: { await filtersPage($0, $1, $2) }) { user, _ in
+                try await timelines.deleteFilter(try filter(context, user).id, as: user)
+                let say = context.language
                 return FlashMessage(say("Filter deleted."))
             }
         }
@@ -43,7 +62,7 @@ extension SettingsPages {
         guard let id = TupleID(context.parameter("id")) else {
             throw APIError(.notFound, "not-found", "there is no such filter")
         }
-        return try microblog.timelines.filter(id, of: user.name)
+        return try timelines.filter(id, of: user.name)
     }
 
     /// Saves a filter, and leads to the list of all filters. If there is a problem, the form is shown again with what the user typed.
@@ -52,7 +71,7 @@ extension SettingsPages {
         _ context: RequestContext, _ new: PostFilter?,
         _ body: (PostFilter, Parameters, SignedInUser) async throws -> Void
     ) async throws -> Response {
-        let (form, viewer, user) = try await pages.submitted(context)
+        let (form, viewer, user) = try await forms.submitted(context)
         let known = if let new { new } else { try filter(context, user) }
         let say = viewer.say
         do {
@@ -61,7 +80,7 @@ extension SettingsPages {
             // The page fills in what the user typed. Each word must keep its place, because its id is there.
             return await filterForm(known, viewer, user, .problem(say(problem)))
         }
-        return try await pages.send(
+        return try await flash.send(
             FlashMessage(say("Filter saved.")), with: .redirect(SettingsPage.filters.rawValue), to: user,
             context)
     }
@@ -70,7 +89,7 @@ extension SettingsPages {
     private func changed(_ known: PostFilter, _ form: Parameters) throws -> PostFilter {
         // The end of the filter stays as it is, unless the user chose another one.
         let sent = Parameters(form.values.filter { $0 != ("expires_in", "same") })
-        var filter = try known.changed(by: sent, now: microblog.clock.now)
+        var filter = try known.changed(by: sent, now: clock.now)
         if sent.all("context").isEmpty { filter.places = [] }
         filter.words.removeAll { $0.text.trimmed.isEmpty }
         let posts = Set(sent.all("posts"))
@@ -86,11 +105,11 @@ extension SettingsPages {
     // MARK: - Pages
 
     private func filtersPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
-        let (frame, head) = await settings(.filters, viewer, outcome)
-        let (say, now) = (viewer.say, microblog.clock.now)
+        let (frame, head) = await settingsFrames.frame(.filters, viewer, outcome)
+        let (say, now) = (viewer.say, clock.now)
         let view = FiltersView(
             frame: frame, settings: head,
-            filters: microblog.timelines.filters(of: user.name).map { filter in
+            filters: timelines.filters(of: user.name).map { filter in
                 let places = PostFilter.Place.allCases.filter(filter.places.contains).map { $0.label(say) }
                 let end = filter.end.map { end in
                     end > now ? say("Ends in \(say.span(end.since(now)))") : say("ended")
@@ -100,17 +119,17 @@ extension SettingsPages {
                     words: filter.words.map(\.text).joined(separator: ", "),
                     summary: ([filter.action.label(say)] + places + [end].compactMap { $0 }).joined(separator: " · "))
             })
-        return pages.page(view, template: "filters", status: outcome.status)
+        return .page(view, template: "filters", status: outcome.status)
     }
 
     private func filterForm(
         _ filter: PostFilter, _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome
     ) async -> Response {
         let (say, isNew) = (viewer.say, filter.id == TupleID(0))
-        var (frame, head) = await settings(.filters, viewer, outcome)
+        var (frame, head) = await settingsFrames.frame(.filters, viewer, outcome)
         let path = SettingsPage.filters.rawValue + (isNew ? "" : "/\(filter.id)")
         frame.path = isNew ? "\(path)/new" : path
-        let posts = (try? await microblog.timelines.statuses(filter.posts.map(\.post), for: user.reader)) ?? []
+        let posts = (try? await timelines.statuses(filter.posts.map(\.post), for: user.reader)) ?? []
         // A few empty fields are for more words.
         let words =
             filter.words.map { ($0.text, $0.isWhole, String($0.id)) } + Array(repeating: ("", true, ""), count: 3)
@@ -132,11 +151,11 @@ extension SettingsPages {
                 return Choice(
                     value: String(post.id), label: status?.original.post.excerpt(say) ?? say("a post that is gone"))
             }, deleteURL: isNew ? nil : "\(path)/delete")
-        return pages.page(view, template: "filter", status: outcome.status)
+        return .page(view, template: "filter", status: outcome.status)
     }
 
     private func durations(_ filter: PostFilter, _ say: Language) -> [Choice] {
-        let now = microblog.clock.now
+        let now = clock.now
         let same = filter.end.map { end in
             let left = end > now ? say("Ends in \(say.span(end.since(now)))") : say("ended")
             return Choice(value: "same", label: left, isChosen: true)

@@ -16,15 +16,15 @@ struct IncomingAccountFile {
     private static let noFile = BlogError(.invalid, "Choose a file first.")
 
     private static func incoming(
-        _ context: RequestContext, to microblog: Microblog, by name: AccountName
+        _ context: RequestContext, to imports: ImportService, by name: AccountName
     ) -> IncomingData {
         let formerly = context.origin.knownAddresses().map(\.description)
-        return IncomingData(to: microblog.imports, by: name, address: context.origin.baseURL, formerly: formerly)
+        return IncomingData(to: imports, by: name, address: context.origin.baseURL, formerly: formerly)
     }
 
     /// Reads a file from a browser's form.
     static func read(
-        form context: RequestContext, for microblog: Microblog, by name: AccountName
+        form context: RequestContext, for imports: ImportService, by name: AccountName
     ) async throws -> IncomingAccountFile {
         guard context.mediaType == "multipart/form-data",
             let boundary = Multipart.boundary(context.request.headers[.contentType] ?? "")
@@ -33,7 +33,7 @@ struct IncomingAccountFile {
         }
         var parts = FileForm(boundary: boundary)
         var (form, hasContent): (Parameters?, Bool) = (nil, false)
-        let data = incoming(context, to: microblog, by: name)
+        let data = incoming(context, to: imports, by: name)
         let content = try await read(context, data) { bytes in
             let content = parts.add(bytes)
             guard parts.rest.count <= GatewayLimits.formBytes else { throw APIError.tooLarge(GatewayLimits.formBytes) }
@@ -49,9 +49,9 @@ struct IncomingAccountFile {
     }
 
     /// Reads a file that a program sends as the whole body. The query parameter `name` holds the file's name.
-    static func read(_ context: RequestContext, for microblog: Microblog, by name: AccountName) async throws -> Content
+    static func read(_ context: RequestContext, for imports: ImportService, by name: AccountName) async throws -> Content
     {
-        try await read(context, incoming(context, to: microblog, by: name)) {
+        try await read(context, incoming(context, to: imports, by: name)) {
             $0
         } name: {
             context.query.first { $0.name == "name" }?.value ?? ""

@@ -5,45 +5,58 @@ import Microblog
 import MicroblogHTTP
 
 /// The settings page for a person's e-mail address.
-extension SettingsPages {
-    func addMailbox(to routes: inout Routes) {
-        addStoppingMail(to: &routes)
-        let (path, addresses) = (SettingsPage.email.rawValue, microblog.mail.addresses)
-        pages.onPage(&routes, path, needs: .user) { try await mailboxPage($1, $2, .none) }
-        onMailboxForm(&routes, path) { user, form, context in
-            try await pages.asked(user, context) {
+final class MailboxPages: Sendable {
+    private let mail: MailService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let settingsFrames: SettingsFrames
+
+    init(mail: MailService, viewers: Viewers, frames: Frames, forms: Forms, settingsFrames: SettingsFrames) {
+        self.mail = mail
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.settingsFrames = settingsFrames
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        let (path, addresses) = (SettingsPage.email.rawValue, mail.addresses)
+        viewers.onPage(&routes, path, needs: .user) { [self] in try await mailboxPage($1, $2, .none) }
+        onMailboxForm(&routes, path) { [self] user, form, context in
+            try await forms.checkingPassword(user, context) {
                 try await addresses.add(
-                    form["address"] ?? "", language: WebPages.language(context), password: form["password"] ?? "",
+                    form["address"] ?? "", language: context.language, password: form["password"] ?? "",
                     for: user
                 )
             }
             return Phrase("A link is on its way. Open it to confirm the address.")
         }
         // Opening the link changes nothing, because mail scanners open links, too.
-        pages.onPage(&routes, "\(path)/confirm", needs: .user) { context, viewer, user in
+        viewers.onPage(&routes, "\(path)/confirm", needs: .user) { [self] context, viewer, user in
             let (code, say) = (try context.query(allowing: "code")["code"] ?? "", viewer.say)
-            var page = await pages.form(
+            var page = await frames.form(
                 say("Confirm your e-mail address"), viewer, action: "\(path)/confirm", button: say("Confirm"),
                 hidden: [("code", code)])
             do {
                 page.paragraphs = [try await addresses.mailbox(confirmedBy: code, for: user).address]
             } catch let problem as BlogError { return try await mailboxPage(viewer, user, .problem(say(problem))) }
-            page.frame.path = WebPages.address(context)
-            return pages.show(page)
+            page.frame.path = WayBack.address(context)
+            return .form(page)
         }
         onMailboxForm(&routes, "\(path)/confirm") { user, form, _ in
             try await addresses.confirm(form["code"] ?? "", for: user)
             return Phrase("Saved")
         }
         onMailboxForm(&routes, "\(path)/options") { user, form, context in
-            let language = Languages.named(form["language"] ?? "") ?? WebPages.language(context)
+            let language = Languages.named(form["language"] ?? "") ?? context.language
             try await addresses.choose(
                 language, getsStaffMail: form["staff"].map { $0 == "yes" },
                 getsMissedMail: form["missed"].map { $0 == "yes" }, for: user)
             return Phrase("Saved")
         }
-        onMailboxForm(&routes, "\(path)/remove") { user, form, context in
-            try await pages.asked(user, context) {
+        onMailboxForm(&routes, "\(path)/remove") { [self] user, form, context in
+            try await forms.checkingPassword(user, context) {
                 try await addresses.remove(password: form["password"] ?? "", for: user)
             }
             return Phrase("Saved")
@@ -54,32 +67,26 @@ extension SettingsPages {
         _ routes: inout Routes, _ path: String,
         _ body: @escaping @Sendable (SignedInUser, Parameters, RequestContext) async throws -> Phrase
     ) {
-        routes.on(.post, path) { context in
-            try await pages.answer(context, showing: mailboxPage) {
-                WebPages.language(context)(try await body($0, $1, context))
+        routes.on(.post, path) { [self] context in
+            try await forms.answer(context, showing: mailboxPage) {
+                context.language(try await body($0, $1, context))
             }
         }
     }
 
-    /// Whether the settings list this page. People can still remove their address after mail was turned off.
-    func offersMailbox(to viewer: Viewer) async -> Bool {
-        guard !microblog.mail.isOn, let user = viewer.user else { return true }
-        return (try? await microblog.mail.addresses.confirmed(of: user.name)) != nil
-    }
-
     private func mailboxPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
-        let (frame, head) = await settings(.email, viewer, outcome)
-        let mailbox = try await microblog.mail.addresses.confirmed(of: user.name)
-        let unconfirmed = try await microblog.mail.addresses.unconfirmed(of: user.name)
+        let (frame, head) = await settingsFrames.frame(.email, viewer, outcome)
+        let mailbox = try await mail.addresses.confirmed(of: user.name)
+        let unconfirmed = try await mail.addresses.unconfirmed(of: user.name)
         let view = MailboxView(
-            frame: frame, settings: head, isOn: microblog.mail.isOn, address: mailbox?.address,
+            frame: frame, settings: head, isOn: mail.isOn, address: mailbox?.address,
             unconfirmed: unconfirmed?.address, isRemovable: mailbox != nil || unconfirmed != nil,
             mailLanguages: Languages.all.map {
                 Choice(value: $0.code, label: $0.name, isChosen: $0.code == mailbox?.language)
             },
             isStaff: user.role >= .moderator, getsStaffMail: mailbox?.getsStaffMail ?? true,
             getsMissedMail: mailbox?.getsMissedMail ?? false)
-        return pages.page(view, template: "mailbox", status: outcome.status)
+        return .page(view, template: "mailbox", status: outcome.status)
     }
 }
 

@@ -5,71 +5,94 @@ import Microblog
 import MicroblogHTTP
 
 /// Guides people who bring their followers from another instance, or take them along to one.
-extension SettingsPages {
-    func addMoving(to routes: inout Routes) {
+final class MovingPages: Sendable {
+    private let federation: FederationService
+    private let sessions: SessionService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let flash: FlashCookies
+    private let remoteUsers: RemoteUsers
+    private let settingsFrames: SettingsFrames
+
+    init(
+        federation: FederationService, sessions: SessionService, viewers: Viewers, frames: Frames, forms: Forms,
+        flash: FlashCookies, remoteUsers: RemoteUsers, settingsFrames: SettingsFrames
+    ) {
+        self.federation = federation
+        self.sessions = sessions
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.flash = flash
+        self.remoteUsers = remoteUsers
+        self.settingsFrames = settingsFrames
+    }
+
+    func addRoutes(to routes: inout Routes) {
         let path = SettingsPage.moving.rawValue
-        pages.onPage(&routes, path, needs: .user) { await movingPage($1, $2, .none) }
+        viewers.onPage(&routes, path, needs: .user) { [self] in await movingPage($1, $2, .none) }
         func on(
             _ name: String, _ change: @escaping @Sendable (SignedInUser, Parameters, Language) async throws -> String
         ) {
-            routes.on(.post, "\(path)/\(name)") { context in
-                try await pages.answer(context, showing: movingPage) { user, form in
-                    try await change(user, form, WebPages.language(context))
+            routes.on(.post, "\(path)/\(name)") { [self] context in
+                try await forms.answer(context, showing: movingPage) { user, form in
+                    try await change(user, form, context.language)
                 }
             }
         }
-        on("aliases") { user, form, say in
-            try await microblog.federation.addAlias(form["alias"] ?? "", as: user)
+        on("aliases") { [self] user, form, say in
+            try await federation.addAlias(form["alias"] ?? "", as: user)
             return say("Saved. Now go to your old account.")
         }
-        on("aliases/remove") { user, form, say in
+        on("aliases/remove") { [self] user, form, say in
             let name = AccountName(form["alias"] ?? "")
-            try await microblog.federation.removeAlias(name, as: user)
+            try await federation.removeAlias(name, as: user)
             return say("\("@\(name)") can no longer move here.")
         }
-        on("cancel") { user, _, say in
-            try await microblog.federation.cancelMove(as: user)
+        on("cancel") { [self] user, _, say in
+            try await federation.cancelMove(as: user)
             return say("Your profile no longer leads to another account.")
         }
-        routes.on(.post, "\(path)/away") { context in
-            let (form, viewer, user) = try await pages.submitted(context)
+        routes.on(.post, "\(path)/away") { [self] context in
+            let (form, viewer, user) = try await forms.submitted(context)
             let address = (form["to"] ?? "").trimmed
             guard !address.isEmpty else { return .redirect(path) }
             let confirmation = await confirmation(ofMoveTo: address, viewer, user)
-            guard form.flag("confirmed") else { return pages.show(confirmation) }
+            guard form.flag("confirmed") else { return .form(confirmation) }
             do {
-                try await pages.asked(user, context) {
-                    try await microblog.sessions.verify(password: form["password"] ?? "", of: user)
+                try await forms.checkingPassword(user, context) {
+                    try await sessions.verify(password: form["password"] ?? "", of: user)
                 }
-                try await microblog.federation.move(to: address, as: user)
+                try await federation.move(to: address, as: user)
             } catch {
-                return try pages.again(confirmation, error)
+                return try .refused(confirmation, error)
             }
             let notice = FlashMessage(viewer.say("Your followers are on their way."))
-            return try await pages.send(notice, with: .redirect(path), to: user, context)
+            return try await flash.send(notice, with: .redirect(path), to: user, context)
         }
     }
 
     private func movingPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
-        let (say, state) = (viewer.say, microblog.federation.moving(of: user.name))
-        let (frame, head) = await settings(.moving, viewer, outcome)
+        let (say, state) = (viewer.say, federation.moving(of: user.name))
+        let (frame, head) = await settingsFrames.frame(.moving, viewer, outcome)
         let view = MovingView(
-            frame: frame, settings: head, name: viewer.isFederated ? pages.fullName(of: user.name) : nil,
+            frame: frame, settings: head, name: viewer.isFederated ? remoteUsers.fullName(of: user.name) : nil,
             aliases: state.aliases.map { alias in
                 let name = "@\(alias.name)"
                 return .init(name: alias.name.text, arrived: say("\(alias.arrived) followers of \(name) have arrived."))
             }, hasAliases: !state.aliases.isEmpty,
             successor: state.successor.map { .init(name: "@\($0)", url: PagePath.person($0)) })
-        return pages.page(view, template: "moving", status: outcome.status)
+        return .page(view, template: "moving", status: outcome.status)
     }
 
     /// Says what stays and what goes before somebody moves away.
     /// - Parameter address: the new account, as the user entered it.
     private func confirmation(ofMoveTo address: String, _ viewer: Viewer, _ user: SignedInUser) async -> FormPage {
         let (say, path) = (viewer.say, SettingsPage.moving.rawValue)
-        var page = await pages.form(
+        var page = await frames.form(
             say("Move to \(String(address.prefix(200)))?"), viewer, action: "\(path)/away",
-            button: say("Move my followers"), fields: [ModerationPages.password(say)],
+            button: say("Move my followers"), fields: [.password(say)],
             hidden: [("to", address), ("confirmed", "yes")])
         page.frame.path = path
         page.points = [

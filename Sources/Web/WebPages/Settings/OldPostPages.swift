@@ -1,60 +1,73 @@
-import TupleSpace
-import HTTPServer
 import HTTPMessages
+import HTTPServer
 import Localization
 import Microblog
 import MicroblogHTTP
 
-/// The page where people have their old posts deleted. A rule is saved only after its owner has seen how many posts will go.
-extension SettingsPages {
+/// The page where people have their old posts deleted. A rule is saved only after its owner has seen how many posts
+/// will go.
+final class OldPostPages: Sendable {
     private static let ages = [7, 14, 30, 60, 90, 180, 365, 730]
 
-    func addOldPosts(to routes: inout Routes) {
+    private let autoDeletion: AutoDeletionService
+    private let clock: BlogClock
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let settingsFrames: SettingsFrames
+
+    init(
+        autoDeletion: AutoDeletionService, clock: BlogClock, viewers: Viewers, frames: Frames, forms: Forms,
+        settingsFrames: SettingsFrames
+    ) {
+        self.autoDeletion = autoDeletion
+        self.clock = clock
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.settingsFrames = settingsFrames
+    }
+
+    func addRoutes(to routes: inout Routes) {
         let path = SettingsPage.oldPosts.rawValue
-        pages.onPage(&routes, path, needs: .user) { await oldPostsPage($1, $2, .none) }
-        routes.on(.post, path) { context in
-            try await pages.answer(context, showing: oldPostsPage) { user, form in
+        viewers.onPage(&routes, path, needs: .user) { [self] in await oldPostsPage($1, $2, .none) }
+        routes.on(.post, path) { [self] context in
+            try await forms.answer(context, showing: oldPostsPage) { user, form in
                 var rule = AutoDeletionRule(days: form["days"].flatMap { Int($0) } ?? 0)
                 rule.keepsPinned = form.flag("pinned")
                 rule.keepsBookmarked = form.flag("bookmarked")
                 rule.keepsDirect = form.flag("direct")
-                let forecast = try await microblog.autoDeletion.forecast(rule, for: user.name)
+                let forecast = try await autoDeletion.forecast(rule, for: user.name)
                 // The number grows if an import finishes while the question is open.
                 guard let seen = form["seen"].flatMap({ Int($0) }), forecast.due <= seen else {
-                    throw ResponseInstead(await confirmation(of: rule, forecast, try await pages.viewer(context)))
+                    throw ResponseInstead(await confirmation(of: rule, forecast, try await viewers.viewer(context)))
                 }
-                try await microblog.autoDeletion.set(rule, as: user)
-                let say = WebPages.language(context)
+                try await autoDeletion.set(rule, as: user)
+                let say = context.language
                 return say("Saved. Nothing is deleted in the first \(BlogLimits.autoDeletionDelayMinutes) minutes.")
             }
         }
-        routes.on(.post, "\(path)/off") { context in
-            try await pages.answer(context, showing: oldPostsPage) { user, _ in
-                try await microblog.autoDeletion.set(nil, as: user)
-                let say = WebPages.language(context)
+        routes.on(.post, "\(path)/off") { [self] context in
+            try await forms.answer(context, showing: oldPostsPage) { user, _ in
+                try await autoDeletion.set(nil, as: user)
+                let say = context.language
                 return say("Your old posts are no longer deleted.")
             }
         }
-    }
-
-    static func autoDeletionPause(_ say: Language) -> String {
-        say(
-            "This site was restored from a backup, so the deletion of your old posts is paused. Confirm it again in Settings, under “Old posts”."
-        )
     }
 
     private func confirmation(of rule: AutoDeletionRule, _ forecast: AutoDeletionService.Forecast, _ viewer: Viewer)
         async -> Response
     {
         let (say, path) = (viewer.say, SettingsPage.oldPosts.rawValue)
-        var question = await pages.form(
+        var question = await frames.form(
             say("Delete old posts automatically?"), viewer, action: path, button: say("Delete old posts"),
             hidden: [
                 ("days", String(rule.days)), ("pinned", String(rule.keepsPinned)),
                 ("bookmarked", String(rule.keepsBookmarked)),
                 ("direct", String(rule.keepsDirect)), ("seen", String(forecast.due)),
             ])
-        let date = say.date(rule.cutoff(at: microblog.clock.now))
+        let date = say.date(rule.cutoff(at: clock.now))
         question.paragraphs = [
             say(
                 "Your posts from before \(date) will be deleted, and newer ones when they reach that age. This cannot be undone."
@@ -67,28 +80,28 @@ extension SettingsPages {
             .init(text: say("Download your posts first"), url: SettingsPage.data.rawValue),
             .init(text: say("Cancel"), url: path),
         ]
-        return pages.show(question)
+        return .form(question)
     }
 
     private func oldPostsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
-        let (say, present) = (viewer.say, microblog.autoDeletion.rule(of: user.name))
+        let (say, present) = (viewer.say, autoDeletion.rule(of: user.name))
         let rule = present ?? AutoDeletionRule(days: 365)
         var state: [String] = []
-        if microblog.autoDeletion.isPaused(for: user.name) {
-            state = [Self.autoDeletionPause(say)]
-        } else if let progress = microblog.autoDeletion.progress(of: user.name) {
+        if autoDeletion.isPaused(for: user.name) {
+            state = [Frame.autoDeletionPause(say)]
+        } else if let progress = autoDeletion.progress(of: user.name) {
             state = [say("Your old posts are deleted automatically."), say("Posts to be deleted now: \(progress.due)")]
             if progress.held > 0 {
                 state.append(say("Imported posts that stay until you confirm again: \(progress.held)"))
             }
         }
-        let (frame, head) = await settings(.oldPosts, viewer, outcome)
+        let (frame, head) = await settingsFrames.frame(.oldPosts, viewer, outcome)
         let view = OldPostsView(
             frame: frame, settings: head, isOn: present != nil, state: state, rule: rule,
             ages: Set(Self.ages + [rule.days]).sorted().map {
                 Choice(value: String($0), label: say("\($0) days"), isChosen: $0 == rule.days)
             })
-        return pages.page(view, template: "oldposts", status: outcome.status)
+        return .page(view, template: "oldposts", status: outcome.status)
     }
 }
 

@@ -1,19 +1,30 @@
-import HTMLTemplates
-import HTTPServer
-import MicroblogHTTP
 import HTTPMessages
+import HTTPServer
 import Localization
 import Microblog
+import MicroblogHTTP
 
 /// A user's preferences for posting, for reading, for who can find them, and for the language of the pages.
-extension SettingsPages {
-    func addPreferences(to routes: inout Routes) {
-        pages.onPage(&routes, SettingsPage.preferences.rawValue, needs: .user) { await preferencesPage($1, $2) }
-        routes.on(.post, SettingsPage.preferences.rawValue) { context in
-            try await pages.answer(context, showing: { await preferencesPage($0, $1, $2) }) { user, form in
-                try await microblog.accounts.set(
-                    try microblog.accounts.preferences(of: user.name).changed(by: form), as: user)
-                let say = WebPages.language(context)
+final class PreferencePages: Sendable {
+    private let accounts: AccountService
+    private let viewers: Viewers
+    private let forms: Forms
+    private let settingsFrames: SettingsFrames
+
+    init(accounts: AccountService, viewers: Viewers, forms: Forms, settingsFrames: SettingsFrames) {
+        self.accounts = accounts
+        self.viewers = viewers
+        self.forms = forms
+        self.settingsFrames = settingsFrames
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, SettingsPage.preferences.rawValue, needs: .user) { [self] in await preferencesPage($1, $2) }
+        routes.on(.post, SettingsPage.preferences.rawValue) { [self] context in
+            try await forms.answer(context, showing: { await preferencesPage($0, $1, $2) }) { user, form in
+                try await accounts.set(
+                    try accounts.preferences(of: user.name).changed(by: form), as: user)
+                let say = context.language
                 return say("Preferences saved.")
             }
         }
@@ -22,8 +33,8 @@ extension SettingsPages {
     private func preferencesPage(
         _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome = .none
     ) async -> Response {
-        let (frame, head) = await settings(.preferences, viewer, outcome)
-        let (say, preferences) = (viewer.say, microblog.accounts.preferences(of: user.name))
+        let (frame, head) = await settingsFrames.frame(.preferences, viewer, outcome)
+        let (say, preferences) = (viewer.say, accounts.preferences(of: user.name))
         let view = PreferencesView(
             frame: frame, settings: head, audiences: Visibility.choices(chosen: preferences.visibility, say),
             quotePolicies: QuotePolicy.choices(chosen: preferences.quotePolicy, say),
@@ -37,7 +48,7 @@ extension SettingsPages {
             },
             readLanguages: PostLanguage.choices(chosen: preferences.readLanguages),
             approvesFollowers: preferences.approvesFollowers, isFederated: viewer.isFederated)
-        return pages.page(view, template: "preferences", status: outcome.status)
+        return .page(view, template: "preferences", status: outcome.status)
     }
 }
 
@@ -63,46 +74,5 @@ struct PreferencesView: FramedView {
             guard let label = flag.label, label.section == section else { return nil }
             return Choice(value: flag.parameter, label: say(label.text), isChosen: preferences[flag])
         }
-    }
-}
-
-/// The languages in which people write, each with its own name.
-enum PostLanguage {
-    private static let all = [
-        ("ar", "العربية"), ("bg", "Български"), ("bn", "বাংলা"), ("ca", "Català"), ("cs", "Čeština"), ("da", "Dansk"),
-        ("de", "Deutsch"), ("el", "Ελληνικά"), ("en", "English"), ("eo", "Esperanto"), ("es", "Español"),
-        ("et", "Eesti"),
-        ("eu", "Euskara"), ("fa", "فارسی"), ("fi", "Suomi"), ("fr", "Français"), ("ga", "Gaeilge"), ("gl", "Galego"),
-        ("he", "עברית"), ("hi", "हिन्दी"), ("hr", "Hrvatski"), ("hu", "Magyar"), ("id", "Bahasa Indonesia"),
-        ("is", "Íslenska"), ("it", "Italiano"), ("ja", "日本語"), ("ko", "한국어"), ("lt", "Lietuvių"), ("lv", "Latviešu"),
-        ("nl", "Nederlands"), ("no", "Norsk"), ("pl", "Polski"), ("pt", "Português"), ("ro", "Română"),
-        ("ru", "Русский"),
-        ("sk", "Slovenčina"), ("sl", "Slovenščina"), ("sr", "Српски"), ("sv", "Svenska"), ("sw", "Kiswahili"),
-        ("ta", "தமிழ்"), ("th", "ไทย"), ("tr", "Türkçe"), ("uk", "Українська"), ("ur", "اردو"), ("vi", "Tiếng Việt"),
-        ("zh", "中文"),
-    ]
-
-    /// The languages for the preferences, where none needs to be chosen.
-    static func choices(chosen: String?, _ say: Language) -> [Choice] {
-        [Choice(value: "", label: say("Not set"), isChosen: chosen == nil)]
-            + known(chosen).map { Choice(value: $0.0, label: $0.1, isChosen: $0.0 == chosen) }
-    }
-
-    static func choices(chosen: [String]) -> [Choice] {
-        let others = chosen.filter { code in !all.contains { $0.0 == code } }.map { ($0, $0) }
-        return (others + all).map { Choice(value: $0.0, label: $0.1, isChosen: chosen.contains($0.0)) }
-    }
-
-    /// The same languages as HTML. Every page with a post form has them, so they are no part of its template.
-    static func options(chosen: String) -> HTML {
-        known(chosen).map { code, name in
-            "<option value=\"\(code)\"\(code == chosen ? " selected" : "")>\(name)</option>"
-        }.joined()
-    }
-
-    /// Apps may have chosen a language that is not in the list.
-    private static func known(_ chosen: String?) -> [(String, String)] {
-        guard let chosen, !chosen.isEmpty, !all.contains(where: { $0.0 == chosen }) else { return all }
-        return [(chosen, chosen)] + all
     }
 }

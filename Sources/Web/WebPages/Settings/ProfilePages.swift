@@ -6,26 +6,47 @@ import Microblog
 import Pictures
 
 /// The page where users edit their profile.
-extension SettingsPages {
-    func addProfile(to routes: inout Routes) {
-        pages.onPage(&routes, SettingsPage.profile.rawValue, needs: .user) { await profilePage($1, $2, .none) }
+final class ProfilePages: Sendable {
+    private let accounts: AccountService
+    private let pictures: PictureService
+    private let limits: RequestLimits
+    private let webSessions: WebSessions
+    private let viewers: Viewers
+    private let forms: Forms
+    private let settingsFrames: SettingsFrames
+
+    init(
+        accounts: AccountService, pictures: PictureService, limits: RequestLimits, webSessions: WebSessions,
+        viewers: Viewers, forms: Forms, settingsFrames: SettingsFrames
+    ) {
+        self.accounts = accounts
+        self.pictures = pictures
+        self.limits = limits
+        self.webSessions = webSessions
+        self.viewers = viewers
+        self.forms = forms
+        self.settingsFrames = settingsFrames
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, SettingsPage.profile.rawValue, needs: .user) { [self] in await profilePage($1, $2, .none) }
         routes.on(.get, "/account/profile") { _ in .redirect(SettingsPage.profile.rawValue) }
-        routes.on(.post, "/account/profile") { context in
-            let sender = try await pages.sessions.user(context)
+        routes.on(.post, "/account/profile") { [self] context in
+            let sender = try await webSessions.user(context)
             let form = try await Parameters.read(
                 context, upTo: GatewayLimits.sentPicturesBytes,
-                uploadsTo: try sender.map { try microblog.pictures.uploads.request(by: $0.name) })
-            return try await pages.reply(to: context, form, showing: profilePage) { user, form in
+                uploadsTo: try sender.map { try pictures.uploads.request(by: $0.name) })
+            return try await forms.reply(to: context, form, showing: profilePage) { user, form in
                 // The home page has a form for the avatar alone, and leads back there.
                 FlashMessage(
-                    try await saveProfile(form, of: user, WebPages.language(context)),
-                    address: form["back"].map(WebPages.own))
+                    try await saveProfile(form, of: user, context.language),
+                    address: form["back"].map(WayBack.own))
             }
         }
     }
 
     private func saveProfile(_ form: Parameters, of user: SignedInUser, _ say: Language) async throws -> String {
-        let preferences = try microblog.accounts.preferences(of: user.name).changed(by: form)
+        let preferences = try accounts.preferences(of: user.name).changed(by: form)
         let isNameless = (form.objects("fields_attributes") ?? []).contains { field in
             field["name"]?.isEmpty == true && field["value"]?.isEmpty == false
         }
@@ -35,19 +56,19 @@ extension SettingsPages {
             if picture == "avatar" { profile.avatar = nil }
             if picture == "header" { profile.header = nil }
         }
-        try await microblog.pictures.addPictures(form, to: &profile, as: user, pages.limits)
-        try await microblog.accounts.set(preferences, as: user)
+        try await pictures.addPictures(form, to: &profile, as: user, limits)
+        try await accounts.set(preferences, as: user)
         if profile == user.account.profile {
-            microblog.accounts.verifyLinks(of: user.account)
+            accounts.verifyLinks(of: user.account)
         } else {
-            _ = try await microblog.accounts.update(profile, of: user)
+            _ = try await accounts.update(profile, of: user)
         }
         return say("Profile saved.")
     }
 
     private func profilePage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
         let (say, account) = (viewer.say, viewer.user?.account ?? user.account)
-        let (frame, head) = await settings(.profile, viewer, outcome)
+        let (frame, head) = await settingsFrames.frame(.profile, viewer, outcome)
         let profile = account.profile
         let view = ProfileView(
             frame: frame, settings: head, displayName: profile.displayName, note: profile.note,
@@ -64,10 +85,10 @@ extension SettingsPages {
                 let field = profile.fields.indices.contains(place) ? profile.fields[place] : nil
                 return .init(place: place, number: place + 1, name: field?.name ?? "", value: field?.value ?? "")
             },
-            isBot: profile.isBot, isDiscoverable: microblog.accounts.preferences(of: user.name).isDiscoverable,
+            isBot: profile.isBot, isDiscoverable: accounts.preferences(of: user.name).isDiscoverable,
             isStaff: user.role >= .moderator,
             isAdmin: user.role == .admin)
-        return pages.page(view, template: "account", status: outcome.status)
+        return .page(view, template: "account", status: outcome.status)
     }
 }
 

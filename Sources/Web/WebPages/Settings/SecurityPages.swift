@@ -7,9 +7,33 @@ import TupleSpace
 import WebBasics
 
 /// The settings page on which users add and remove their second factors.
-extension SettingsPages {
+final class SecurityPages: Sendable {
     private static let security = SettingsPage.security.rawValue
-    private var enrolment: FactorEnrolment { microblog.sessions.enrolment }
+
+    private let clock: BlogClock
+    private let sessions: SessionService
+    private let site: SiteService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let flash: FlashCookies
+    private let settingsFrames: SettingsFrames
+
+    init(
+        clock: BlogClock, sessions: SessionService, site: SiteService, viewers: Viewers, frames: Frames, forms: Forms,
+        flash: FlashCookies, settingsFrames: SettingsFrames
+    ) {
+        self.clock = clock
+        self.sessions = sessions
+        self.site = site
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.flash = flash
+        self.settingsFrames = settingsFrames
+    }
+
+    private var enrolment: FactorEnrolment { sessions.enrolment }
 
     /// A submitted form of these pages.
     private struct Change: Sendable {
@@ -22,33 +46,33 @@ extension SettingsPages {
         var ticket: String { form["ticket"] ?? "" }
     }
 
-    func addSecurity(to routes: inout Routes) {
-        pages.onPage(&routes, Self.security, needs: .user) { try await securityPage($0, $1, $2) }
-        afterPassword(&routes, "passkey", heading: { say in say("Add a passkey") }) { change in
-            pages.show(
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, Self.security, needs: .user) { [self] in try await securityPage($0, $1, $2) }
+        afterPassword(&routes, "passkey", heading: { say in say("Add a passkey") }) { [self] change in
+            Response.form(
                 try await passkeyPage(
                     change, ticket: try await enrolment.begin(for: change.user, password: change.password)))
         }
-        afterPassword(&routes, "app", heading: { say in say("Add an authenticator app") }) { change in
+        afterPassword(&routes, "app", heading: { say in say("Add an authenticator app") }) { [self] change in
             try await appPage(change, ticket: try await enrolment.begin(for: change.user, password: change.password))
         }
-        afterPassword(&routes, "codes", heading: { say in say("Replace your recovery codes") }) { change in
+        afterPassword(&routes, "codes", heading: { say in say("Replace your recovery codes") }) { [self] change in
             try await saved(
                 change, codes: try await enrolment.renewRecoveryCodes(of: change.user, password: change.password))
         }
-        afterPassword(&routes, "remove", heading: { say in say("Remove a second factor") }) { change in
+        afterPassword(&routes, "remove", heading: { say in say("Remove a second factor") }) { [self] change in
             try await enrolment.remove(
                 change.form["id"].map { .passkey(id: $0) } ?? .app, of: change.user, password: change.password)
             return try await saved(change)
         }
-        onChange(&routes, "passkey/add") { change in
+        onChange(&routes, "passkey/add") { [self] change in
             let response = try PasskeyResponse(
                 change.form["passkey"] ?? "", to: .registration, at: RelyingParty(change.context))
             let codes = try await enrolment.addPasskey(
                 response, label: change.form["label"] ?? "", for: change.user, ticket: change.ticket)
             return try await saved(change, codes: codes)
         }
-        onChange(&routes, "app/add") { change in
+        onChange(&routes, "app/add") { [self] change in
             do {
                 let codes = try await enrolment.addApp(
                     for: change.user, ticket: change.ticket, code: change.form["code"] ?? "")
@@ -63,12 +87,12 @@ extension SettingsPages {
     private func onChange(
         _ routes: inout Routes, _ name: String, _ body: @escaping @Sendable (Change) async throws -> Response
     ) {
-        routes.on(.post, "\(Self.security)/\(name)") { context in
-            let (form, viewer, user) = try await pages.submitted(context)
+        routes.on(.post, "\(Self.security)/\(name)") { [self] context in
+            let (form, viewer, user) = try await forms.submitted(context)
             var change = Change(context: context, form: form, viewer: viewer, user: user)
             // A refused code must not be filled in again.
             change.viewer.sent = nil
-            do { return SignInPages.uncached(try await body(change)) } catch let problem as BlogError
+            do { return Response.uncached(try await body(change)) } catch let problem as BlogError
                 where problem.kind != .signedOut
             {
                 return try await securityPage(context, viewer, user, .problem(viewer.say(problem)))
@@ -81,48 +105,48 @@ extension SettingsPages {
         _ routes: inout Routes, _ name: String, heading: @escaping @Sendable (Language) -> String,
         _ body: @escaping @Sendable (Change) async throws -> Response
     ) {
-        onChange(&routes, name) { change in
+        onChange(&routes, name) { [self] change in
             let say = change.viewer.say
-            var page = await pages.form(
+            var page = await frames.form(
                 heading(say), change.viewer, action: change.context.path, button: say("Continue"),
-                fields: [ModerationPages.password(say)],
+                fields: [.password(say)],
                 hidden: change.form["id"].map { [("id", $0)] } ?? [])
             page.frame.path = Self.security
             page.links = [.init(text: say("Cancel"), url: Self.security)]
-            guard change.form["password"] != nil else { return pages.show(page) }
-            do { return try await pages.asked(change.user, change.context) { try await body(change) } } catch {
-                return try pages.again(page, error)
+            guard change.form["password"] != nil else { return .form(page) }
+            do { return try await forms.checkingPassword(change.user, change.context) { try await body(change) } } catch {
+                return try .refused(page, error)
             }
         }
     }
 
     /// Shows new recovery codes, or returns to the settings page if there are none.
     private func saved(_ change: Change, codes: [String] = []) async throws -> Response {
-        let viewer = try await pages.viewer(change.context)
+        let viewer = try await viewers.viewer(change.context)
         let say = viewer.say
         guard !codes.isEmpty else {
-            return try await pages.send(
+            return try await flash.send(
                 FlashMessage(say("Saved")), with: .redirect(Self.security), to: change.user, change.context)
         }
         let file = (["\(change.user.name), \(change.context.origin.baseURL)"] + codes + [""]).joined(separator: "\n")
         let view = RecoveryCodesView(
-            frame: await pages.frame(say("Recovery codes"), at: Self.security, viewer), codes: codes,
+            frame: await frames.frame(say("Recovery codes"), at: Self.security, viewer), codes: codes,
             file: PercentCoding.encode(file))
-        return pages.page(view, template: "recoverycodes")
+        return .page(view, template: "recoverycodes")
     }
 
     private func passkeyPage(_ change: Change, ticket: String) async throws -> FormPage {
         let say = change.viewer.say
-        let factors = try await microblog.sessions.secondFactors.factors(of: change.user.name)
+        let factors = try await sessions.secondFactors.factors(of: change.user.name)
         try FactorEnrolment.checkRoomForPasskey(in: factors)
-        var page = await pages.form(
+        var page = await frames.form(
             say("Add a passkey"), change.viewer, action: Self.security, button: nil, hidden: [("ticket", ticket)])
         page.passkey = PasskeyForm(
             action: "\(Self.security)/passkey/add", button: say("Create passkey"),
             options: RelyingParty(change.context).creationOptions(
-                for: change.user.account, site: microblog.site.current.name, excluding: factors.passkeys),
+                for: change.user.account, site: site.current.name, excluding: factors.passkeys),
             suggestedLabel: String(
-                BrowserName.title(SignInPages.agent(change.context), say).prefix(BlogLimits.passkeyLabelLength)))
+                BrowserName.title(change.context.userAgent, say).prefix(BlogLimits.passkeyLabelLength)))
         page.links = [.init(text: say("Cancel"), url: Self.security)]
         return page
     }
@@ -131,31 +155,31 @@ extension SettingsPages {
         let say = change.viewer.say
         let key = try await enrolment.appKey(for: change.user, ticket: ticket)
         // Apps split the label at its first colon.
-        let issuer = PercentCoding.encode(String(microblog.site.current.name.filter { $0 != ":" }.prefix(40)))
+        let issuer = PercentCoding.encode(String(site.current.name.filter { $0 != ":" }.prefix(40)))
         let link = "otpauth://totp/\(issuer):\(change.user.name)?secret=\(key.text)&issuer=\(issuer)"
         let view = AuthenticatorView(
-            frame: await pages.frame(say("Add an authenticator app"), at: Self.security, change.viewer),
+            frame: await frames.frame(say("Add an authenticator app"), at: Self.security, change.viewer),
             token: change.viewer.formToken,
             ticket: ticket, problem: outcome.problem, key: key.groupedText, link: link, picture: QRCode(link))
-        return pages.page(view, template: "authenticator", status: outcome.status)
+        return .page(view, template: "authenticator", status: outcome.status)
     }
 
     private func securityPage(
         _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome = .none
     ) async throws -> Response {
-        let (frame, head) = await settings(.security, viewer, outcome)
-        let (say, factors) = (viewer.say, try await microblog.sessions.secondFactors.factors(of: user.name))
+        let (frame, head) = await settingsFrames.frame(.security, viewer, outcome)
+        let (say, factors) = (viewer.say, try await sessions.secondFactors.factors(of: user.name))
         let passkeys = factors.passkeys.map {
             SecurityView.Row(
                 id: $0.id, label: $0.label, host: $0.host, iso: Timestamp.iso8601($0.added),
-                added: say.time($0.added, now: microblog.clock.now))
+                added: say.time($0.added, now: clock.now))
         }
         let view = SecurityView(
             frame: frame, settings: head, isOn: factors.areOn,
-            warning: factors.wereDropped ? SignInPages.droppedFactors(say) : nil,
+            warning: factors.wereDropped ? SecondStepPages.droppedFactors(say) : nil,
             passkeys: passkeys, allowsPasskeys: RelyingParty(context).allowsPasskeys, hasApp: factors.hasApp,
             codesLeft: factors.hasDevice ? say.number(factors.recoveryCodeCount) : nil)
-        return pages.page(view, template: "security", status: outcome.status)
+        return .page(view, template: "security", status: outcome.status)
     }
 }
 

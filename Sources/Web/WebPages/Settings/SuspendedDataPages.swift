@@ -1,33 +1,49 @@
 import AccountArchives
-import HTTPServer
 import HTTPMessages
+import HTTPServer
 import Localization
 import Microblog
 import MicroblogHTTP
-import TupleSpace
 
 /// Lets a suspended member, who cannot sign in, download their data.
-extension SettingsPages {
-    static let suspendedDataPath = "/login/data"
+final class SuspendedDataPages: Sendable {
+    private let exports: ExportService
+    private let sessions: SessionService
+    private let passwords: PasswordGuard
+    private let webSessions: WebSessions
+    private let viewers: Viewers
+    private let frames: Frames
 
-    func addSuspendedData(to routes: inout Routes) {
-        routes.on(.get, Self.suspendedDataPath) { pages.show(await suspendedDataForm(try await pages.viewer($0))) }
-        routes.on(.post, Self.suspendedDataPath) { context in
+    init(
+        exports: ExportService, sessions: SessionService, passwords: PasswordGuard, webSessions: WebSessions,
+        viewers: Viewers, frames: Frames
+    ) {
+        self.exports = exports
+        self.sessions = sessions
+        self.passwords = passwords
+        self.webSessions = webSessions
+        self.viewers = viewers
+        self.frames = frames
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.get, PagePath.suspendedData) { [self] in Response.form(await suspendedDataForm(try await viewers.viewer($0))) }
+        routes.on(.post, PagePath.suspendedData) { [self] context in
             let entered = try await Parameters.read(context)
             let (name, password, code) = (
                 AccountName(entered["name"] ?? ""), entered["password"] ?? "", entered["code"]
             )
             do {
-                let browser = try await pages.sessions.knownBrowser(context, name)
-                let account = try await pages.passwords.check(.stranger(name: name, browser: browser), context) {
-                    try await microblog.sessions.suspendedAccount(named: name, password: password, code: code)
+                let browser = try await webSessions.knownBrowser(context, name)
+                let account = try await passwords.check(.stranger(name: name, browser: browser), context) {
+                    try await sessions.suspendedAccount(named: name, password: password, code: code)
                 }
-                return try archive(
-                    await microblog.exports.archive(of: account, Self.links(context)), of: account.name.text, context)
+                return try ArchiveDownload.response(
+                    await exports.archive(of: account, ArchiveDownload.links(context)), of: account.name.text, context)
             } catch {
-                let form = await suspendedDataForm(try await pages.viewer(context, sending: entered))
+                let form = await suspendedDataForm(try await viewers.viewer(context, sending: entered))
                 let isCodeMissing = error as? BlogError == .codeNeeded
-                return try pages.again(form, isCodeMissing ? BlogError(.invalid, BlogError.codeNeeded.phrase) : error)
+                return try .refused(form, isCodeMissing ? BlogError(.invalid, BlogError.codeNeeded.phrase) : error)
             }
         }
     }
@@ -37,8 +53,8 @@ extension SettingsPages {
         var code = FormPage.Field(
             name: "code", label: say("Code, if you have a second factor"), autocomplete: "one-time-code")
         code.isRequired = false
-        return await pages.form(
-            say("Download your data"), viewer, action: Self.suspendedDataPath, button: say("Download"),
+        return await frames.form(
+            say("Download your data"), viewer, action: PagePath.suspendedData, button: say("Download"),
             fields: [
                 .init(name: "name", label: say("User name"), autocomplete: "username"),
                 .init(name: "password", label: say("Password"), type: "password", autocomplete: "current-password"),

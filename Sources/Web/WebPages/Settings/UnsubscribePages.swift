@@ -6,27 +6,37 @@ import MicroblogHTTP
 import WebBasics
 
 /// The page that stops mails about missed mentions. Opening it changes nothing, because mail scanners open links, too.
-extension SettingsPages {
-    func addStoppingMail(to routes: inout Routes) {
-        routes.on(.get, MissedMails.stopPath) { pages.show(try await stoppingPage($0)) }
+final class UnsubscribePages: Sendable {
+    private let mail: MailService
+    private let viewers: Viewers
+    private let frames: Frames
+
+    init(mail: MailService, viewers: Viewers, frames: Frames) {
+        self.mail = mail
+        self.viewers = viewers
+        self.frames = frames
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.get, MissedMails.stopPath) { [self] in Response.form(try await stoppingPage($0)) }
         // Mail programs send this request themselves.
-        routes.on(.post, MissedMails.stopPath) { context in
+        routes.on(.post, MissedMails.stopPath) { [self] context in
             var page = try await stoppingPage(context)
-            let (query, say) = (try context.query(allowing: "user", "code"), WebPages.language(context))
+            let (query, say) = (try context.query(allowing: "user", "code"), context.language)
             do {
-                try await microblog.mail.missed.stop(for: AccountName(query["user"] ?? ""), code: query["code"] ?? "")
-            } catch { return try pages.again(page, error) }
+                try await mail.missed.stop(for: AccountName(query["user"] ?? ""), code: query["code"] ?? "")
+            } catch { return try .refused(page, error) }
             page.button = nil
             page.paragraphs = [say("You get no more mails about mentions and messages.")]
-            return pages.show(page)
+            return .form(page)
         }
     }
 
     private func stoppingPage(_ context: RequestContext) async throws -> FormPage {
-        let viewer = try await pages.viewer(context)
+        let viewer = try await viewers.viewer(context)
         let say = viewer.say
-        return await pages.form(
-            say("Mails about mentions and messages"), viewer, action: WebPages.address(context),
+        return await frames.form(
+            say("Mails about mentions and messages"), viewer, action: WayBack.address(context),
             button: say("Stop these mails"))
     }
 }

@@ -7,15 +7,29 @@ import TupleSpace
 import WebBasics
 
 /// The page where a user authorizes an application to act for them.
-extension SignInPages {
-    func addAuthorize(to routes: inout Routes) {
-        routes.on(.get, "/oauth/authorize") { context in
+final class AuthorizationPages: Sendable {
+    private let secrets: SecretService
+    private let sessions: SessionService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+
+    init(secrets: SecretService, sessions: SessionService, viewers: Viewers, frames: Frames, forms: Forms) {
+        self.secrets = secrets
+        self.sessions = sessions
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.get, "/oauth/authorize") { [self] context in
             let parameters = try await Parameters.read(context)
             let wish = try await wish(parameters)
             if parameters.flag("force_login") { return .redirect(wish.signInPath) }
-            let (viewer, user) = try await pages.signedIn(context)
+            let (viewer, user) = try await viewers.signedIn(context)
             let say = viewer.say
-            var form = await pages.form(
+            var form = await frames.form(
                 say("Authorize “\(wish.application.name.prefix(60))”?"), viewer, action: "/oauth/authorize",
                 button: say("Authorize"), hidden: wish.parameters)
             form.paragraphs = [
@@ -27,20 +41,20 @@ extension SignInPages {
                 .init(text: say("Use another account"), url: wish.signInPath),
                 .init(text: say("Cancel"), url: wish.refusal),
             ]
-            form.frame.path = WebPages.address(context)
-            return allowing(wish.redirect, pages.show(form))
+            form.frame.path = WayBack.address(context)
+            return allowing(wish.redirect, Response.form(form))
         }
-        routes.on(.post, "/oauth/authorize") { context in
-            let (entered, viewer, user) = try await pages.submitted(context)
+        routes.on(.post, "/oauth/authorize") { [self] context in
+            let (entered, viewer, user) = try await forms.submitted(context)
             let wish = try await wish(entered)
-            let code = try await microblog.sessions.grant(
+            let code = try await sessions.grant(
                 .init(
                     client: Secret.digest(wish.id).text, application: wish.application.name, redirect: wish.redirect,
                     scopes: wish.scopes, challenge: wish.challenge), by: user)
             guard wish.redirect != ClientApplication.outOfBand else {
-                let frame = await pages.frame(viewer.say("Code"), at: "/", viewer)
+                let frame = await frames.frame(viewer.say("Code"), at: "/", viewer)
                 let view = CodeView(frame: frame, code: code, application: wish.application.name)
-                return pages.page(view, template: "code")
+                return .page(view, template: "code")
             }
             return allowing(
                 wish.redirect,
@@ -107,7 +121,7 @@ extension SignInPages {
     private func wish(_ parameters: Parameters) async throws -> Wish {
         func refuse(_ text: String) -> APIError { APIError(.badRequest, "invalid", text) }
         let id = parameters["client_id"] ?? ""
-        guard let application = ClientApplication(id: id, try await microblog.secrets.first()) else {
+        guard let application = ClientApplication(id: id, try await secrets.first()) else {
             throw refuse("This server does not know the application that sent you here.")
         }
         let redirect = parameters["redirect_uri"] ?? application.redirects.first ?? ""

@@ -1,16 +1,27 @@
-import HTMLTemplates
-import HTTPServer
 import HTTPMessages
+import HTTPServer
 import Localization
 import Microblog
 import MicroblogHTTP
 
 /// The page where people ask for a password link by mail.
-extension SignInPages {
-    func addForgottenPassword(to routes: inout Routes) {
-        routes.on(.get, "/forgot-password") { context in
-            guard microblog.mail.isOn else { return .redirect("/login") }
-            let viewer = try await pages.viewer(context)
+final class ForgottenPasswordPages: Sendable {
+    private let mail: MailService
+    private let limits: RequestLimits
+    private let viewers: Viewers
+    private let frames: Frames
+
+    init(mail: MailService, limits: RequestLimits, viewers: Viewers, frames: Frames) {
+        self.mail = mail
+        self.limits = limits
+        self.viewers = viewers
+        self.frames = frames
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.get, "/forgot-password") { [self] context in
+            guard mail.isOn else { return .redirect("/login") }
+            let viewer = try await viewers.viewer(context)
             var page = await forgottenPasswordForm(viewer)
             if try context.query(allowing: "sent")["sent"] != nil {
                 page.fields = []
@@ -24,33 +35,27 @@ extension SignInPages {
                     ),
                 ]
             }
-            return pages.show(page)
+            return .form(page)
         }
-        routes.on(.post, "/forgot-password") { context in
-            guard microblog.mail.isOn else { return .redirect("/login") }
+        routes.on(.post, "/forgot-password") { [self] context in
+            guard mail.isOn else { return .redirect("/login") }
             let entered = try await Parameters.read(context)
             do {
-                try pages.limits.count(.passwordLink, of: context.origin.network)
-                try await microblog.mail.resets.request(for: entered["name"] ?? "")
+                try limits.count(.passwordLink, of: context.origin.network)
+                try await mail.resets.request(for: entered["name"] ?? "")
                 return .redirect("/forgot-password?sent=yes")
             } catch {
-                return try pages.again(await forgottenPasswordForm(pages.viewer(context, sending: entered)), error)
+                return try .refused(await forgottenPasswordForm(viewers.viewer(context, sending: entered)), error)
             }
         }
     }
 
     private func forgottenPasswordForm(_ viewer: Viewer) async -> FormPage {
         let say = viewer.say
-        var page = await pages.form(
+        var page = await frames.form(
             say("Forgot your password?"), viewer, action: "/forgot-password", button: say("Send me a link"),
             fields: [.init(name: "name", label: say("User name or e-mail address"), autocomplete: "username")])
         page.links = [.init(text: say("Sign in"), url: "/login")]
         return page
-    }
-
-    /// The HTML that leads from the sign-in page to this one; nothing if the site sends no mail.
-    func linkToPasswordMail(_ say: Language) -> [HTML] {
-        guard microblog.mail.isOn else { return [] }
-        return [PostView.anchor("/forgot-password", "", HTML(text: say("Get a link by e-mail")))]
     }
 }

@@ -6,41 +6,58 @@ import Microblog
 import WebBasics
 
 /// The page where a user chooses a new password. An admin makes the link to it.
-extension SignInPages {
-    func addNewPassword(to routes: inout Routes) {
-        routes.on(.get, "/new-password") { context in
+final class NewPasswordPages: Sendable {
+    private let sessions: SessionService
+    private let passwords: PasswordGuard
+    private let viewers: Viewers
+    private let frames: Frames
+    private let secondStep: SecondStepPages
+
+    init(
+        sessions: SessionService, passwords: PasswordGuard, viewers: Viewers, frames: Frames,
+        secondStep: SecondStepPages
+    ) {
+        self.sessions = sessions
+        self.passwords = passwords
+        self.viewers = viewers
+        self.frames = frames
+        self.secondStep = secondStep
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.get, "/new-password") { [self] context in
             let code = try context.query(allowing: "code")["code"] ?? ""
-            let viewer = try await pages.viewer(context)
+            let viewer = try await viewers.viewer(context)
             var page = await newPasswordForm(viewer, code: code)
             do {
-                let name = try await microblog.sessions.account(choosingPasswordBy: code).name
+                let name = try await sessions.account(choosingPasswordBy: code).name
                 page.paragraphs = [viewer.say("For your account @\(name)")]
             } catch let problem as BlogError where problem.kind == .notAllowed {
                 page.problem = viewer.say(problem.phrase)
                 page.fields = []
                 page.button = nil
             }
-            return pages.show(page)
+            return .form(page)
         }
-        routes.on(.post, "/new-password") { context in
+        routes.on(.post, "/new-password") { [self] context in
             let entered = try await Parameters.read(context)
             let (code, password, viewer) = (
-                entered["code"] ?? "", entered["password"] ?? "", try await pages.viewer(context)
+                entered["code"] ?? "", entered["password"] ?? "", try await viewers.viewer(context)
             )
             do {
-                let agent = Self.agent(context)
-                let progress = try await pages.passwords.inTurn(context) {
-                    let name = try await microblog.sessions.choosePassword(password, by: code).name
-                    return try await microblog.sessions.beginSignIn(name: name, password: password, application: agent)
+                let agent = context.userAgent
+                let progress = try await passwords.inTurn(context) {
+                    let name = try await sessions.choosePassword(password, by: code).name
+                    return try await sessions.beginSignIn(name: name, password: password, application: agent)
                 }
-                return try await proceed(progress, viewer, context)
-            } catch { return try pages.again(await newPasswordForm(viewer, code: code), error) }
+                return try await secondStep.proceed(progress, viewer, context)
+            } catch { return try .refused(await newPasswordForm(viewer, code: code), error) }
         }
     }
 
     private func newPasswordForm(_ viewer: Viewer, code: String) async -> FormPage {
         let say = viewer.say
-        var form = await pages.form(
+        var form = await frames.form(
             say("Choose a new password"), viewer, action: "/new-password", button: say("Save and sign in"),
             fields: [
                 .init(

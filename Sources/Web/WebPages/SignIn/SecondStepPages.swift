@@ -8,28 +8,47 @@ import TupleJSON
 import WebBasics
 
 /// The second step of a sign-in, and signing in with a passkey alone.
-extension SignInPages {
+final class SecondStepPages: Sendable {
     private static let secondStepPath = "/login/second-step"
 
-    func addSecondStep(to routes: inout Routes) {
-        routes.on(.get, "/login/challenge") { context in
+    private let sessions: SessionService
+    private let passwords: PasswordGuard
+    private let webSessions: WebSessions
+    private let viewers: Viewers
+    private let frames: Frames
+    private let signInForms: SignInForms
+
+    init(
+        sessions: SessionService, passwords: PasswordGuard, webSessions: WebSessions, viewers: Viewers, frames: Frames,
+        signInForms: SignInForms
+    ) {
+        self.sessions = sessions
+        self.passwords = passwords
+        self.webSessions = webSessions
+        self.viewers = viewers
+        self.frames = frames
+        self.signInForms = signInForms
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.get, "/login/challenge") { [self] context in
             _ = try context.query()
-            let json: JSON = ["challenge": .string(try await microblog.sessions.secondFactors.challenge())]
+            let json: JSON = ["challenge": .string(try await sessions.secondFactors.challenge())]
             return .json(json)
         }
-        routes.on(.post, "/login/passkey") { context in
+        routes.on(.post, "/login/passkey") { [self] context in
             let entered = try await Parameters.read(context)
-            let (viewer, back) = (try await pages.viewer(context), WebPages.own(entered["back"]))
+            let (viewer, back) = (try await viewers.viewer(context), WayBack.own(entered["back"]))
             do {
-                let session = try await pages.passwords.check(.passkeyHolder, context) {
+                let session = try await passwords.check(.passkeyHolder, context) {
                     let response = try PasskeyResponse(
                         entered["passkey"] ?? "", to: .authentication, at: RelyingParty(context))
-                    return try await microblog.sessions.signIn(with: response, application: Self.agent(context))
+                    return try await sessions.signIn(with: response, application: context.userAgent)
                 }
                 return try await proceed(.done(session), viewer, context, to: back)
-            } catch { return try pages.again(await signInForm(viewer, context, back: back), error) }
+            } catch { return try .refused(await signInForms.form(viewer, context, back: back), error) }
         }
-        routes.on(.post, Self.secondStepPath) { try await secondStep($0) }
+        routes.on(.post, Self.secondStepPath) { [self] in try await secondStep($0) }
     }
 
     /// Starts the session in the browser, or asks for the second factor.
@@ -38,42 +57,35 @@ extension SignInPages {
     {
         switch progress {
         case .pending(let pending):
-            return Self.uncached(pages.show(await secondStepForm(pending, viewer, context, back: back)))
+            return Response.uncached(Response.form(await secondStepForm(pending, viewer, context, back: back)))
         case .done(let session):
             // A browser has one user at a time. The new user stays signed in, even if the former one cannot be signed out.
-            if let former = viewer.user { try? await microblog.sessions.signOut(former) }
-            return try await welcome(session, context, to: back)
+            if let former = viewer.user { try? await sessions.signOut(former) }
+            return try await webSessions.welcome(session, context, to: back)
         }
-    }
-
-    /// Keeps a page with a secret out of the browser's cache.
-    static func uncached(_ response: Response) -> Response {
-        var response = response
-        response.headers[.cacheControl] = "no-store"
-        return response
     }
 
     private func secondStep(_ context: RequestContext) async throws -> Response {
         let entered = try await Parameters.read(context)
-        let (viewer, back) = (try await pages.viewer(context), WebPages.own(entered["back"]))
+        let (viewer, back) = (try await viewers.viewer(context), WayBack.own(entered["back"]))
         let pending: PendingSignIn
         do {
-            pending = try await microblog.sessions.pendingSignIn(
+            pending = try await sessions.pendingSignIn(
                 of: AccountName(entered["name"] ?? ""), ticket: entered["ticket"] ?? "")
-        } catch { return try pages.again(await signInForm(viewer, context, back: back), error) }
+        } catch { return try .refused(await signInForms.form(viewer, context, back: back), error) }
         do {
-            let browser = try await pages.sessions.knownBrowser(context, pending.name)
-            let session = try await pages.passwords.check(.stranger(name: pending.name, browser: browser), context) {
+            let browser = try await webSessions.knownBrowser(context, pending.name)
+            let session = try await passwords.check(.stranger(name: pending.name, browser: browser), context) {
                 let passkey = try entered["passkey"].map {
                     try PasskeyResponse($0, to: .authentication, at: RelyingParty(context))
                 }
-                return try await microblog.sessions.finish(
+                return try await sessions.finish(
                     pending, with: passkey.map(FactorResponse.passkey) ?? .code(entered["code"] ?? ""),
-                    application: Self.agent(context))
+                    application: context.userAgent)
             }
             return try await proceed(.done(session), viewer, context, to: back)
         } catch {
-            return Self.uncached(try pages.again(await secondStepForm(pending, viewer, context, back: back), error))
+            return Response.uncached(try Response.refused(await secondStepForm(pending, viewer, context, back: back), error))
         }
     }
 
@@ -87,7 +99,7 @@ extension SignInPages {
             name: "code", label: factors.hasApp ? say("Code from your authenticator app") : say("Recovery code"),
             autocomplete: "one-time-code",
             hint: factors.hasApp && factors.recoveryCodeCount > 0 ? say("A recovery code works, too.") : nil)
-        var form = await pages.form(
+        var form = await frames.form(
             say("Confirm that it’s you"), viewer, action: Self.secondStepPath,
             button: factors.hasDevice ? say("Sign in") : nil,
             fields: [code], hidden: [("name", pending.name.text), ("ticket", pending.ticket), ("back", back)])
@@ -101,7 +113,7 @@ extension SignInPages {
         }
         form.help = .init(
             question: say("Locked out?"),
-            html: HTML(text: say("An admin can remove your second factors. Ask: \(helpers(say))")))
+            html: HTML(text: say("An admin can remove your second factors. Ask: \(signInForms.helpers(say))")))
         return form
     }
 

@@ -1,60 +1,61 @@
 import HTMLTemplates
-import RichText
-import ClusterStatus
-import HTTPServer
-import MicroblogHTTP
 import HTTPMessages
+import HTTPServer
 import Localization
 import Microblog
+import MicroblogHTTP
+import RichText
 import TupleJSON
 
 /// The about page, the web app manifest and `robots.txt`.
-extension WebPages {
-    func addAbout(to routes: inout Routes) {
+final class AboutPages: Sendable {
+    private let accounts: AccountService
+    private let site: SiteService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let siteSummary: SiteSummary
+
+    init(accounts: AccountService, site: SiteService, viewers: Viewers, frames: Frames, siteSummary: SiteSummary) {
+        self.accounts = accounts
+        self.site = site
+        self.viewers = viewers
+        self.frames = frames
+        self.siteSummary = siteSummary
+    }
+
+    func addRoutes(to routes: inout Routes) {
         // Other pages that search engines must leave out carry a `noindex` tag.
         routes.on(.get, "/robots.txt") { _ in
             .text("User-agent: *\nDisallow: /search\nDisallow: /live\nDisallow: /login\nDisallow: /compose\n")
         }
-        routes.on(.get, "/about") { context in
+        routes.on(.get, "/about") { [self] context in
             _ = try context.query()
             return try await aboutPage(context)
         }
-        routes.on(.get, "/manifest.webmanifest") { context in
+        routes.on(.get, "/manifest.webmanifest") { [self] context in
             _ = try context.query()
             return try manifest(context)
         }
     }
 
-    /// Whether the cluster has enough servers to go on without one of them.
-    private func survivesFailure() async -> Bool {
-        QuorumForesight.tolerance(await cluster.snapshot().members.count(where: \.isVoter)) > 0
-    }
-
-    /// The description that admins have written, or else a sentence that is true for this cluster.
-    func siteDescription(_ say: Language) async -> String {
-        let written = microblog.site.current.description
-        guard written.isEmpty else { return written }
-        return await survivesFailure() ? say(About.sentence) : say("A microblog that runs on Starling.")
-    }
-
     private func aboutPage(_ context: RequestContext) async throws -> Response {
-        let viewer = try await viewer(context)
-        let (say, site) = (viewer.say, microblog.site.current)
-        let description = await siteDescription(say)
-        let usual = await survivesFailure() ? [HTML(text: About.more(say))] : []
-        var frame = await frame(say("About"), at: "/about", viewer)
+        let viewer = try await viewers.viewer(context)
+        let (say, site) = (viewer.say, self.site.current)
+        let description = await siteSummary.sentence(say)
+        let usual = await siteSummary.survivesFailure() ? [HTML(text: About.more(say))] : []
+        var frame = await frames.frame(say("About"), at: "/about", viewer)
         frame.preview = LinkPreview(url: "\(context.origin.baseURL)/about", title: site.name, description: description)
-        let admins = viewer.user == nil && viewer.access == .closed ? [] : microblog.accounts.admins
-        frame.preview?.show(microblog.site.look, context.origin.baseURL)
+        let admins = viewer.user == nil && viewer.access == .closed ? [] : accounts.admins
+        frame.preview?.show(self.site.look, context.origin.baseURL)
         let isMarkdown = site.isAboutMarkdown && !site.about.isEmpty
-        frame.hasSettingsStyle = isMarkdown || microblog.site.privacy != nil
-        let rule = viewer.hasAccounts ? try await microblog.accounts.signUpRule() : nil
+        frame.hasSettingsStyle = isMarkdown || self.site.privacy != nil
+        let rule = viewer.hasAccounts ? try await accounts.signUpRule() : nil
         let view = AboutView(
             frame: frame, name: site.name, description: description,
             about: site.about.isEmpty ? usual : isMarkdown ? [] : paragraphs(site.about),
-            formattedAbout: isMarkdown ? renderer(of: site.about).html(ofMarkdown: site.about, headingLevel: 2) : nil,
-            ownPrivacy: microblog.site.privacy.map { renderer(of: $0.text).html(ofMarkdown: $0.text, headingLevel: 3) },
-            hasRules: !site.rules.isEmpty, rules: site.formattedRules.map { renderer(of: $0.text).line($0) },
+            formattedAbout: isMarkdown ? accounts.renderer(of: site.about).html(ofMarkdown: site.about, headingLevel: 2) : nil,
+            ownPrivacy: self.site.privacy.map { accounts.renderer(of: $0.text).html(ofMarkdown: $0.text, headingLevel: 3) },
+            hasRules: !site.rules.isEmpty, rules: site.formattedRules.map { accounts.renderer(of: $0.text).line($0) },
             contact: site.contact.isEmpty ? nil : ContactView(site.contact), hasAdmins: !admins.isEmpty,
             admins: admins.prefix(20).map {
                 .init(
@@ -65,7 +66,7 @@ extension WebPages {
             signUp: viewer.user == nil && rule?.isPublic == true ? "/signup" : nil,
             privacy: About.privacy(say, isClosed: viewer.access == .closed),
             needsSignIn: viewer.user == nil && viewer.access == .closed)
-        return page(view, template: "about")
+        return .page(view, template: "about")
     }
 
     private static func joining(_ rule: SignUpRule, _ say: Language) -> String {
@@ -77,19 +78,17 @@ extension WebPages {
         }
     }
 
-    func renderer(of text: String) -> TextHTML { TextHTML(people: microblog.accounts.people(mentionedIn: text)) }
-
     /// The text's paragraphs as HTML, with links.
     private func paragraphs(_ text: String) -> [HTML] {
         text.split(separator: "\n", omittingEmptySubsequences: false).split(whereSeparator: \.isEmpty).map {
-            $0.map { withLinks(String($0)) }.joined(separator: "<br>")
+            $0.map { accounts.withLinks(String($0)) }.joined(separator: "<br>")
         }
     }
 
     /// The manifest with the site's own name, colours and icon. Phones use it when somebody installs the page as an app.
     private func manifest(_ context: RequestContext) throws -> Response {
-        let site = microblog.site.current
-        let look = microblog.site.look
+        let site = self.site.current
+        let look = self.site.look
         var own: [String: JSON] = ["name": .string(site.name), "short_name": .string(site.name)]
         if !site.description.isEmpty { own["description"] = .string(site.description) }
         if let colours = look.theme?.light {
@@ -111,25 +110,6 @@ extension WebPages {
         ]
         if context.knows(tag) { return Response(status: .notModified, headers: headers) }
         return Response(status: .ok, headers: headers, body: ResponseBody(bytes: bytes))
-    }
-}
-
-/// The site's contact, with a link if it is a user name, a web address or an email address.
-struct ContactView: Encodable, Sendable {
-    var text: String
-    var url: String?
-
-    init(_ contact: String) {
-        text = contact
-        let isPlain = contact.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7f }
-        if let name = contact.wholeMatch(of: #/@(\w+)/#)?.1 {
-            let name = AccountName(name)
-            url = PagePath.person(name) ?? PagePath.id(ofPerson: name)
-        } else if isPlain, contact.hasPrefix("https://") || contact.hasPrefix("http://") {
-            url = contact
-        } else if contact.contains(#/^[A-Za-z0-9._+-]+@[A-Za-z0-9.-]+$/#) {
-            url = "mailto:\(contact)"
-        }
     }
 }
 

@@ -5,19 +5,35 @@ import MicroblogHTTP
 
 import TupleSpace
 
-/// Sends the site's logo, icon and cover.
-extension WebPages {
-    func addSitePictures(to routes: inout Routes) {
+/// Sends the pages' styles and scripts, and the site's logo, icon and cover.
+final class AssetRoutes: Sendable {
+    private let pictures: PictureService
+    private let site: SiteService
+
+    init(pictures: PictureService, site: SiteService) {
+        self.pictures = pictures
+        self.site = site
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        var asset = RouteOptions.page
+        asset.isSameForAll = true
+        routes.on(.get, "/assets/:name", asset) { context in
+            guard let asset = Asset.all.first(where: { $0.name == context.parameter("name") }) else {
+                throw APIError(.notFound, "not-found", "there is nothing at this address")
+            }
+            return try asset.response(to: context)
+        }
         for (path, isSmall) in [("/site/:picture", false), ("/site/:picture/small", true)] {
-            routes.on(.get, path) { context in
+            routes.on(.get, path) { [self] context in
                 guard let kind = SitePicture.Kind(rawValue: context.parameter("picture")),
-                    let picture = microblog.site.look.pictures[kind]
+                    let picture = site.look.pictures[kind]
                 else { throw APIError(.notFound, "not-found", "there is no such image") }
                 return try await send(picture, isSmall: isSmall, context)
             }
         }
-        routes.on(.get, "/favicon.ico") { context in
-            guard let icon = microblog.site.look.pictures[.icon] else { return try Asset.bird.response(to: context) }
+        routes.on(.get, "/favicon.ico") { [self] context in
+            guard let icon = site.look.pictures[.icon] else { return try Asset.bird.response(to: context) }
             return try await send(icon, isSmall: true, context)
         }
     }
@@ -30,7 +46,7 @@ extension WebPages {
             .eTag: tag, .contentSecurityPolicy: "default-src 'none'; sandbox", .accessControlAllowOrigin: "*",
         ]
         if context.knows(tag) { return Response(status: .notModified, headers: headers) }
-        let served = try await microblog.pictures.open(picture, isSmall: isSmall)
+        let served = try await pictures.open(picture, isSmall: isSmall)
         return served.response(headers, context)
     }
 }

@@ -3,10 +3,19 @@ import HTTPMessages
 import Microblog
 import MicroblogHTTP
 
-extension WebPages {
+/// The route that only the servers of a demo have.
+final class DemoRoutes: Sendable {
+    private let demoSample: SampleService
+    private let webSessions: WebSessions
+
+    init(demoSample: SampleService, webSessions: WebSessions) {
+        self.demoSample = demoSample
+        self.webSessions = webSessions
+    }
+
     /// Adds the route by which `starling demo` has a server write the sample. Only servers can store pictures.
-    func addDemo(to routes: inout Routes) {
-        guard sessions.isDemo else { return }
-        routes.on(.post, "/demo/sample") { _ in .text(String(try await microblog.demoSample.write())) }
+    func addRoutes(to routes: inout Routes) {
+        guard webSessions.isDemo else { return }
+        routes.on(.post, "/demo/sample") { [self] _ in .text(String(try await demoSample.write())) }
     }
 }

@@ -7,30 +7,44 @@ import Microblog
 import TupleSpace
 
 /// Posts in frames on other sites. These are the only pages that other sites may frame, and nobody is signed in there.
-extension WebPages {
-    func addEmbedding(to routes: inout Routes) {
-        routes.on(.get, "/@:user/:id/embed") { try await embedded($0) }
-        routes.on(.get, "/posts/:id/embed") { try await embedded($0) }
-        onPage(&routes, "/posts/:id/embedding", needs: .user) { context, viewer, _ in
-            let status = try await microblog.timelines.status(try Self.postID(context), for: nil)
+final class EmbeddingPages: Sendable {
+    private let clock: BlogClock
+    private let site: SiteService
+    private let timelines: TimelineService
+    private let viewers: Viewers
+    private let frames: Frames
+
+    init(clock: BlogClock, site: SiteService, timelines: TimelineService, viewers: Viewers, frames: Frames) {
+        self.clock = clock
+        self.site = site
+        self.timelines = timelines
+        self.viewers = viewers
+        self.frames = frames
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.get, "/@:user/:id/embed") { [self] in try await embedded($0) }
+        routes.on(.get, "/posts/:id/embed") { [self] in try await embedded($0) }
+        viewers.onPage(&routes, "/posts/:id/embedding", needs: .user) { [self] context, viewer, _ in
+            let status = try await timelines.status(try context.postID(), for: nil)
             let heading = viewer.say("Embed this post")
             let view = EmbeddingView(
-                frame: await frame(heading, at: context.path, viewer), heading: heading,
-                code: EmbeddedPost(status, at: context.origin.baseURL).html.markup, url: Self.path(of: status))
-            return page(view, template: "embedding")
+                frame: await frames.frame(heading, at: context.path, viewer), heading: heading,
+                code: EmbeddedPost(status, at: context.origin.baseURL).html.markup, url: PagePath.status(status))
+            return .page(view, template: "embedding")
         }
     }
 
     private func embedded(_ context: RequestContext) async throws -> Response {
-        let say = Self.language(context)
+        let say = context.language
         let id = TupleID(context.parameter("id"))
-        let status = try await microblog.timelines.statuses([id].compactMap { $0 }, for: nil).first
-        let viewer = Viewer(hasAccounts: true, say: say)
+        let status = try await timelines.statuses([id].compactMap { $0 }, for: nil).first
+        let viewer = Viewer.visitor(say)
         let view = EmbedView(
-            colours: microblog.site.look.theme.map(Frame.Colours.init), site: microblog.site.current.name,
-            url: status.map(Self.path) ?? "/",
-            post: status.map { PostView($0, microblog.clock, back: "/", viewer: viewer, in: nil).html })
-        var response = Self.page(
+            colours: site.look.theme.map(Frame.Colours.init), site: site.current.name,
+            url: status.map(PagePath.status) ?? "/",
+            post: status.map { PostView($0, clock, back: "/", viewer: viewer, in: nil).html })
+        var response = Response.page(
             Templates.shared.render(view, "embed", in: say), in: say, status: status == nil ? .notFound : .ok,
             colours: view.colours)
         response.headers[.contentSecurityPolicy] = response.headers[.contentSecurityPolicy]?.replacing(

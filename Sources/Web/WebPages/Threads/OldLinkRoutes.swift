@@ -5,12 +5,22 @@ import Microblog
 import TupleSpace
 
 /// Redirects from the addresses that imported posts had at an earlier site on this domain.
-extension WebPages {
+final class OldLinkRoutes: Sendable {
+    private let oldLinks: OldLinks
+    private let timelines: TimelineService
+    private let viewers: Viewers
+
+    init(oldLinks: OldLinks, timelines: TimelineService, viewers: Viewers) {
+        self.oldLinks = oldLinks
+        self.timelines = timelines
+        self.viewers = viewers
+    }
+
     /// Adds Mastodon's ids of posts. The other old addresses have the form of a post's page, which looks for them itself.
-    func addOldLinks(to routes: inout Routes) {
+    func addRoutes(to routes: inout Routes) {
         for path in ["/users/:user/statuses/:id", "/ap/users/:number/statuses/:id"] {
-            routes.on(.get, path) { context in
-                guard let response = try await redirect(fromOldLink: context, viewer(context)) else {
+            routes.on(.get, path) { [self] context in
+                guard let response = try await redirect(fromOldLink: context, viewers.viewer(context)) else {
                     throw BlogError.noPost
                 }
                 return response
@@ -22,18 +32,18 @@ extension WebPages {
     func redirect(fromOldLink context: RequestContext, _ viewer: Viewer) async throws -> Response? {
         let user = context.parameter("user")
         guard
-            let id = try await microblog.oldLinks.post(
-                formerly: Self.postID(context), by: user.isEmpty ? nil : AccountName(user))
+            let id = try await oldLinks.post(
+                formerly: context.postID(), by: user.isEmpty ? nil : AccountName(user))
         else { return nil }
-        let status = try await microblog.timelines.status(id, for: viewer.user?.reader)
+        let status = try await timelines.status(id, for: viewer.user?.reader)
         return Response(
-            status: .movedPermanently, headers: [.location: Self.path(of: status), .cacheControl: "private, no-cache"])
+            status: .movedPermanently, headers: [.location: PagePath.status(status), .cacheControl: "private, no-cache"])
     }
 
     /// An archive decides the id of an imported post. Under another member's name, that id could be one of that member's old addresses.
     func checkAuthor(of status: Status, _ context: RequestContext) throws {
         let user = context.parameter("user")
-        guard !user.isEmpty, microblog.oldLinks.isImported(status.id) else { return }
+        guard !user.isEmpty, oldLinks.isImported(status.id) else { return }
         guard context.origin.localName(user)?.key == status.account.name.key else { throw BlogError.noPost }
     }
 }

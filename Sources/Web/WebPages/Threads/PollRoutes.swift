@@ -4,14 +4,23 @@ import HTTPMessages
 import Localization
 import Microblog
 
-extension WebPages {
-    func addPolls(to routes: inout Routes) {
-        routes.on(.post, "/posts/:id/vote") { context in
-            try await pressed(context, at: Self.anchor(context)) { user, form, say in
-                let id = try Self.postID(context)
+/// The form by which people vote in a poll.
+final class PollRoutes: Sendable {
+    private let posts: PostService
+    private let forms: Forms
+
+    init(posts: PostService, forms: Forms) {
+        self.posts = posts
+        self.forms = forms
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.post, "/posts/:id/vote") { [self] context in
+            try await forms.pressed(context, at: context.postAnchor) { user, form, say in
+                let id = try context.postID()
                 let choices = form.all("choice").compactMap { Int($0) }
                 guard !choices.isEmpty else { return FlashMessage(say("Choose an option first.")) }
-                _ = try await microblog.posts.vote(choices, in: id, as: user)
+                _ = try await posts.vote(choices, in: id, as: user)
                 return FlashMessage(say("Your vote has been counted."))
             }
         }

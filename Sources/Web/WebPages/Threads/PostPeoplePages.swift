@@ -6,7 +6,21 @@ import Microblog
 import TupleSpace
 
 /// The people who liked or boosted a post, and the post's address for others.
-extension WebPages {
+final class PostPeoplePages: Sendable {
+    private let timelines: TimelineService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let peopleLists: PeopleLists
+
+    init(timelines: TimelineService, viewers: Viewers, frames: Frames, forms: Forms, peopleLists: PeopleLists) {
+        self.timelines = timelines
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.peopleLists = peopleLists
+    }
+
     /// The two lists. The raw value is the end of the list's address, as in Mastodon.
     private enum PostPeople: String, CaseIterable {
         case likes = "/favourites"
@@ -15,45 +29,45 @@ extension WebPages {
         func label(_ say: Language) -> String { self == .likes ? say("Likes") : say("Boosts") }
     }
 
-    func addPostPeople(to routes: inout Routes) {
+    func addRoutes(to routes: inout Routes) {
         for kind in PostPeople.allCases {
             for path in ["/@:user/:id", "/posts/:id"] {
-                routes.on(.get, path + kind.rawValue) { try await people(kind, $0) }
+                routes.on(.get, path + kind.rawValue) { [self] in try await people(kind, $0) }
             }
         }
         // The page's script copies the address itself.
-        routes.on(.post, "/posts/:id/link") { context in
-            try await pressed(context, at: Self.anchor(context)) { user, _, say in
-                let status = try await microblog.timelines.status(try Self.postID(context), for: user.reader)
+        routes.on(.post, "/posts/:id/link") { [self] context in
+            try await forms.pressed(context, at: context.postAnchor) { user, _, say in
+                let status = try await timelines.status(try context.postID(), for: user.reader)
                 return FlashMessage(
                     say("Link to the post by \("@\(status.account.handle)")"),
-                    secret: context.origin.baseURL + Self.path(of: status))
+                    secret: context.origin.baseURL + PagePath.status(status))
             }
         }
     }
 
     private func people(_ kind: PostPeople, _ context: RequestContext) async throws -> Response {
         let before = try context.query(allowing: "before")["before"].flatMap(TupleID.init)
-        let viewer = try await viewer(context)
+        let viewer = try await viewers.viewer(context)
         let (reader, say) = (viewer.user?.reader, viewer.say)
-        let status = try await microblog.timelines.status(try Self.postID(context), for: reader)
+        let status = try await timelines.status(try context.postID(), for: reader)
         let (id, author, _) = status.original
         let post = PagePath.post(id, by: author.handle)
         let path = post + kind.rawValue
-        if let moved = Self.moved(to: path, context) { return moved }
-        var wanted = StatusPage(limit: Self.accountsPerPage)
+        if let moved = Response.moved(to: path, context) { return moved }
+        var wanted = StatusPage(limit: PeopleLists.accountsPerPage)
         wanted.maxID = before
-        let found = microblog.timelines.accounts(who: kind == .likes ? .favourite : .boost, id, wanted, for: reader)
+        let found = timelines.accounts(who: kind == .likes ? .favourite : .boost, id, wanted, for: reader)
         let title = say("Post by \(author.plainName)")
-        var frame = await frame("\(title) · \(kind.label(say))", at: path, viewer)
+        var frame = await frames.frame("\(title) · \(kind.label(say))", at: path, viewer)
         frame.isUnlisted = true
         let view = FollowsView(
             frame: frame, name: title, personURL: post,
             tabs: PostPeople.allCases.map {
                 .init(url: post + $0.rawValue, label: $0.label(say), isCurrent: $0 == kind)
             }, emptyText: say("Nobody yet."),
-            people: found.accounts.map { personInList($0, back: Self.address(context), viewer) },
+            people: found.accounts.map { peopleLists.personInList($0, back: WayBack.address(context), viewer) },
             nextURL: found.accounts.count < wanted.limit ? nil : found.oldest.map { "\(path)?before=\($0)" })
-        return page(view, template: "follows")
+        return .page(view, template: "follows")
     }
 }

@@ -19,7 +19,7 @@ struct CachedHome: Sendable {
     }
 
     func response(token: String) -> Response {
-        let page = html.filled { $0 == .key ? PostFormView.newKey() : token }
+        let page = html.filled { $0 == .key ? FormKey.random() : token }
         return Response(status: .ok, headers: headers, body: ResponseBody(bytes: Array(page.markup.utf8)))
     }
 }

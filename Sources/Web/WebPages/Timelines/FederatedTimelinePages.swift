@@ -4,22 +4,34 @@ import Localization
 import Microblog
 
 /// The federated timeline: the public posts of this site and of all others that it knows. Visitors do not get it.
-extension WebPages {
+final class FederatedTimelinePages: Sendable {
     private static let path = "/federated"
 
-    func addFederatedTimeline(to routes: inout Routes) {
-        onPage(&routes, Self.path, needs: .user) { context, viewer, user in
+    private let timelines: TimelineService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let postLists: PostLists
+
+    init(timelines: TimelineService, viewers: Viewers, frames: Frames, postLists: PostLists) {
+        self.timelines = timelines
+        self.viewers = viewers
+        self.frames = frames
+        self.postLists = postLists
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, Self.path, needs: .user) { [self] context, viewer, user in
             let (path, say) = (Self.path, viewer.say)
             let found = try await TimelinePage(
-                .some(PostConditions(from: .any)), try Self.page(context), microblog, user.reader)
+                .some(PostConditions(from: .any)), try context.statusPage(), timelines, user.reader)
             var view = TimelineView(
-                frame: await frame(say("All instances"), at: path, viewer, place: .everyone), heading: say("Everyone"),
+                frame: await frames.frame(say("All instances"), at: path, viewer, place: .everyone), heading: say("Everyone"),
                 emptyText: say("Nobody has said anything yet. You could be the first."), newestURL: path,
-                posts: try await list(found.statuses, back: Self.address(context), viewer, in: .public),
+                posts: try await postLists.html(found.statuses, back: WayBack.address(context), viewer, in: .public),
                 newerURL: found.hasNewer ? found.newest.map { "\(path)?after=\($0)" } ?? path : nil,
                 olderURL: found.hasOlder ? found.oldest.map { "\(path)?before=\($0)" } : nil)
             view.scopes = Self.scopes(at: path, viewer)
-            return page(view, template: "timeline")
+            return .page(view, template: "timeline")
         }
     }
 

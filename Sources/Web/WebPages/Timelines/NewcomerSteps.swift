@@ -1,36 +1,9 @@
-import HTTPServer
 import HTTPMessages
-import MicroblogHTTP
+import HTTPServer
 import Localization
 import Microblog
+import MicroblogHTTP
 import Pictures
-import TupleSpace
-
-/// People and topics to follow.
-struct Suggestions: Encodable, Sendable {
-    struct Topic: Encodable, Sendable {
-        var name: String
-        var url: String
-        /// The number of posts.
-        var posts: String
-        /// Nil if the viewer is not signed in.
-        var follow: RelationButton?
-    }
-
-    let people: [FollowsView.Person]
-    let topics: [Topic]
-    let hasPeople: Bool
-    let hasTopics: Bool
-
-    /// Nil if there is nobody and nothing to follow.
-    init?(people: [FollowsView.Person], topics: [Topic]) {
-        guard !people.isEmpty || !topics.isEmpty else { return nil }
-        self.people = people
-        self.topics = topics
-        hasPeople = !people.isEmpty
-        hasTopics = !topics.isEmpty
-    }
-}
 
 /// The help that the home page offers to new users. Without it, their home page is empty and does not say how to change
 /// that.
@@ -62,60 +35,81 @@ struct NewcomerView: Encodable, Sendable {
     }
 }
 
-extension WebPages {
+/// The steps that the home page offers to new users, and the buttons that take or skip them.
+final class NewcomerSteps: Sendable {
     /// Users who follow this many people find others by themselves.
     private static let enoughFollowed = 3
-    private static let suggestedPeople = 5
-    private static let suggestedTopics = 5
-
     private static let smallSite = 50
     /// The age up to which an account is offered the later steps.
     private static let newcomerPeriod = TimeSpan.days(30)
 
+    private let accounts: AccountService
+    private let clock: BlogClock
+    private let mail: MailService
+    private let relationships: RelationshipService
+    private let timelines: TimelineService
+    private let forms: Forms
+    private let flash: FlashCookies
+    private let peopleLists: PeopleLists
+
+    init(
+        accounts: AccountService, clock: BlogClock, mail: MailService, relationships: RelationshipService,
+        timelines: TimelineService, forms: Forms, flash: FlashCookies, peopleLists: PeopleLists
+    ) {
+        self.accounts = accounts
+        self.clock = clock
+        self.mail = mail
+        self.relationships = relationships
+        self.timelines = timelines
+        self.forms = forms
+        self.flash = flash
+        self.peopleLists = peopleLists
+    }
+
     /// The members who are in the directory and approve no followers; empty if there are too many.
     private func everybody(for user: SignedInUser) -> [Account] {
-        let listed = microblog.timelines.directory(.new, limit: Self.smallSite + 1, offset: 0, for: user.reader)
+        let listed = timelines.directory(.new, limit: Self.smallSite + 1, offset: 0, for: user.reader)
         guard listed.count <= Self.smallSite else { return [] }
         return listed.filter { account in
-            let known = microblog.relationships.relationship(of: user.name, to: account.name)
+            let known = relationships.relationship(of: user.name, to: account.name)
             return account.remote == nil && account.name != user.name && !known.isFollowing && !known.isBlocking
-                && !microblog.accounts.preferences(of: account.name).approvesFollowers
+                && !accounts.preferences(of: account.name).approvesFollowers
         }
     }
 
-    func addNewcomers(to routes: inout Routes) {
-        routes.on(.post, "/account/steps/follows/all") { context in
-            let (_, viewer, user) = try await submitted(context)
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.post, "/account/steps/follows/all") { [self] context in
+            let (_, viewer, user) = try await forms.submitted(context)
             let (people, say) = (everybody(for: user), viewer.say)
-            for account in people { try await microblog.relationships.relate(account.name, .follow, true, as: user) }
+            for account in people { try await relationships.relate(account.name, .follow, true, as: user) }
             var preferences = viewer.preferences
             preferences.skippedSteps.insert(.follows)
-            try await microblog.accounts.set(preferences, as: user)
-            return try await send(
+            try await accounts.set(preferences, as: user)
+            return try await flash.send(
                 FlashMessage(say("People whom you now follow, too: \(people.count)")), with: .redirect("/home#main"),
                 to: user, context)
         }
-        routes.on(.post, "/account/steps/:step/skip") { context in
-            let (_, _, user) = try await submitted(context)
+        routes.on(.post, "/account/steps/:step/skip") { [self] context in
+            let (_, _, user) = try await forms.submitted(context)
             guard let step = NewcomerStep(rawValue: context.parameter("step")) else {
                 throw APIError(.notFound, "not-found", "there is no such step")
             }
-            var preferences = microblog.accounts.preferences(of: user.name)
+            var preferences = accounts.preferences(of: user.name)
             preferences.skippedSteps.insert(step)
-            try await microblog.accounts.set(preferences, as: user)
+            try await accounts.set(preferences, as: user)
             return .redirect("/home")
         }
     }
 
     func newcomer(_ viewer: Viewer) async -> NewcomerView? {
         guard let user = viewer.user else { return nil }
-        let skipped = microblog.accounts.preferences(of: user.name).skippedSteps
+        let skipped = accounts.preferences(of: user.name).skippedSteps
         var view = NewcomerView(token: viewer.formToken)
         if user.account.profile.avatar == nil, !skipped.contains(.picture), !viewer.pictureTypes.isEmpty {
             view.pictureForm = .init(face: Avatar.url(of: user.account), types: viewer.pictureTypes)
         }
-        if !skipped.contains(.follows), microblog.accounts.counts(of: user.name).following < Self.enoughFollowed {
-            view.suggestions = suggestions(viewer, back: "/home#follow")
+        if !skipped.contains(.follows), accounts.counts(of: user.name).following < Self.enoughFollowed {
+            view.suggestions = peopleLists.suggestions(viewer, back: "/home#follow")
             view.canFollowAll = everybody(for: user).count > 1
         }
         if viewer.isFederated { view.movingURL = SettingsPage.moving.rawValue }
@@ -125,9 +119,9 @@ extension WebPages {
 
     private func nextStep(of user: SignedInUser, _ viewer: Viewer) async -> NewcomerView.Step? {
         let (say, skipped) = (viewer.say, viewer.preferences.skippedSteps)
-        guard viewer.hasAccounts, microblog.clock.time(of: user.account.id) + Self.newcomerPeriod > microblog.clock.now
+        guard viewer.hasAccounts, clock.time(of: user.account.id) + Self.newcomerPeriod > clock.now
         else { return nil }
-        let lacksAddress = microblog.mail.isOn ? await !hasAddress(user) : false
+        let lacksAddress = mail.isOn ? await !hasAddress(user) : false
         if lacksAddress, !skipped.contains(.recovery) {
             return .init(
                 id: NewcomerStep.recovery.rawValue, heading: say("Keep your way back in"),
@@ -138,7 +132,7 @@ extension WebPages {
                 ])
         }
         // Notifications matter once somebody follows people.
-        guard !skipped.contains(.notifications), microblog.accounts.counts(of: user.name).following > 0 else {
+        guard !skipped.contains(.notifications), accounts.counts(of: user.name).following > 0 else {
             return nil
         }
         return .init(
@@ -149,29 +143,6 @@ extension WebPages {
 
     /// True if that cannot be read, because Home must work without a majority.
     private func hasAddress(_ user: SignedInUser) async -> Bool {
-        do { return try await microblog.mail.addresses.confirmed(of: user.name) != nil } catch { return true }
-    }
-
-    /// - Parameter back: the page to which the buttons lead back.
-    func suggestions(_ viewer: Viewer, back: String) -> Suggestions? {
-        let (reader, timelines) = (viewer.user?.reader, microblog.timelines)
-        let people =
-            reader.map { timelines.suggestions(for: $0.name, limit: Self.suggestedPeople).map(\.account) }
-            ?? timelines.directory(.active, limit: Self.suggestedPeople, offset: 0, for: nil)
-        let topics = timelines.popularTopics(isNew: true, limit: Self.suggestedTopics, for: reader)
-        return Suggestions(
-            people: people.map { personInList($0, back: back, viewer) },
-            topics: topics.compactMap { topicInList($0, back: back, viewer) })
-    }
-
-    /// Nil for a topic whose name cannot be part of an address.
-    func topicInList(_ topic: TopicSummary, back: String, _ viewer: Viewer) -> Suggestions.Topic? {
-        PagePath.topic(topic.name).map { url in
-            var button = follow(topic: topic.name, back: back, viewer)
-            button?.shorten(viewer.say, whose: "#\(topic.name.prefix(64))")
-            return .init(
-                name: topic.name.clipped(to: 64), url: url, posts: viewer.say("\(topic.posts) posts"), follow: button
-            )
-        }
+        do { return try await mail.addresses.confirmed(of: user.name) != nil } catch { return true }
     }
 }

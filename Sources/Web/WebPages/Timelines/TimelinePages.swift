@@ -1,51 +1,115 @@
-import ClusterStatus
-import HTTPServer
-import MicroblogHTTP
 import HTTPMessages
+import HTTPServer
 import Localization
 import Microblog
+import MicroblogHTTP
 import TupleSpace
 
 /// The timelines of everybody, of a person and of a topic.
-extension WebPages {
+final class TimelinePages: Sendable {
+    private let accounts: AccountService
+    private let blogView: BlogView
+    private let clock: BlogClock
+    private let site: SiteService
+    private let timelines: TimelineService
+    private let cluster: any ClusterView
+    private let positions: LatestPosition
+    private let viewers: Viewers
+    private let frames: Frames
+    private let feeds: FeedRoutes
+    private let peopleLists: PeopleLists
+    private let personViews: PersonViews
+    private let postLists: PostLists
+    private let remoteUsers: RemoteUsers
+    private let siteSummary: SiteSummary
+    private let timelineViews: TimelineViews
+    private let pageCache = ResponseCache<CachedPage>()
+
+    init(
+        accounts: AccountService, blogView: BlogView, clock: BlogClock, site: SiteService, timelines: TimelineService,
+        cluster: any ClusterView, positions: LatestPosition, viewers: Viewers, frames: Frames, feeds: FeedRoutes,
+        peopleLists: PeopleLists, personViews: PersonViews, postLists: PostLists, remoteUsers: RemoteUsers,
+        siteSummary: SiteSummary, timelineViews: TimelineViews
+    ) {
+        self.accounts = accounts
+        self.blogView = blogView
+        self.clock = clock
+        self.site = site
+        self.timelines = timelines
+        self.cluster = cluster
+        self.positions = positions
+        self.viewers = viewers
+        self.frames = frames
+        self.feeds = feeds
+        self.peopleLists = peopleLists
+        self.personViews = personViews
+        self.postLists = postLists
+        self.remoteUsers = remoteUsers
+        self.siteSummary = siteSummary
+        self.timelineViews = timelineViews
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        addTimelines(to: &routes)
+        addPeople(to: &routes)
+    }
+
     /// The routes are `.shared`, because a cached page costs almost nothing. Other pages are rendered on the readers' threads.
-    func addTimelines(to routes: inout Routes) {
-        routes.on(.get, "/", by: .shared) { try await timeline(.everyone, $0) }
+    private func addTimelines(to routes: inout Routes) {
+        routes.on(.get, "/", by: .shared) { [self] in try await timeline(.everyone, $0) }
         for path in ["/@:user", "/users/:user"] {
-            routes.on(.get, path, by: .shared) { context in
+            routes.on(.get, path, by: .shared) { [self] context in
                 if let feed = FeedKind.split(context.parameter("user")) {
-                    return try await self.feed(.user(AccountName(feed.name)), feed.kind, context)
+                    return try await feeds.feed(.user(AccountName(feed.name)), feed.kind, context)
                 }
                 return try await timeline(.user(Self.user(context)), context, .posts)
             }
         }
-        routes.on(.get, "/tags/:topic", by: .shared) { context in
+        routes.on(.get, "/tags/:topic", by: .shared) { [self] context in
             let name = context.parameter("topic")
-            if let feed = FeedKind.split(name) { return try await self.feed(.topic(feed.name), feed.kind, context) }
+            if let feed = FeedKind.split(name) { return try await feeds.feed(.topic(feed.name), feed.kind, context) }
             return try await timeline(.topic(name), context)
         }
-        routes.on(.get, "/topics/:topic", by: .shared) { try await timeline(.topic($0.parameter("topic")), $0) }
+        routes.on(.get, "/topics/:topic", by: .shared) { [self] in try await timeline(.topic($0.parameter("topic")), $0) }
+    }
+
+    private func addPeople(to routes: inout Routes) {
+        for tab in PersonTab.usual where tab != .posts {
+            routes.on(.get, "/@:user\(tab.rawValue)", by: .shared) { [self] in try await timeline(.user(Self.user($0)), $0, tab) }
+            for kind in FeedKind.allCases {
+                routes.on(.get, "/@:user\(tab.rawValue)\(kind.suffix)", by: .shared) { [self] in
+                    try await feeds.feed(.user(Self.user($0)), kind, $0, tab)
+                }
+            }
+        }
+        routes.on(.get, "/@:user/tagged/:topic", by: .shared) { [self] context in
+            let topic = context.parameter("topic")
+            if let (name, kind) = FeedKind.split(topic) {
+                return try await feeds.feed(.user(Self.user(context)), kind, context, .tagged(name))
+            }
+            return try await timeline(.user(Self.user(context)), context, .tagged(topic))
+        }
     }
 
     /// - Parameter tab: the tab of a person's page, or nil for other timelines.
-    func timeline(_ timeline: Timeline, _ context: RequestContext, _ tab: PersonTab? = nil) async throws -> Response {
-        let wanted = try Self.page(context)
-        let viewer = try await viewer(context)
+    private func timeline(_ timeline: Timeline, _ context: RequestContext, _ tab: PersonTab? = nil) async throws -> Response {
+        let wanted = try context.statusPage()
+        let viewer = try await viewers.viewer(context)
         let (reader, say) = (viewer.user?.reader, viewer.say)
-        if let original = remotePage(of: timeline, viewer) { return original }
-        if let search = await refresh(timeline, for: viewer) { return search }
-        if let path = withHandle(microblog.timelines.timeline(timeline, for: reader?.name)).path,
-            let moved = Self.moved(to: path + (tab?.rawValue ?? ""), context)
+        if let original = remoteUsers.remotePage(of: timeline, viewer) { return original }
+        if let search = await remoteUsers.refresh(timeline, for: viewer) { return search }
+        if let path = remoteUsers.withHandle(timelines.timeline(timeline, for: reader?.name)).path,
+            let moved = Response.moved(to: path + (tab?.rawValue ?? ""), context)
         {
             return moved
         }
         let (position, isStale) = try await readingAnyway { (consistency) async throws(Failure) in
-            try await microblog.view.catchUp(consistency)
+            try await blogView.catchUp(consistency)
         }
         positions.advance(to: position)
         // Every request needs the steps above. The rest is the same for all viewers who are not signed in, so it is cached.
         let address = AnswerAddress(context, language: say.code)
-        let revision = viewer.user == nil && !isStale ? microblog.view.revision : nil
+        let revision = viewer.user == nil && !isStale ? blogView.revision : nil
         if let revision, let page = pageCache.answer(at: address, revision: revision) {
             return page.response(to: context)
         }
@@ -56,12 +120,12 @@ extension WebPages {
             }
             let banner = isStale ? Frame.staleBanner(say) : nil
             let (view, status) = try await timelineView(timeline, wanted, tab, banner: banner, context, viewer)
-            guard let revision else { return page(view, template: "timeline", status: status) }
+            guard let revision else { return .page(view, template: "timeline", status: status) }
             var shared = view
             shared.form?.key = CachedPage.key
             let made = CachedPage(
-                piece(shared, template: "timeline", in: say),
-                of: Self.page([], in: say, status: status, colours: shared.frame.colours))
+                Templates.piece(shared, template: "timeline", in: say),
+                of: Response.page([], in: say, status: status, colours: shared.frame.colours))
             pageCache.keep(made, bytes: made.byteCount, at: address, revision: revision)
             return made.response(to: context)
         }
@@ -72,29 +136,29 @@ extension WebPages {
         _ viewer: Viewer
     ) async throws -> (view: TimelineView, status: HTTPStatus) {
         let (reader, say) = (viewer.user?.reader, viewer.say)
-        let timeline = microblog.timelines.timeline(timeline, for: reader?.name)
+        let timeline = timelines.timeline(timeline, for: reader?.name)
         // If the person has no account, the page has no tabs and shows all posts.
-        let tab = isSomebody(timeline) ? tab : nil
+        let tab = accounts.isSomebody(timeline) ? tab : nil
         let selection = tab?.selection(of: timeline) ?? timeline.selection
-        let page = try await TimelinePage(selection, wanted, microblog, reader)
-        let back = Self.address(context)
+        let page = try await TimelinePage(selection, wanted, timelines, reader)
+        let back = WayBack.address(context)
         var words = TimelineTexts(
-            withHandle(timeline), isKnown: !page.statuses.isEmpty || isSomebody(timeline), microblog.site.current, say)
+            remoteUsers.withHandle(timeline), isKnown: !page.statuses.isEmpty || accounts.isSomebody(timeline), site.current, say)
         if let tab, case .user(let name) = timeline {
             words.path += tab.rawValue
-            words.emptyText = emptyText(of: name, on: tab, for: viewer)
+            words.emptyText = personViews.emptyText(of: name, on: tab, for: viewer)
         }
         if page.statuses.isEmpty, page.hasOlder { words.emptyText = say("Nothing yet. Look at older posts.") }
-        var frame = await frame(
+        var frame = await frames.frame(
             words.title, at: words.path, viewer, place: timeline == .everyone ? .everyone : nil,
             banner: banner)
         frame.preview = LinkPreview(
-            timeline, (words.path, words.title), microblog, context.origin.baseURL,
-            description: await siteDescription(say), say)
+            timeline, (words.path, words.title), site, accounts, context.origin.baseURL,
+            description: await siteSummary.sentence(say), say)
         if case .user(let name) = timeline {
             frame.isUnlisted =
-                !microblog.accounts.preferences(of: name).isIndexable
-                || microblog.accounts.account(named: name)?.standing == .suspended
+                !accounts.preferences(of: name).isIndexable
+                || accounts.account(named: name)?.standing == .suspended
         }
         var view = TimelineView(
             frame: frame, heading: words.heading, emptyText: words.emptyText, newestURL: words.path,
@@ -106,46 +170,36 @@ extension WebPages {
         view.feed =
             Feed.isPresent(for: timeline) && viewer.access != .closed
             ? Feed.path(of: timeline, tab ?? .posts, .atom) : nil
-        addActivity(to: &view, timeline, reader)
+        timelineViews.addActivity(to: &view, timeline, reader)
         view.form = form(timeline, isNewest: page.isNewest, path: words.path, topics: view.topics, viewer: viewer)
         var (statuses, pinned) = (page.statuses, [Status]())
         switch timeline {
         case .everyone:
-            view.scopes = Self.scopes(at: "/", viewer)
+            view.scopes = FederatedTimelinePages.scopes(at: "/", viewer)
             if viewer.user == nil, page.isNewest { view.welcome = try await welcome(viewer) }
             view.offersSetup = viewer.choosesName && page.isNewest && statuses.isEmpty
         case .user(let name):
-            view.person = person(name, tab, back: back, viewer)
+            view.person = personViews.person(name, tab, back: back, viewer)
             if page.isNewest, tab == .posts {
-                pinned = try await microblog.accounts.pinned(by: name, for: reader)
+                pinned = try await accounts.pinned(by: name, for: reader)
                 let ids = Set(pinned.map(\.id))
                 statuses.removeAll { ids.contains($0.id) }
             }
         case .topic(let name):
-            view.follow = follow(topic: name, back: back, viewer)
-            if let rights = microblog.site.rights(of: name, for: reader?.name) {
+            view.follow = peopleLists.follow(topic: name, back: back, viewer)
+            if let rights = site.rights(of: name, for: reader?.name) {
                 view.rights = TopicRightsForm.sentence(name, rights, say)
                 if let user = viewer.user, !rights.mayPost(user) { view.form = nil }
             }
         }
         view.posts = pinned.map { status in
-            var post = PostView(status, microblog.clock, back: back, viewer: viewer, in: .account)
+            var post = PostView(status, clock, back: back, viewer: viewer, in: .account)
             post.isPinned = true
             return post.html
         }
-        view.posts += try await list(
+        view.posts += try await postLists.html(
             statuses, back: back, viewer, in: timeline.selection.place ?? .public)
-        return (view, try await isNobody(timeline, hasPosts: !page.statuses.isEmpty) ? .notFound : .ok)
-    }
-
-    /// Whether the timeline's person does not exist. Deleted accounts count as such. Without accounts, anybody may write under any name.
-    func isNobody(_ timeline: Timeline, hasPosts: Bool) async throws -> Bool {
-        guard case .user = timeline, !hasPosts else { return false }
-        return try await microblog.accounts.hasAccounts() && !isSomebody(timeline)
-    }
-
-    private func isSomebody(_ timeline: Timeline) -> Bool {
-        if case .user(let name) = timeline { microblog.accounts.account(named: name) != nil } else { false }
+        return (view, try await accounts.isNobody(timeline, hasPosts: !page.statuses.isEmpty) ? .notFound : .ok)
     }
 
     /// Reads the newest data. Without a majority, it reads this server's own data, which may be old.
@@ -162,32 +216,10 @@ extension WebPages {
 
     private func welcome(_ viewer: Viewer) async throws -> WelcomeView? {
         guard viewer.hasAccounts else { return nil }
-        let (site, rule) = (microblog.site.current, try await microblog.accounts.signUpRule())
+        let (site, rule) = (self.site.current, try await accounts.signUpRule())
         return WelcomeView(
-            site: site.name, description: await siteDescription(viewer.say),
+            site: site.name, description: await siteSummary.sentence(viewer.say),
             signUp: rule.isPublic ? "/signup" : nil, signIn: "/login")
-    }
-
-    // MARK: - Beside the posts
-
-    /// Adds the topics and people of the whole site. On phones they stand below the posts, so a person's page leaves them out: they would seem to
-    /// belong to that person. So would the people on the page of a topic.
-    /// - Parameter timeline: nil for the home page.
-    func addActivity(to view: inout TimelineView, _ timeline: Timeline?, _ reader: Reader?) {
-        if case .user = timeline { return }
-        let activity = microblog.timelines.activity(inNewest: GatewayLimits.recentPosts, for: reader)
-        func entry(_ entry: Activity.Entry, _ path: String?, _ isCurrent: Bool) -> TimelineView.Entry? {
-            path.map { .init(name: String(entry.name.prefix(64)), url: $0, count: entry.posts, isCurrent: isCurrent) }
-        }
-        view.topics = activity.topics.prefix(14).compactMap {
-            entry($0, PagePath.topic($0.name), timeline == .topic($0.name))
-        }
-        if timeline == .everyone {
-            view.users = activity.users.prefix(10).compactMap {
-                entry($0, PagePath.person(AccountName($0.name)), false)
-            }
-        }
-        (view.hasTopics, view.hasUsers) = (!view.topics.isEmpty, !view.users.isEmpty)
     }
 
     private func form(
@@ -203,6 +235,12 @@ extension WebPages {
         }
         return form
     }
+
+    /// The person in the path. As in Mastodon, `/@ann@this.host` is ann.
+    private static func user(_ context: RequestContext) -> AccountName {
+        let name = context.parameter("user")
+        return name.contains("@") ? context.origin.localName(name) ?? AccountName(name) : AccountName(name)
+    }
 }
 
 struct TimelinePage {
@@ -214,9 +252,9 @@ struct TimelinePage {
     var oldest: TupleID?
 
     init(
-        _ selection: PostSelection, _ wanted: StatusPage, _ microblog: Microblog, _ reader: Reader?
+        _ selection: PostSelection, _ wanted: StatusPage, _ timelines: TimelineService, _ reader: Reader?
     ) async throws {
-        let list = try await microblog.timelines.statuses(selection, wanted, for: reader)
+        let list = try await timelines.statuses(selection, wanted, for: reader)
         let isBackwards = wanted.minID != nil
         statuses = list.statuses
         newest = list.newest

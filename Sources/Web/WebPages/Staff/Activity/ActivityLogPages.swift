@@ -6,30 +6,49 @@ import TupleSpace
 import WebBasics
 
 /// The activity log: who did what, and to whom.
-extension AdminPages {
+final class ActivityLogPages: Sendable {
     private static let recordsPerPage = 50
     /// The maximum number of records that one page reads to find other records than sign-ins.
     private static let readRecords = 1_000
 
-    func addActivityLog(to routes: inout Routes) {
-        pages.onPage(&routes, AdminPage.log.rawValue, needs: .admin) { context, viewer, _ in
+    private let accounts: AccountService
+    private let auditLog: AuditLog
+    private let clock: BlogClock
+    private let viewers: Viewers
+    private let frames: Frames
+    private let adminTabs: AdminTabs
+
+    init(
+        accounts: AccountService, auditLog: AuditLog, clock: BlogClock, viewers: Viewers, frames: Frames,
+        adminTabs: AdminTabs
+    ) {
+        self.accounts = accounts
+        self.auditLog = auditLog
+        self.clock = clock
+        self.viewers = viewers
+        self.frames = frames
+        self.adminTabs = adminTabs
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, AdminPage.log.rawValue, needs: .admin) { [self] context, viewer, _ in
             let query = try context.query(allowing: "person", "sign-ins", "before")
             let say = viewer.say
             let text = (query["person"] ?? "").drop { $0 == "@" || $0.isWhitespace }
             let person =
-                text.isEmpty ? nil : microblog.accounts.account(named: AccountName(text))?.name ?? AccountName(text)
+                text.isEmpty ? nil : accounts.account(named: AccountName(text))?.name ?? AccountName(text)
             let withSignIns = query["sign-ins"] == "yes"
             let before = query["before"].flatMap(TupleID.init)
             let (records, next) = try await records(of: person, withSignIns: withSignIns, before: before)
             let wish = "person=\(PercentCoding.encode(person?.text ?? ""))" + (withSignIns ? "&sign-ins=yes" : "")
             let view = ActivityLogView(
-                frame: await pages.frame(say("Activity log"), at: AdminPage.log.rawValue, viewer),
-                tabs: adminTabs(.log, viewer),
+                frame: await frames.frame(say("Activity log"), at: AdminPage.log.rawValue, viewer),
+                tabs: adminTabs.tabs(.log, viewer),
                 person: person?.text ?? "",
                 withSignIns: withSignIns, hasRecords: !records.isEmpty,
-                records: records.map { ActivityLine($0, microblog.clock, say) },
+                records: records.map { ActivityLine($0, clock, say) },
                 olderURL: next.map { "\(AdminPage.log.rawValue)?\(wish)&before=\($0)" })
-            return pages.page(view, template: "adminlog")
+            return .page(view, template: "adminlog")
         }
     }
 
@@ -43,8 +62,8 @@ extension AdminPages {
         let limit = withSignIns ? Self.recordsPerPage : Self.recordsPerPage * 4
         while found.count < Self.recordsPerPage, count < Self.readRecords {
             let page =
-                if let person { try await microblog.auditLog.entries(of: person, limit: limit, before: last) } else {
-                    try await microblog.auditLog.entries(limit: limit, before: last)
+                if let person { try await auditLog.entries(of: person, limit: limit, before: last) } else {
+                    try await auditLog.entries(limit: limit, before: last)
                 }
             for record in page {
                 last = record.id

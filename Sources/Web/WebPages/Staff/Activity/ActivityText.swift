@@ -3,14 +3,6 @@ import Microblog
 
 /// Puts the records of the activity log into sentences.
 enum ActivityText {
-    static func role(_ role: Account.Role, _ say: Language) -> String {
-        switch role {
-        case .user: say("Member")
-        case .moderator: say("Moderator")
-        case .admin: say("Admin")
-        }
-    }
-
     static func sentence(_ record: AuditRecord, _ say: Language) -> String {
         let who = record.who.text.clipped(to: 64)
         return aboutPeople(record, who, record.about.clipped(to: 64), say)
@@ -28,7 +20,7 @@ enum ActivityText {
         case "sign-in": return say("\(who) signed in")
         case "sign-up": return who == about ? say("\(who) signed up") : say("\(who) created the account \(about)")
         case "role":
-            let role = Account.Role(rawValue: detail).map { Self.role($0, say) } ?? detail
+            let role = Account.Role(rawValue: detail).map { $0.label(say) } ?? detail
             return say("\(who) changed the role of \(about): \(role)")
         case "suspend":
             return detail.isEmpty ? say("\(who) suspended \(about)") : say("\(who) suspended \(about): \(detail)")
@@ -120,6 +112,50 @@ enum ActivityText {
         case ("reader", false): return say("\(who) allowed \(name) to read \(topic)")
         case ("reader", true): return say("\(who) no longer lets \(name) read \(topic)")
         default: return say("\(who) changed who can use \(topic)")
+        }
+    }
+
+    private static func aboutSecondFactors(_ record: AuditRecord, _ who: String, _ say: Language) -> String? {
+        let about = String(record.about.prefix(64))
+        switch record.what {
+        case "add second factor": return say("\(who) added a second factor")
+        case "remove second factor": return say("\(who) removed a second factor")
+        case "recovery codes": return say("\(who) replaced their recovery codes")
+        case "use recovery code": return say("\(who) used a recovery code")
+        case "reset second factors": return say("\(who) removed the second factors of \(about)")
+        case "drop second factors": return say("The restore removed the passkeys and recovery codes of \(about)")
+        case "second factor rule": return say("\(who) changed whether moderators and admins need a second factor")
+        default: return nil
+        }
+    }
+
+    private static func aboutSpam(_ what: String, _ who: String, _ about: String, _ say: Language) -> String? {
+        switch what {
+        case "spam rules": say("\(who) changed the rules against spam")
+        case "release": say("\(who) released \(about)")
+        case "blocklist": say("\(who) applied a blocklist from \(about)")
+        case "update blocklist": say("A blocklist from \(about) was updated")
+        case "remove blocklist": say("\(who) unsubscribed from a blocklist of \(about)")
+        default: nil
+        }
+    }
+
+    private static func aboutDecisions(_ record: AuditRecord, _ who: String, _ about: String, _ say: Language) -> String? {
+        switch record.what {
+        case "warn": say("\(who) warned \(about)")
+        case "withdraw warning": say("\(who) withdrew a warning to \(about)")
+        case "limit": say("\(who) limited \(about)")
+        case "lift limit": say("\(who) lifted the limit of \(about)")
+        case "expiry" where record.detail == Decision.Kind.limit.rawValue: say("The limit of \(about) ended")
+        case "expiry": say("The suspension of \(about) ended")
+        case "appeal": say("\(who) appealed a decision")
+        case "approve appeal": say("\(who) approved an appeal by \(about)")
+        case "reject appeal": say("\(who) rejected an appeal by \(about)")
+        case "note": say("\(who) wrote a note about \(about)")
+        case "delete note": say("\(who) deleted a note about \(about)")
+        case "approve sign-up": say("\(who) approved the sign-up of \(about)")
+        case "reject sign-up": say("\(who) rejected the sign-up of \(about)")
+        default: nil
         }
     }
 }

@@ -1,66 +1,67 @@
 import ClusterStatus
-import HTTPServer
-import MicroblogHTTP
 import HTTPMessages
+import HTTPServer
 import Localization
 import Microblog
+import MicroblogHTTP
 import Raft
-import Sodium
 import WebBasics
 
-/// Changes that admins make to the cluster from its page. Each needs a confirmation: a page explains the effect and asks for the password again, so
-/// that neither a slip nor a borrowed browser costs a server.
-extension ClusterPages {
-    func addClusterActions(to routes: inout Routes) {
+/// Changes that admins make to the cluster from its page. Each needs a confirmation: a page explains the effect and
+/// asks for the password again, so that neither a slip nor a borrowed browser costs a server.
+final class ClusterActionPages: Sendable {
+    private let sessions: SessionService
+    private let cluster: any ClusterView
+    private let webSessions: WebSessions
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let clusterPages: ClusterPages
+
+    init(
+        sessions: SessionService, cluster: any ClusterView, webSessions: WebSessions, viewers: Viewers, frames: Frames,
+        forms: Forms, clusterPages: ClusterPages
+    ) {
+        self.sessions = sessions
+        self.cluster = cluster
+        self.webSessions = webSessions
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.clusterPages = clusterPages
+    }
+
+    func addRoutes(to routes: inout Routes) {
         for kind in ClusterAction.Kind.allCases {
-            pages.onPage(&routes, "/cluster/\(kind.rawValue)/:id", needs: .admin) { context, viewer, _ in
+            viewers.onPage(&routes, "/cluster/\(kind.rawValue)/:id", needs: .admin) { [self] context, viewer, _ in
                 let key = try context.query(allowing: "key")["key"] ?? ""
-                return pages.show(try await proposal(kind, context, key, viewer).form)
+                return .form(try await proposal(kind, context, key, viewer).form)
             }
-            routes.on(.post, "/cluster/\(kind.rawValue)/:id") { context in
-                let (fields, viewer, user) = try await pages.submitted(context, needs: .admin)
+            routes.on(.post, "/cluster/\(kind.rawValue)/:id") { [self] context in
+                let (fields, viewer, user) = try await forms.submitted(context, needs: .admin)
                 var (form, target) = try await proposal(kind, context, fields["key"] ?? "", viewer)
-                guard form.problem == nil else { return pages.show(form, status: .conflict) }
+                guard form.problem == nil else { return .form(form, status: .conflict) }
                 do {
                     let (password, name) = (fields["password"] ?? "", target.name)
-                    try await pages.asked(user, context) {
-                        try await microblog.sessions.confirm(
+                    try await forms.checkingPassword(user, context) {
+                        try await sessions.confirm(
                             "cluster-\(kind.rawValue)", about: name, by: user, password: password)
                     }
-                } catch { return try pages.again(form, error) }
-                switch await pages.cluster.perform(ClusterAction(kind, target.id.rawValue, publicKey: target.publicKey))
+                } catch { return try .refused(form, error) }
+                switch await cluster.perform(ClusterAction(kind, target.id.rawValue, publicKey: target.publicKey))
                 {
                 case .done:
-                    let seal = try await pages.sessions.seal("\(kind.rawValue) \(target.name)", for: user)
+                    let seal = try await webSessions.seal("\(kind.rawValue) \(target.name)", for: user)
                     return .redirect(
                         "/cluster?done=\(kind.rawValue)&server=\(PercentCoding.encode(target.name))&seal=\(seal)")
                 case .refused(let why):
                     form.problem = viewer.say("Nothing was changed: \(why).")
-                    return pages.show(form, status: .conflict)
+                    return .form(form, status: .conflict)
                 case .uncertain(let why):
-                    return try await clusterPage(
+                    return try await clusterPages.clusterPage(
                         context, notice: viewer.say("It is not clear whether this was done: \(why)"))
                 }
             }
-        }
-    }
-
-    /// Describes the action in the redirect's query. Returns nil unless the cluster's state confirms it, and the seal shows that this user just did
-    /// it.
-    func done(_ query: [String: String], _ context: RequestContext) async throws -> String? {
-        guard let kind = query["done"].flatMap(ClusterAction.Kind.init), let name = query["server"],
-            let user = try? await pages.sessions.user(context),
-            ConstantTime.areEqual(
-                (query["seal"] ?? "").utf8, try await pages.sessions.seal("\(kind.rawValue) \(name)", for: user).utf8)
-        else { return nil }
-        let status = await pages.cluster.snapshot()
-        let isMember = status.members.contains { $0.name == name }
-        let say = WebPages.language(context)
-        return switch kind {
-        case .lead: status.leader == name ? say("\(name) is the leader now.") : nil
-        case .add: isMember ? say("\(name) has been added, and gets a vote as soon as it has caught up.") : nil
-        case .promote: isMember ? say("\(name) gets a vote as soon as it has caught up.") : nil
-        case .remove: isMember ? nil : say("\(name.prefix(64)) has been removed. You can delete its data directory.")
         }
     }
 
@@ -68,7 +69,7 @@ extension ClusterPages {
     private func proposal(
         _ kind: ClusterAction.Kind, _ context: RequestContext, _ key: String, _ viewer: Viewer
     ) async throws -> (form: FormPage, target: MemberStatus) {
-        let (status, say) = (await pages.cluster.snapshot(), viewer.say)
+        let (status, say) = (await cluster.snapshot(), viewer.say)
         let candidates = kind == .add ? status.joining : status.members
         guard let id = UInt64(context.parameter("id")),
             let target = candidates.first(where: { $0.id.rawValue == id && (kind != .add || $0.publicKey == key) })
@@ -123,7 +124,7 @@ extension ClusterPages {
                 problem = say("The other servers do not have all pictures yet. Try again in a few minutes.")
             }
         }
-        var form = await pages.form(
+        var form = await frames.form(
             heading, viewer, action: "/cluster/\(kind.rawValue)/\(id)", button: button,
             fields: [
                 .init(name: "password", label: say("Your password"), type: "password", autocomplete: "current-password")

@@ -6,21 +6,35 @@ import Microblog
 import MicroblogHTTP
 
 /// The page where admins subscribe to relays.
-extension AdminPages {
-    func addRelays(to routes: inout Routes) {
+final class RelayPages: Sendable {
+    private let federationAdmin: FederationAdmin
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let adminTabs: AdminTabs
+
+    init(federationAdmin: FederationAdmin, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs) {
+        self.federationAdmin = federationAdmin
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.adminTabs = adminTabs
+    }
+
+    func addRoutes(to routes: inout Routes) {
         let path = AdminPage.relays.rawValue
-        pages.onPage(&routes, path, needs: .admin) { await relaysPage($1, $2, .none) }
-        routes.on(.post, path) { context in
-            try await pages.answer(context, needs: .admin, showing: relaysPage) { user, form in
-                try await microblog.federationAdmin.subscribe(toRelay: form["address"] ?? "", by: user)
-                let say = WebPages.language(context)
+        viewers.onPage(&routes, path, needs: .admin) { [self] in await relaysPage($1, $2, .none) }
+        routes.on(.post, path) { [self] context in
+            try await forms.answer(context, needs: .admin, showing: relaysPage) { user, form in
+                try await federationAdmin.subscribe(toRelay: form["address"] ?? "", by: user)
+                let say = context.language
                 return say("Saved")
             }
         }
-        routes.on(.post, "\(path)/remove") { context in
-            try await pages.answer(context, needs: .admin, showing: relaysPage) { user, form in
-                try await microblog.federationAdmin.unsubscribe(fromRelayAt: form["host"] ?? "", by: user)
-                let say = WebPages.language(context)
+        routes.on(.post, "\(path)/remove") { [self] context in
+            try await forms.answer(context, needs: .admin, showing: relaysPage) { user, form in
+                try await federationAdmin.unsubscribe(fromRelayAt: form["host"] ?? "", by: user)
+                let say = context.language
                 return say("Saved")
             }
         }
@@ -32,12 +46,12 @@ extension AdminPages {
             .pending: say("Requested"), .accepted: say("Subscribed"), .rejected: say("The relay has refused"),
         ]
         let view = RelaysView(
-            frame: await pages.frame(say("Relays"), at: AdminPage.relays.rawValue, viewer),
-            tabs: adminTabs(.relays, viewer),
+            frame: await frames.frame(say("Relays"), at: AdminPage.relays.rawValue, viewer),
+            tabs: adminTabs.tabs(.relays, viewer),
             token: viewer.formToken,
             problem: outcome.problem,
-            relays: microblog.federationAdmin.relays.map { .init(inbox: $0.inbox, state: states[$0.state] ?? "") })
-        return pages.page(view, template: "relays", status: outcome.status)
+            relays: federationAdmin.relays.map { .init(inbox: $0.inbox, state: states[$0.state] ?? "") })
+        return .page(view, template: "relays", status: outcome.status)
     }
 }
 

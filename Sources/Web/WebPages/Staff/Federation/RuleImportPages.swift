@@ -8,21 +8,33 @@ import MicroblogHTTP
 import TupleSpace
 
 /// Files with rules for other instances: import with a preview, and export.
-extension AdminPages {
-    func addRuleLists(to routes: inout Routes) {
+final class RuleImportPages: Sendable {
+    private let federationAdmin: FederationAdmin
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+
+    init(federationAdmin: FederationAdmin, viewers: Viewers, frames: Frames, forms: Forms) {
+        self.federationAdmin = federationAdmin
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+    }
+
+    func addRoutes(to routes: inout Routes) {
         let path = AdminPage.federation.rawValue
-        routes.on(.post, "\(path)/import") { context in
+        routes.on(.post, "\(path)/import") { [self] context in
             // Nobody else can make this server read so much.
-            _ = try await pages.signedIn(context, needs: .admin)
+            _ = try await viewers.signedIn(context, needs: .admin)
             let sent = try await Parameters.read(context, upTo: Blocklist.maximumBytes + GatewayLimits.formBytes)
-            let (form, viewer, user) = try await pages.submitted(context, sent, needs: .admin)
-            do { return pages.show(try await preview(form, viewer, user)) } catch {
-                return try pages.again(await importForm(viewer), error)
+            let (form, viewer, user) = try await forms.submitted(context, sent, needs: .admin)
+            do { return .form(try await preview(form, viewer, user)) } catch {
+                return try .refused(await importForm(viewer), error)
             }
         }
-        pages.onPage(&routes, "\(path)/rules.csv", needs: .admin) { context, _, _ in
+        viewers.onPage(&routes, "\(path)/rules.csv", needs: .admin) { [self] context, _, _ in
             let isForAllowed = try context.query(allowing: "allowed")["allowed"] == "yes"
-            let rules = microblog.federationAdmin.rules(limit: .max).rules.map(\.rule)
+            let rules = federationAdmin.rules(limit: .max).rules.map(\.rule)
             let name = isForAllowed ? "domain_allows.csv" : "domain_blocks.csv"
             return Response(
                 status: .ok,
@@ -50,17 +62,17 @@ extension AdminPages {
     /// - Returns: nil if the form wants no question, for other rules, and if no local user loses a follow.
     func question(before form: Parameters, _ viewer: Viewer, _ user: SignedInUser) async throws -> FormPage? {
         let host = (form["host"] ?? "").trimmed
-        guard form["asks"] == "yes", pages.isFederated, Self.change(form).kind == .block, !host.isEmpty else {
+        guard form["asks"] == "yes", viewer.isFederated, Self.change(form).kind == .block, !host.isEmpty else {
             return nil
         }
         // An import says what it would change.
-        let found = try await microblog.federationAdmin.prepareImport("#domain\n\(host)\n", by: .user(user))
+        let found = try await federationAdmin.prepareImport("#domain\n\(host)\n", by: .user(user))
         guard !found.people.isEmpty else { return nil }
         let (say, path) = (viewer.say, AdminPage.federation.rawValue)
         let sent = ["host", "kind", "shown", "pictures", "reports", "comment"].compactMap { name in
             form[name].map { (name, $0) }
         }
-        var page = await pages.form(
+        var page = await frames.form(
             say("Block \(host)"), viewer, action: "\(path)/block", button: say("Block"), hidden: sent)
         page.paragraphs = [
             say(
@@ -74,7 +86,7 @@ extension AdminPages {
 
     private func importForm(_ viewer: Viewer) async -> FormPage {
         let (say, path) = (viewer.say, AdminPage.federation.rawValue)
-        var page = await pages.form(say("Import rules"), viewer, action: "\(path)/import/apply", button: nil)
+        var page = await frames.form(say("Import rules"), viewer, action: "\(path)/import/apply", button: nil)
         page.links = [.init(text: say("Back to federation"), url: path)]
         return page
     }
@@ -88,7 +100,7 @@ extension AdminPages {
             throw BlogError(.invalid, "This file is no text in UTF-8. Save it as “CSV UTF-8”, and choose it again.")
         }
         let isWeakening = sent["weaker"] == "yes"
-        let found = try await microblog.federationAdmin.prepareImport(
+        let found = try await federationAdmin.prepareImport(
             text, default: sent["usual"].flatMap(HostRule.Kind.init) ?? .block, isWeakening: isWeakening,
             by: .user(user))
         var page = await importForm(viewer)

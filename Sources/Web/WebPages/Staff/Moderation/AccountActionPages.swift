@@ -6,51 +6,68 @@ import Microblog
 import MicroblogHTTP
 
 /// Actions for which an admin enters their own password: deleting accounts, and downloading a person's data.
-extension ModerationPages {
+final class AccountActionPages: Sendable {
     private static let deletion = "/admin/accounts/delete"
 
-    func addAccountActions(to routes: inout Routes) {
+    private let accounts: AccountService
+    private let exports: ExportService
+    private let sessions: SessionService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let flash: FlashCookies
+
+    init(
+        accounts: AccountService, exports: ExportService, sessions: SessionService, viewers: Viewers, frames: Frames,
+        forms: Forms, flash: FlashCookies
+    ) {
+        self.accounts = accounts
+        self.exports = exports
+        self.sessions = sessions
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.flash = flash
+    }
+
+    func addRoutes(to routes: inout Routes) {
         // The forms on other pages send names, and get this one, which asks for the password.
-        routes.on(.post, Self.deletion) { context in
-            let (form, viewer, user) = try await pages.submitted(context, needs: .admin)
+        routes.on(.post, Self.deletion) { [self] context in
+            let (form, viewer, user) = try await forms.submitted(context, needs: .admin)
             let (names, say) = (form.all("name").map { AccountName($0) }, viewer.say)
             let page = await deletionPage(names, viewer)
-            guard let password = form["password"], !names.isEmpty else { return pages.show(page) }
+            guard let password = form["password"], !names.isEmpty else { return .form(page) }
             do {
-                try await pages.asked(user, context) {
-                    try await microblog.accounts.deleteAccounts(names, by: user, password: password)
+                try await forms.checkingPassword(user, context) {
+                    try await accounts.deleteAccounts(names, by: user, password: password)
                 }
-            } catch { return try pages.again(page, error) }
+            } catch { return try .refused(page, error) }
             let notice = FlashMessage(say("\(names.count) accounts deleted."))
-            return try await pages.send(notice, with: .redirect(AdminPage.people.rawValue), to: user, context)
+            return try await flash.send(notice, with: .redirect(AdminPage.people.rawValue), to: user, context)
         }
-        pages.onPage(&routes, "/admin/people/:name/data", needs: .admin) { context, viewer, _ in
-            pages.show(await dataPage(of: try person(context), viewer))
+        viewers.onPage(&routes, "/admin/people/:name/data", needs: .admin) { [self] context, viewer, _ in
+            Response.form(await dataPage(of: try accounts.moderatedAccount(context), viewer))
         }
-        routes.on(.post, "/admin/people/:name/data") { context in
-            let (form, viewer, user) = try await pages.submitted(context, needs: .admin)
-            let account = try person(context)
+        routes.on(.post, "/admin/people/:name/data") { [self] context in
+            let (form, viewer, user) = try await forms.submitted(context, needs: .admin)
+            let account = try accounts.moderatedAccount(context)
             do {
-                try await pages.asked(user, context) {
-                    try await microblog.sessions.confirm(
+                try await forms.checkingPassword(user, context) {
+                    try await sessions.confirm(
                         "export data", about: account.name.text, by: user, password: form["password"] ?? "")
                 }
-            } catch { return try pages.again(await dataPage(of: account, viewer), error) }
-            return try pages.settingsPages.archive(
-                try await microblog.exports.archiveForAdmin(of: account, SettingsPages.links(context)), of: account.name.text,
+            } catch { return try .refused(await dataPage(of: account, viewer), error) }
+            return try ArchiveDownload.response(
+                try await exports.archiveForAdmin(of: account, ArchiveDownload.links(context)), of: account.name.text,
                 context)
         }
     }
 
-    static func password(_ say: Language) -> FormPage.Field {
-        .init(name: "password", label: say("Your password"), type: "password", autocomplete: "current-password")
-    }
-
     private func deletionPage(_ names: [AccountName], _ viewer: Viewer) async -> FormPage {
         let say = viewer.say
-        var page = await pages.form(
+        var page = await frames.form(
             say("Delete \(names.count) accounts?"), viewer, action: Self.deletion, button: say("Delete for good"),
-            fields: [Self.password(say)], hidden: names.map { ("name", $0.text) })
+            fields: [.password(say)], hidden: names.map { ("name", $0.text) })
         page.paragraphs = [
             say(
                 "Everything that they wrote will be deleted from every server, and nobody can use these names again. This can’t be undone."
@@ -68,9 +85,9 @@ extension ModerationPages {
 
     private func dataPage(of account: Account, _ viewer: Viewer) async -> FormPage {
         let say = viewer.say
-        var page = await pages.form(
+        var page = await frames.form(
             say("Download the data of \(account.name)?"), viewer, action: "/admin/people/\(account.name)/data",
-            button: say("Download"), fields: [Self.password(say)])
+            button: say("Download"), fields: [.password(say)])
         page.paragraphs = [
             say(
                 "For people who ask for their data but cannot sign in, and for courts. The file contains posts for followers, but no direct messages. The activity log will show that you downloaded it."

@@ -7,25 +7,49 @@ import TupleSpace
 import WebBasics
 
 /// The list of all accounts, for moderators and admins.
-extension ModerationPages {
+final class AccountListPages: Sendable {
     private static let peoplePerPage = 100
+    private static let standings: [(path: String, standing: Account.Standing)] = [
+        ("suspend", .suspended), ("restore", .active),
+    ]
 
-    func addAdminPeople(to routes: inout Routes) {
-        pages.onPage(&routes, AdminPage.people.rawValue, needs: .moderator) { context, viewer, user in
+    private let accounts: AccountService
+    private let clock: BlogClock
+    private let decisions: DecisionService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let adminTabs: AdminTabs
+
+    init(
+        accounts: AccountService, clock: BlogClock, decisions: DecisionService, viewers: Viewers, frames: Frames,
+        forms: Forms, adminTabs: AdminTabs
+    ) {
+        self.accounts = accounts
+        self.clock = clock
+        self.decisions = decisions
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.adminTabs = adminTabs
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, AdminPage.people.rawValue, needs: .moderator) { [self] context, viewer, user in
             let query = try context.query(allowing: "q", "before", "all")
             return await peoplePage(query, viewer, user, .none)
         }
         for (path, standing) in Self.standings {
-            routes.on(.post, "/admin/accounts/\(path)") { context in
+            routes.on(.post, "/admin/accounts/\(path)") { [self] context in
                 let form = try await Parameters.read(context)
                 let query = ["q": form["q"] ?? "", "before": form["before"] ?? ""]
-                return try await pages.reply(
+                return try await forms.reply(
                     to: context, form, needs: .moderator, showing: { await peoplePage(query, $0, $1, $2) }
                 ) { user, form in
                     let count = try await set(
                         standing, ofAll: form.all("name").map { AccountName($0) }, by: user,
                         reason: form["reason"] ?? "")
-                    let say = WebPages.language(context)
+                    let say = context.language
                     return FlashMessage(
                         standing == .suspended
                             ? say("\(count) people are suspended, and signed out everywhere.")
@@ -46,10 +70,10 @@ extension ModerationPages {
         for name in names {
             do {
                 if standing == .suspended {
-                    try await microblog.decisions.decide(
+                    try await decisions.decide(
                         Measure(.suspension, text: reason), about: name, by: .user(user))
                 } else {
-                    try await microblog.decisions.lift(.suspension, of: name, by: .user(user))
+                    try await decisions.lift(.suspension, of: name, by: .user(user))
                 }
                 count += 1
             } catch let problem as BlogError { first = first ?? problem }
@@ -70,28 +94,28 @@ extension ModerationPages {
         let text = query["q"] ?? ""
         let isAdmin = user.role == .admin
         let before = query["before"].flatMap(TupleID.init)
-        let found = microblog.accounts.people(like: text, limit: Self.peoplePerPage, before: before)
+        let found = accounts.people(like: text, limit: Self.peoplePerPage, before: before)
         let next = found.count < Self.peoplePerPage ? nil : found.last?.id
         let view = AdminPeopleView(
-            frame: await pages.frame(say("People"), at: AdminPage.people.rawValue, viewer),
-            tabs: pages.adminPages.adminTabs(.people, viewer),
+            frame: await frames.frame(say("People"), at: AdminPage.people.rawValue, viewer),
+            tabs: adminTabs.tabs(.people, viewer),
             token: viewer.formToken, problem: outcome.problem, sought: text, before: before?.description ?? "",
             people: found.map { account in
-                let count = microblog.accounts.counts(of: account.name).posts
+                let count = accounts.counts(of: account.name).posts
                 // Moderators and admins are suspended on their own page, so that a slip in this list cannot do it.
                 let isOrdinary = account.role == .user
                 return .init(
                     name: account.plainName, user: account.name.text,
                     face: Avatar.url(of: account),
-                    role: isOrdinary ? nil : ActivityText.role(account.role, say),
+                    role: isOrdinary ? nil : account.role.label(say),
                     isSuspended: account.standing == .suspended, canChoose: isOrdinary,
                     isChosen: isOrdinary && query["all"] != nil, choose: say("Choose \(account.name)"),
                     figures: say("\(count) posts"),
-                    since: say.date(microblog.clock.time(of: account.id)))
+                    since: say.date(clock.time(of: account.id)))
             },
             isAdmin: isAdmin, allURL: Self.address(ofPeople: query, "&all=yes"),
             olderURL: next.map { Self.address(ofPeople: ["q": text, "before": $0.description]) })
-        return pages.page(view, template: "adminpeople", status: outcome.status)
+        return .page(view, template: "adminpeople", status: outcome.status)
     }
 }
 

@@ -18,12 +18,23 @@ enum ModerationTab: String, CaseIterable {
     }
 }
 
-extension ModerationPages {
+/// Makes the page that these lists share.
+final class ModerationViews: Sendable {
+    private let moderation: ModerationService
+    private let frames: Frames
+    private let adminTabs: AdminTabs
+
+    init(moderation: ModerationService, frames: Frames, adminTabs: AdminTabs) {
+        self.moderation = moderation
+        self.frames = frames
+        self.adminTabs = adminTabs
+    }
+
     /// The page without the entries of its list.
-    func moderationView(
+    func view(
         _ current: ModerationTab, _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome
     ) async -> ModerationView {
-        let (say, queue) = (viewer.say, microblog.moderation.queue(for: user))
+        let (say, queue) = (viewer.say, moderation.queue(for: user))
         let counts: [ModerationTab: Int] = [
             .reports: queue.reports, .appeals: queue.appeals, .applicants: queue.applicants,
         ]
@@ -33,8 +44,8 @@ extension ModerationPages {
                 count: counts[tab].flatMap { $0 > 0 ? say.number($0) : nil })
         }
         return ModerationView(
-            frame: await pages.frame(current.label(say), at: current.rawValue, viewer), heading: current.label(say),
-            tabs: pages.adminPages.adminTabs(.reports, viewer), lists: lists, token: viewer.formToken,
+            frame: await frames.frame(current.label(say), at: current.rawValue, viewer), heading: current.label(say),
+            tabs: adminTabs.tabs(.reports, viewer), lists: lists, token: viewer.formToken,
             problem: outcome.problem)
     }
 }

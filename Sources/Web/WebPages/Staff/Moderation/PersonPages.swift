@@ -7,31 +7,61 @@ import TupleSpace
 import WebBasics
 
 /// The page about one person, with all actions that moderators and admins can take, and earlier ones.
-extension ModerationPages {
-    func addAdminPerson(to routes: inout Routes) {
-        pages.onPage(&routes, "/admin/people/:name", needs: .moderator) { context, viewer, user in
+final class PersonPages: Sendable {
+    private let accounts: AccountService
+    private let auditLog: AuditLog
+    private let clock: BlogClock
+    private let decisions: DecisionService
+    private let moderation: ModerationService
+    private let pictures: PictureService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let adminTabs: AdminTabs
+    private let decisionViews: DecisionViews
+    private let measures: Measures
+
+    init(
+        accounts: AccountService, auditLog: AuditLog, clock: BlogClock, decisions: DecisionService,
+        moderation: ModerationService, pictures: PictureService, viewers: Viewers, frames: Frames, forms: Forms,
+        adminTabs: AdminTabs, decisionViews: DecisionViews, measures: Measures
+    ) {
+        self.accounts = accounts
+        self.auditLog = auditLog
+        self.clock = clock
+        self.decisions = decisions
+        self.moderation = moderation
+        self.pictures = pictures
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.adminTabs = adminTabs
+        self.decisionViews = decisionViews
+        self.measures = measures
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, "/admin/people/:name", needs: .moderator) { [self] context, viewer, user in
             try await personPage(AccountName(context.parameter("name")), viewer, user, .none)
         }
-        addRoles(to: &routes)
-        addPasswordLinks(to: &routes)
         addDecisions(to: &routes)
-        routes.on(.post, "/admin/people/:name/sign-out") { context in
-            try await lookAfter(context) { user, _ in
-                let (name, say) = (AccountName(context.parameter("name")), WebPages.language(context))
-                _ = try await microblog.moderation.signOut(name, by: user)
+        routes.on(.post, "/admin/people/:name/sign-out") { [self] context in
+            try await perform(context) { user, _ in
+                let (name, say) = (AccountName(context.parameter("name")), context.language)
+                _ = try await moderation.signOut(name, by: user)
                 return FlashMessage(say("\(name) is signed out everywhere."))
             }
         }
         addProfileClearing(to: &routes)
         addPostDeletion(to: &routes)
-        pages.adminPages.addPictureDeletion(to: &routes)
+        addPictureDeletion(to: &routes)
     }
 
     // MARK: - Actions that need a confirmation, because they cannot be undone
 
     private func addProfileClearing(to routes: inout Routes) {
-        pages.onPage(&routes, "/admin/people/:name/clear-profile", needs: .moderator) { context, viewer, _ in
-            let (say, account) = (viewer.say, try person(context))
+        viewers.onPage(&routes, "/admin/people/:name/clear-profile", needs: .moderator) { [self] context, viewer, _ in
+            let (say, account) = (viewer.say, try accounts.moderatedAccount(context))
             var what = FormPage.Field(name: "what", label: say("What should be removed?"))
             what.picture = account.shownProfile.avatar.map { _ in Avatar.url(of: account, isLarge: true) }
             what.choices = [
@@ -39,7 +69,7 @@ extension ModerationPages {
                 .init(value: ProfilePart.texts.rawValue, label: say("Name, bio and fields")),
                 .init(value: ProfilePart.pictures.rawValue, label: say("Pictures")),
             ]
-            var page = await pages.form(
+            var page = await frames.form(
                 say("Clear the profile of \(account.name)?"), viewer,
                 action: "/admin/people/\(account.name)/clear-profile", button: say("Clear profile"), fields: [what])
             page.paragraphs = [say("They can write a new one. This can’t be undone.")]
@@ -48,13 +78,13 @@ extension ModerationPages {
             page.points = ([profile.displayName, profile.note] + profile.fields.map { "\($0.name): \($0.value)" })
                 .filter { !$0.isEmpty }
             page.links = [.init(text: say("Cancel"), url: "/admin/people/\(account.name)")]
-            return pages.show(page)
+            return .form(page)
         }
-        routes.on(.post, "/admin/people/:name/clear-profile") { context in
-            try await lookAfter(context) { user, form in
-                let (name, say) = (AccountName(context.parameter("name")), WebPages.language(context))
+        routes.on(.post, "/admin/people/:name/clear-profile") { [self] context in
+            try await perform(context) { user, form in
+                let (name, say) = (AccountName(context.parameter("name")), context.language)
                 let part = form["what"].flatMap(ProfilePart.init)
-                try await microblog.moderation.clearProfile(
+                try await moderation.clearProfile(
                     of: name, part.map { [$0] } ?? Set(ProfilePart.allCases), by: user)
                 return FlashMessage(say("The profile of \(name) has been cleared."))
             }
@@ -62,23 +92,23 @@ extension ModerationPages {
     }
 
     private func addPostDeletion(to routes: inout Routes) {
-        pages.onPage(&routes, "/admin/people/:name/delete-posts", needs: .moderator) { context, viewer, _ in
-            let (say, account) = (viewer.say, try person(context))
-            var page = await pages.form(
+        viewers.onPage(&routes, "/admin/people/:name/delete-posts", needs: .moderator) { [self] context, viewer, _ in
+            let (say, account) = (viewer.say, try accounts.moderatedAccount(context))
+            var page = await frames.form(
                 say("Delete all posts by \(account.name)?"), viewer,
                 action: "/admin/people/\(account.name)/delete-posts",
                 button: say("Delete all posts"))
-            let count = microblog.accounts.counts(of: account.name).posts
+            let count = accounts.counts(of: account.name).posts
             page.paragraphs = [
                 say("\(count) posts and their pictures will be deleted from every server. This can’t be undone.")
             ]
             page.links = [.init(text: say("Cancel"), url: "/admin/people/\(account.name)")]
-            return pages.show(page)
+            return .form(page)
         }
-        routes.on(.post, "/admin/people/:name/delete-posts") { context in
-            try await lookAfter(context) { user, _ in
-                let (name, say) = (AccountName(context.parameter("name")), WebPages.language(context))
-                let (count, isAll) = try await microblog.moderation.deletePosts(of: name, by: user)
+        routes.on(.post, "/admin/people/:name/delete-posts") { [self] context in
+            try await perform(context) { user, _ in
+                let (name, say) = (AccountName(context.parameter("name")), context.language)
+                let (count, isAll) = try await moderation.deletePosts(of: name, by: user)
                 return FlashMessage(
                     isAll
                         ? say("All posts by \(name) have been deleted.")
@@ -89,27 +119,15 @@ extension ModerationPages {
         }
     }
 
-    func lookAfter(
+    /// Performs an action on the person whom the address names, and shows the result on their page.
+    func perform(
         _ context: RequestContext, _ form: Parameters? = nil, needs role: Account.Role = .moderator,
         _ body: (SignedInUser, Parameters) async throws -> FlashMessage
     ) async throws -> Response {
         let name = AccountName(context.parameter("name"))
-        return try await pages.reply(
+        return try await forms.reply(
             to: context, form, needs: role, showing: { try await personPage(name, $0, $1, $2) }, body)
     }
-
-    func person(_ context: RequestContext) throws(APIError) -> Account {
-        guard let account = microblog.accounts.account(named: AccountName(context.parameter("name"))) else {
-            throw APIError(.notFound, "not-found", "there is nobody of that name")
-        }
-        return account
-    }
-
-    // MARK: - Suspending
-
-    static let standings: [(path: String, standing: Account.Standing)] = [
-        ("suspend", .suspended), ("restore", .active),
-    ]
 
     // MARK: - The page
 
@@ -118,45 +136,109 @@ extension ModerationPages {
     private func personPage(
         _ name: AccountName, _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome
     ) async throws -> Response {
-        guard let account = microblog.accounts.account(named: name) else {
+        guard let account = accounts.account(named: name) else {
             throw APIError(.notFound, "not-found", "there is nobody of that name")
         }
         let (say, name) = (viewer.say, account.name)
         let (isSelf, isAdmin) = (name == user.name, user.role == .admin)
-        let counts = microblog.accounts.counts(of: name)
-        let since = say.date(microblog.clock.time(of: account.id))
+        let counts = accounts.counts(of: name)
+        let since = say.date(clock.time(of: account.id))
         let isLocal = account.remote == nil
-        let membership = isLocal ? [ActivityText.role(account.role, say), say("here since \(since)")] : []
-        let reason = account.standing == .suspended ? try await microblog.auditLog.suspensionReason(of: name) : ""
-        let records = try await microblog.auditLog.entries(about: name, for: user, limit: Self.shownRecords)
+        let membership = isLocal ? [account.role.label(say), say("here since \(since)")] : []
+        let reason = account.standing == .suspended ? try await auditLog.suspensionReason(of: name) : ""
+        let records = try await auditLog.entries(about: name, for: user, limit: Self.shownRecords)
         var view = AdminPersonView(
-            frame: await pages.frame(name.text, at: Self.moderationPath(of: name), viewer),
-            tabs: pages.adminPages.adminTabs(.people, viewer),
+            frame: await frames.frame(name.text, at: PagePath.moderation(of: name), viewer),
+            tabs: adminTabs.tabs(.people, viewer),
             token: viewer.formToken,
             problem: outcome.problem, name: account.displayName ?? name.text, user: name.text,
             face: Avatar.url(of: account, isLarge: true),
             profileURL: PagePath.person(name),
-            segment: Self.segment(name), isLocal: isLocal, isLimited: microblog.decisions.isLimited(name),
+            segment: PagePath.segment(name), isLocal: isLocal, isLimited: decisions.isLimited(name),
             about: (membership + [say("\(counts.posts) posts"), say("\(counts.followers) followers")]).joined(
                 separator: " · "),
             isSuspended: account.standing == .suspended, reason: reason.isEmpty ? nil : reason, isSelf: isSelf,
             canModerate: !isSelf && (account.role < user.role || isAdmin), canAdminister: !isSelf && isAdmin,
-            measures: measureForms(about: account, at: "/admin", say),
+            measures: measures.forms(about: account, at: "/admin", say),
             roles: Account.Role.allCases.map {
-                .init(value: $0.rawValue, label: ActivityText.role($0, say), isChosen: $0 == account.role)
+                .init(value: $0.rawValue, label: $0.label(say), isChosen: $0 == account.role)
             },
-            hasRecords: !records.isEmpty, records: records.map { ActivityLine($0, microblog.clock, say) },
-            pictures: StorageView.text(microblog.pictures.pictureUsage(of: name), say),
+            hasRecords: !records.isEmpty, records: records.map { ActivityLine($0, clock, say) },
+            pictures: StorageView.text(pictures.pictureUsage(of: name), say),
             logURL: isAdmin ? "\(AdminPage.log.rawValue)?person=\(PercentCoding.encode(name.text))" : nil)
         if view.canModerate, !isLocal || !account.isStranger {
-            view.decisions = try await views(of: microblog.decisions.decisions(about: name, for: .user(user)), viewer)
-            view.notes = try await microblog.decisions.notes(about: name, for: .user(user)).map {
+            view.decisions = try await decisionViews.views(of: decisions.decisions(about: name, for: .user(user)), viewer)
+            view.notes = try await decisions.notes(about: name, for: .user(user)).map {
                 .init(
                     id: $0.id.description, text: $0.text, author: $0.author.text,
-                    date: say.date(microblog.clock.time(of: $0.id)), canDelete: $0.canBeDeleted(by: user))
+                    date: say.date(clock.time(of: $0.id)), canDelete: $0.canBeDeleted(by: user))
             }
         }
-        return pages.page(view, template: "adminperson", status: outcome.status)
+        return .page(view, template: "adminperson", status: outcome.status)
+    }
+
+    private func addPictureDeletion(to routes: inout Routes) {
+        viewers.onPage(&routes, "/admin/people/:name/delete-pictures", needs: .moderator) { [self] context, viewer, _ in
+            let (say, account) = (viewer.say, try accounts.moderatedAccount(context))
+            var page = await frames.form(
+                say("Delete all pictures by \(account.name)?"), viewer,
+                action: "/admin/people/\(account.name)/delete-pictures", button: say("Delete all pictures"))
+            page.paragraphs = [
+                StorageView.text(pictures.pictureUsage(of: account.name), say),
+                say(
+                    "This also deletes the posts with these pictures. The pictures in the profile stay. This can’t be undone."
+                ),
+            ]
+            page.links = [.init(text: say("Cancel"), url: "/admin/people/\(account.name)")]
+            return .form(page)
+        }
+        routes.on(.post, "/admin/people/:name/delete-pictures") { [self] context in
+            try await perform(context) { user, _ in
+                let (name, say) = (AccountName(context.parameter("name")), context.language)
+                let (count, isAll) = try await moderation.deletePictures(of: name, by: user)
+                return FlashMessage(
+                    isAll
+                        ? say("All pictures by \(name) have been deleted.")
+                        : say(
+                            "\(count) posts have been deleted, and there are more. Delete all pictures again to continue."
+                        ))
+            }
+        }
+    }
+
+    private func addDecisions(to routes: inout Routes) {
+        for (path, kind) in Measures.kinds {
+            routes.on(.post, "/admin/users/:name/\(path)") { [self] context in
+                try await perform(context) { try await measures.decide(kind, context, $0, $1) }
+            }
+        }
+        for (path, kind) in Measures.lifts {
+            routes.on(.post, "/admin/users/:name/\(path)") { [self] context in
+                try await perform(context) { user, _ in try await measures.lift(kind, context, user) }
+            }
+        }
+        routes.on(.post, "/admin/users/:name/warnings/:id/withdraw") { [self] context in
+            try await perform(context) { user, _ in
+                try await decisions.withdraw(
+                    warning: context.recordID(), of: accounts.moderatedAccount(context).name, by: .user(user))
+                let say = context.language
+                return FlashMessage(say("The warning is withdrawn."))
+            }
+        }
+        routes.on(.post, "/admin/users/:name/notes") { [self] context in
+            try await perform(context) { user, form in
+                try await decisions.addNote(form["note"] ?? "", about: accounts.moderatedAccount(context).name, by: .user(user))
+                let say = context.language
+                return FlashMessage(say("The note is saved."))
+            }
+        }
+        routes.on(.post, "/admin/users/:name/notes/:id/delete") { [self] context in
+            try await perform(context) { user, _ in
+                try await decisions.deleteNote(context.recordID(), about: accounts.moderatedAccount(context).name, by: user)
+                let say = context.language
+                return FlashMessage(say("The note is deleted."))
+            }
+        }
     }
 }
 
@@ -200,4 +282,14 @@ struct AdminPersonView: FramedView {
     var pictures: String
     /// The page with the person's own actions, for admins.
     var logURL: String?
+}
+
+extension AccountService {
+    /// The person whom the address of a moderator's page names.
+    func moderatedAccount(_ context: RequestContext) throws(APIError) -> Account {
+        guard let account = account(named: AccountName(context.parameter("name"))) else {
+            throw APIError(.notFound, "not-found", "there is nobody of that name")
+        }
+        return account
+    }
 }

@@ -8,77 +8,105 @@ import TupleSpace
 import WebBasics
 
 /// The page with reports, and the actions that moderators take on them.
-extension ModerationPages {
-    func addModeration(to routes: inout Routes) {
-        pages.onPage(&routes, "/moderation", needs: .moderator) { context, viewer, user in
+final class ReportPages: Sendable {
+    private let accounts: AccountService
+    private let auditLog: AuditLog
+    private let clock: BlogClock
+    private let decisions: DecisionService
+    private let moderation: ModerationService
+    private let posts: PostService
+    private let site: SiteService
+    private let viewers: Viewers
+    private let forms: Forms
+    private let measures: Measures
+    private let moderationViews: ModerationViews
+
+    init(
+        accounts: AccountService, auditLog: AuditLog, clock: BlogClock, decisions: DecisionService,
+        moderation: ModerationService, posts: PostService, site: SiteService, viewers: Viewers, forms: Forms,
+        measures: Measures, moderationViews: ModerationViews
+    ) {
+        self.accounts = accounts
+        self.auditLog = auditLog
+        self.clock = clock
+        self.decisions = decisions
+        self.moderation = moderation
+        self.posts = posts
+        self.site = site
+        self.viewers = viewers
+        self.forms = forms
+        self.measures = measures
+        self.moderationViews = moderationViews
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, "/moderation", needs: .moderator) { [self] context, viewer, user in
             let after = try context.query(allowing: "after")["after"].flatMap(TupleID.init)
             return try await moderationPage(viewer, user, .none, after: after)
         }
-        routes.on(.post, "/moderation/reports/:id/resolve") { context in
+        routes.on(.post, "/moderation/reports/:id/resolve") { [self] context in
             let id = try Self.reportID(context)
             return try await moderate(context) { user, _ in
-                try await microblog.moderation.resolve(report: id, by: user)
-                let say = WebPages.language(context)
+                try await moderation.resolve(report: id, by: user)
+                let say = context.language
                 return FlashMessage(
                     say("Report resolved."), undo: .init(action: "/moderation/reports/\(id)/reopen"))
             }
         }
-        routes.on(.post, "/moderation/reports/:id/reopen") { context in
+        routes.on(.post, "/moderation/reports/:id/reopen") { [self] context in
             let id = try Self.reportID(context)
             return try await moderate(context) { user, _ in
-                try await microblog.moderation.reopen(report: id, by: user)
-                let say = WebPages.language(context)
+                try await moderation.reopen(report: id, by: user)
+                let say = context.language
                 return FlashMessage(say("Report reopened."))
             }
         }
         // The form carries the name, because some names cannot be part of an address.
-        routes.on(.post, "/moderation/resolve") { context in
+        routes.on(.post, "/moderation/resolve") { [self] context in
             try await moderate(context) { user, form in
-                let (name, say) = (AccountName(form["name"] ?? ""), WebPages.language(context))
-                try await microblog.moderation.resolveReports(about: name, by: user)
+                let (name, say) = (AccountName(form["name"] ?? ""), context.language)
+                try await moderation.resolveReports(about: name, by: user)
                 return FlashMessage(
                     say("All reports about \(name.text.prefix(64)) have been resolved."),
                     undo: .init(action: "/moderation/reopen", fields: [.init(name: "name", value: name.text)]))
             }
         }
-        routes.on(.post, "/moderation/reopen") { context in
+        routes.on(.post, "/moderation/reopen") { [self] context in
             try await moderate(context) { user, form in
-                try await microblog.moderation.reopenReports(about: AccountName(form["name"] ?? ""), by: user)
-                let say = WebPages.language(context)
+                try await moderation.reopenReports(about: AccountName(form["name"] ?? ""), by: user)
+                let say = context.language
                 return FlashMessage(say("Reports reopened."))
             }
         }
-        routes.on(.post, "/moderation/posts/:id/delete") { try await deleteReported($0) }
-        pages.onPage(&routes, ModerationTab.resolved.rawValue, needs: .moderator) { try await resolvedPage($0, $1, $2) }
+        routes.on(.post, "/moderation/posts/:id/delete") { [self] in try await deleteReported($0) }
+        viewers.onPage(&routes, ModerationTab.resolved.rawValue, needs: .moderator) { [self] in try await resolvedPage($0, $1, $2) }
         addDecisionsAboutReports(to: &routes)
-        addAppeals(to: &routes)
-        addApplicants(to: &routes)
     }
 
     /// Deletes a post from the page with reports, or from the menu of any post.
     private func deleteReported(_ context: RequestContext) async throws -> Response {
-        let (id, say) = (try WebPages.postID(context), WebPages.language(context))
+        let (id, say) = (try context.postID(), context.language)
         return try await moderate(context) { user, form in
-            try await microblog.posts.delete(
+            try await posts.delete(
                 id, canUndo: true, rules: CitedRule.numbers(form.all("rule_ids")), as: user)
-            return try await pages.undoNotice(say("The post is deleted."), of: id, form, as: user)
+            return try await posts.undoNotice(say("The post is deleted."), of: id, form, as: user)
         }
     }
 
     /// A decision about a reported person resolves the reports about them. Undo reopens the reports.
     private func addDecisionsAboutReports(to routes: inout Routes) {
-        for (path, kind) in Self.measures {
-            routes.on(.post, "/moderation/users/:name/\(path)") { context in
-                try await moderate(context) { try await decide(kind, context, $0, $1, isReported: true) }
+        for (path, kind) in Measures.kinds {
+            routes.on(.post, "/moderation/users/:name/\(path)") { [self] context in
+                try await moderate(context) { try await measures.decide(kind, context, $0, $1, isReported: true) }
             }
         }
-        for (path, kind) in Self.lifts {
-            routes.on(.post, "/moderation/users/:name/\(path)") { context in
+        for (path, kind) in Measures.lifts {
+            routes.on(.post, "/moderation/users/:name/\(path)") { [self] context in
                 try await moderate(context) { user, form in
-                    let notice = try await lift(kind, context, user)
+                    let notice = try await measures.lift(kind, context, user)
                     guard form.flag("reopen") else { return notice }
                     do {
-                        try await microblog.moderation.reopenReports(about: person(context).name, by: user)
+                        try await moderation.reopenReports(about: accounts.moderatedAccount(context).name, by: user)
                     } catch let problem as BlogError where problem.kind == .notFound {
                         // There were no reports, or it is too late to reopen them.
                     }
@@ -98,7 +126,7 @@ extension ModerationPages {
     private func moderate(
         _ context: RequestContext, _ body: (SignedInUser, Parameters) async throws -> FlashMessage
     ) async throws -> Response {
-        try await pages.reply(
+        try await forms.reply(
             to: context, needs: .moderator, showing: { try await moderationPage($0, $1, $2, after: nil) }, body)
     }
 
@@ -111,7 +139,7 @@ extension ModerationPages {
         _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome, after: TupleID?
     ) async throws -> Response {
         let say = viewer.say
-        let (found, next) = try await microblog.moderation.reports(for: user, after: after, limit: Self.shownReports)
+        let (found, next) = try await moderation.reports(for: user, after: after, limit: Self.shownReports)
         var names: [AccountName] = []
         for report in found where !names.contains(report.name) { names.append(report.name) }
         var people: [ModerationView.Person] = []
@@ -119,11 +147,11 @@ extension ModerationPages {
             let reports = found.filter { $0.name == name }
             people.append(try await person(name, reports, viewer, user))
         }
-        var view = await moderationView(.reports, viewer, user, outcome)
+        var view = await moderationViews.view(.reports, viewer, user, outcome)
         view.people = people
         view.nextURL = next.map { "/moderation?after=\($0)" }
         if people.isEmpty { view.emptyText = say("No open reports.") }
-        return pages.page(view, template: "moderation", status: outcome.status)
+        return .page(view, template: "moderation", status: outcome.status)
     }
 
     private static let shownResolvedReports = 20
@@ -134,18 +162,18 @@ extension ModerationPages {
     {
         let (query, say) = (try context.query(allowing: "before", "person"), viewer.say)
         let (before, name) = (query["before"].flatMap(TupleID.init) ?? .max, query["person"] ?? "")
-        let found = try await microblog.moderation.allReports(isResolved: true, for: user).filter {
+        let found = try await moderation.allReports(isResolved: true, for: user).filter {
             $0.id < before && (name.isEmpty || $0.name.text == name)
         }
         let shown = found.prefix(Self.shownResolvedReports)
-        var view = await moderationView(.resolved, viewer, user, .none)
+        var view = await moderationViews.view(.resolved, viewer, user, .none)
         for report in shown where !view.people.contains(where: { $0.user == report.name.text }) {
             let reports = shown.filter { $0.name == report.name }
             var person = try await person(report.name, reports, viewer, user)
             for (index, report) in reports.enumerated() {
-                let record = try await microblog.moderation.resolution(of: report)
+                let record = try await moderation.resolution(of: report)
                 person.reports[index].resolution =
-                    record.map { say("Resolved by \($0.who) on \(say.date(microblog.clock.time(of: $0.id)))") }
+                    record.map { say("Resolved by \($0.who) on \(say.date(clock.time(of: $0.id)))") }
                     ?? say("Resolved")
             }
             person.measures = []
@@ -158,40 +186,40 @@ extension ModerationPages {
         if found.count > shown.count, let last = shown.last {
             view.olderURL = "\(ModerationTab.resolved.rawValue)?before=\(last.id)&person=\(PercentCoding.encode(name))"
         }
-        return pages.page(view, template: "moderation")
+        return .page(view, template: "moderation")
     }
 
     private func person(
         _ name: AccountName, _ reports: [Report], _ viewer: Viewer, _ user: SignedInUser
     ) async throws -> ModerationView.Person {
-        let (say, account) = (viewer.say, microblog.accounts.account(named: name))
-        let records = try await microblog.auditLog.entries(about: name, limit: Limits.pageTuples)
+        let (say, account) = (viewer.say, accounts.account(named: name))
+        let records = try await auditLog.entries(about: name, limit: Limits.pageTuples)
         let canSuspend = account.map { $0.name != user.name && ($0.role < user.role || user.role == .admin) } ?? false
         let cited = reports.flatMap(\.rules)
-        let rules = account?.remote == nil ? ruleChoices(say, cited: cited) : []
-        let reported = try await microblog.moderation.reportedPosts(in: reports)
+        let rules = account?.remote == nil ? site.ruleChoices(say, cited: cited) : []
+        let reported = try await moderation.reportedPosts(in: reports)
         var deletable: [Choice] = []
         for (id, _, post) in reported.filter({ $0.change != .deleted }).map(\.status.original)
         where !deletable.contains(where: { $0.value == id.description }) {
             deletable.append(
                 Choice(value: id.description, label: say("Also delete for good: “\(post.excerpt(say).prefix(80))”")))
         }
-        var measures = account.map { measureForms(about: $0, at: "/moderation", cited: cited, say) } ?? []
-        for index in measures.indices where deletable.count <= Self.decidedPosts {
+        var measures = account.map { self.measures.forms(about: $0, at: "/moderation", cited: cited, say) } ?? []
+        for index in measures.indices where deletable.count <= Measures.decidedPosts {
             measures[index].deletable = deletable
         }
         return .init(
             name: account?.displayName ?? name.text.clipped(to: 64), user: name.text,
             face: Avatar.url(named: name, account),
-            url: account.map { Self.moderationPath(of: $0.name) }, segment: Self.segment(name),
-            history: Self.history(records, say), isLimited: microblog.decisions.isLimited(name),
+            url: account.map { PagePath.moderation(of: $0.name) }, segment: PagePath.segment(name),
+            history: Self.history(records, say), isLimited: decisions.isLimited(name),
             isSuspended: account?.standing == .suspended,
             canSuspend: canSuspend,
             measures: measures,
             hasRules: !rules.isEmpty, rules: rules,
             hasSeveral: reports.count > 1,
             reports: reports.map { report in
-                let time = microblog.clock.time(of: report.id)
+                let time = clock.time(of: report.id)
                 return .init(
                     id: report.id.description, category: Self.label(forCategory: report.category, say),
                     reporter: report.isByFormerUser
@@ -201,9 +229,9 @@ extension ModerationPages {
                     comment: report.comment.isEmpty ? nil : report.comment,
                     citations: report.rules.map { say("Rule: \($0.text)") },
                     iso: Timestamp.iso8601(time),
-                    relative: say.time(time, now: microblog.clock.now))
+                    relative: say.time(time, now: clock.now))
             },
-            posts: Self.posts(reported, microblog.clock, say))
+            posts: Self.posts(reported, clock, say))
     }
 
     private static func posts(
@@ -213,7 +241,7 @@ extension ModerationPages {
         return reported.map { reported in
             // Show the post as visitors see it: without buttons.
             var post = PostView(
-                reported.status, clock, back: "/moderation", viewer: Viewer(hasAccounts: true, say: say))
+                reported.status, clock, back: "/moderation", viewer: .visitor(say))
             let id = post.id
             // Several versions of a post may have been reported, and ids on a page are unique.
             if shown.contains(id) { post.id += "-\(shown.count)" }
@@ -229,7 +257,7 @@ extension ModerationPages {
         }
     }
 
-    static func label(forCategory category: String, _ say: Language) -> String {
+    private static func label(forCategory category: String, _ say: Language) -> String {
         switch category {
         case "spam": say("Spam")
         case "violation": say("It breaks the rules")

@@ -9,41 +9,70 @@ import TupleSpace
 import WebBasics
 
 /// The page where admins make backups, plan them, download them, and see what a restore undid.
-extension AdminPages {
+final class BackupPages: Sendable {
     private static let path = AdminPage.backups.rawValue
 
-    func addBackups(to routes: inout Routes) {
-        pages.onPage(&routes, Self.path, needs: .admin) { try await backupsPage($1, $2, .none) }
-        routes.on(.post, "\(Self.path)/make") { context in
-            try await pages.answer(context, needs: .admin, showing: backupsPage) { user, _ in
-                try await microblog.backups.begin(by: user)
-                let say = WebPages.language(context)
+    private let backups: BackupService
+    private let clock: BlogClock
+    private let posts: PostService
+    private let restoring: RestoreService
+    private let sessions: SessionService
+    private let site: SiteService
+    private let cluster: any ClusterView
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let adminTabs: AdminTabs
+
+    init(
+        backups: BackupService, clock: BlogClock, posts: PostService, restoring: RestoreService,
+        sessions: SessionService, site: SiteService, cluster: any ClusterView, viewers: Viewers, frames: Frames,
+        forms: Forms, adminTabs: AdminTabs
+    ) {
+        self.backups = backups
+        self.clock = clock
+        self.posts = posts
+        self.restoring = restoring
+        self.sessions = sessions
+        self.site = site
+        self.cluster = cluster
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.adminTabs = adminTabs
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, Self.path, needs: .admin) { [self] in try await backupsPage($1, $2, .none) }
+        routes.on(.post, "\(Self.path)/make") { [self] context in
+            try await forms.answer(context, needs: .admin, showing: backupsPage) { user, _ in
+                try await backups.begin(by: user)
+                let say = context.language
                 return say("A backup is being made.")
             }
         }
-        routes.on(.post, "\(Self.path)/plan") { context in
-            try await pages.answer(context, needs: .admin, showing: backupsPage) { user, form in
+        routes.on(.post, "\(Self.path)/plan") { [self] context in
+            try await forms.answer(context, needs: .admin, showing: backupsPage) { user, form in
                 let plan = BackupPlan(isNightly: form["nightly"] == "yes", kept: Int(form["kept"] ?? "") ?? 0)
-                try await microblog.backups.set(plan, by: user)
-                let say = WebPages.language(context)
+                try await backups.set(plan, by: user)
+                let say = context.language
                 return say("Saved")
             }
         }
         addDownload(to: &routes)
         addUndoneActions(to: &routes)
-        addRestore(to: &routes)
     }
 
     private func backupsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
-        let (say, service) = (viewer.say, microblog.backups)
+        let (say, service) = (viewer.say, backups)
         let (backup, plan) = (try await service.last(), try await service.plan())
-        let age = BackupAge(backup, plan, now: microblog.clock.now)
+        let age = BackupAge(backup, plan, now: clock.now)
         var view = BackupsView(
-            frame: await pages.frame(say("Backups"), at: Self.path, viewer), tabs: adminTabs(.backups, viewer),
+            frame: await frames.frame(say("Backups"), at: Self.path, viewer), tabs: adminTabs.tabs(.backups, viewer),
             token: viewer.formToken, problem: outcome.problem, age: age.label(say), isOld: age.isOld, backup: backup,
-            failure: try await microblog.site.backupProblem()?.text, isWorking: service.isWorking,
-            risk: Self.risk(await pages.cluster.snapshot(), say))
-        view.isLost = try await microblog.site.lostBackup() != nil
+            failure: try await site.backupProblem()?.text, isWorking: service.isWorking,
+            risk: Self.risk(await cluster.snapshot(), say))
+        view.isLost = try await site.lostBackup() != nil
         view.isUnchecked = backup.map { $0.keeper?.canCheck != true } ?? false
         if let store = service.store {
             let damaged = service.damaged
@@ -53,21 +82,21 @@ extension AdminPages {
                 minimumKept: BackupPlan.retentionRange.lowerBound, maximumKept: BackupPlan.retentionRange.upperBound)
             do {
                 view.backups = try await service.saved().reversed().map {
-                    .init($0, damage: damaged[$0.name], microblog.clock.now, say)
+                    .init($0, damage: damaged[$0.name], clock.now, say)
                 }
                 view.store?.isOnDataDisk = await store.isOnDataDisk
             } catch { view.failure = "\(error)" }
             view.hasBackups = !view.backups.isEmpty
         }
-        let actions = try await microblog.restoring.undoneActions()
-        view.awaitsAdmin = try await microblog.restoring.stage() == .awaitsAdmin
+        let actions = try await restoring.undoneActions()
+        view.awaitsAdmin = try await restoring.stage() == .awaitsAdmin
         view.refused = actions.filter { $0.kind == .refusedRecord }.map { BackupsView.Undone($0, say).text }
         view.hasUndone = !actions.isEmpty
-        if view.hasUndone { view.hasWithheld = try await microblog.posts.hasWithheld() }
+        if view.hasUndone { view.hasWithheld = try await posts.hasWithheld() }
         view.undone = actions.prefix(Self.shownActions).map { .init($0, say) }
         let rest = actions.count - view.undone.count
         view.moreUndone = rest > 0 ? say("and \(rest) more") : nil
-        var response = pages.page(view, template: "backups", status: outcome.status)
+        var response = Response.page(view, template: "backups", status: outcome.status)
         // Without JavaScript, the page must ask again by itself.
         if view.isWorking, response.status == .ok { response.headers[.refresh] = "3" }
         return response
@@ -92,25 +121,25 @@ extension AdminPages {
 
     /// A backup has everything, private posts too. So a borrowed browser must not be enough to get one.
     private func addDownload(to routes: inout Routes) {
-        pages.onPage(&routes, "\(Self.path)/download/:name", needs: .admin) { context, viewer, _ in
-            pages.show(await downloadForm(context, viewer))
+        viewers.onPage(&routes, "\(Self.path)/download/:name", needs: .admin) { [self] context, viewer, _ in
+            Response.form(await downloadForm(context, viewer))
         }
-        routes.on(.post, "\(Self.path)/download/:name") { context in
-            let (fields, viewer, user) = try await pages.submitted(context, needs: .admin)
+        routes.on(.post, "\(Self.path)/download/:name") { [self] context in
+            let (fields, viewer, user) = try await forms.submitted(context, needs: .admin)
             let name = context.parameter("name")
             do {
-                try await pages.asked(user, context) {
-                    try await microblog.sessions.confirm(
+                try await forms.checkingPassword(user, context) {
+                    try await sessions.confirm(
                         "backup download", about: name, by: user, password: fields["password"] ?? "")
                 }
-                return Self.download(try await microblog.backups.archive(name), name)
-            } catch { return try pages.again(await downloadForm(context, viewer), error) }
+                return Self.download(try await backups.archive(name), name)
+            } catch { return try .refused(await downloadForm(context, viewer), error) }
         }
     }
 
     private func downloadForm(_ context: RequestContext, _ viewer: Viewer) async -> FormPage {
         let (say, name) = (viewer.say, context.parameter("name"))
-        var form = await pages.form(
+        var form = await frames.form(
             say("Download a backup"), viewer, action: "\(Self.path)/download/\(PercentCoding.encode(name))",
             button: say("Download"),
             fields: [
@@ -143,117 +172,32 @@ extension AdminPages {
     private static let shownActions = 100
 
     private func addUndoneActions(to routes: inout Routes) {
-        routes.on(.post, "\(Self.path)/reopen") { context in
-            try await pages.answer(context, needs: .admin, showing: backupsPage) { user, _ in
-                try await microblog.restoring.reopen(by: .user(user))
-                let say = WebPages.language(context)
+        routes.on(.post, "\(Self.path)/reopen") { [self] context in
+            try await forms.answer(context, needs: .admin, showing: backupsPage) { user, _ in
+                try await restoring.reopen(by: .user(user))
+                let say = context.language
                 return say("Done.")
             }
         }
-        routes.on(.post, "\(Self.path)/undone/:id") { context in
-            try await pages.answer(context, needs: .admin, showing: backupsPage) { user, _ in
-                let say = WebPages.language(context)
+        routes.on(.post, "\(Self.path)/undone/:id") { [self] context in
+            try await forms.answer(context, needs: .admin, showing: backupsPage) { user, _ in
+                let say = context.language
                 switch context.parameter("id") {
-                case "all": try await microblog.restoring.doAllAgain(by: user)
+                case "all": try await restoring.doAllAgain(by: user)
                 case "dismiss":
-                    try await microblog.restoring.dismissActions(by: user)
+                    try await restoring.dismissActions(by: user)
                     return say("Everything stays as it is.")
-                case let id: try await microblog.restoring.doAgain(TupleID(id) ?? .zero, by: user)
+                case let id: try await restoring.doAgain(TupleID(id) ?? .zero, by: user)
                 }
                 return say("Done.")
             }
         }
-    }
-
-    // MARK: - Restoring
-
-    /// Lets the admin of a new server restore a backup instead of making the first account.
-    private func addRestore(to routes: inout Routes) {
-        routes.on(.get, "/setup/restore") { context in
-            let (query, viewer) = (try context.query(allowing: "secret"), try await pages.viewer(context))
-            if let waiting = await restoring(viewer) { return waiting }
-            if viewer.hasAccounts { return .redirect("/login") }
-            return try await restoreForm(context, viewer, secret: query["secret"] ?? "") {}
-        }
-        routes.on(.post, "/setup/restore") { context in
-            let fields = try await Parameters.read(context)
-            let viewer = try await pages.viewer(context, sending: fields)
-            return try await restoreForm(context, viewer, secret: fields["secret"] ?? "") {
-                if let name = fields["backup"] { try await microblog.backups.beginRestore(of: name) }
-            }
-        }
-    }
-
-    /// Shows the list of backups only to somebody who has the secret.
-    /// - Parameter body: what to do with the secret. If it begins a restore, the response leads to the page that waits
-    ///   for it.
-    private func restoreForm(
-        _ context: RequestContext, _ viewer: Viewer, secret: String, _ body: @Sendable () async throws -> Void
-    ) async throws -> Response {
-        let say = viewer.say
-        var form = await pages.form(
-            say("Restore a backup"), viewer, action: "/setup/restore", button: say("Restore"),
-            fields: [
-                .init(
-                    name: "secret", label: say("Secret"), value: secret,
-                    hint: say("You can find it in this server’s log."))
-            ])
-        form.links = [
-            .init(text: say("Create the admin account"), url: "/setup?secret=\(PercentCoding.encode(secret))")
-        ]
-        if case .failed(let text) = microblog.backups.restoreState { form.problem = text }
-        guard !secret.isEmpty else { return pages.show(form) }
-        do {
-            try await pages.passwords.check(.founder, context) {
-                guard await pages.signInPages.isSetupSecret(secret) else {
-                    throw BlogError(.notAllowed, "This is not the secret. You can find it in this server’s log.")
-                }
-            }
-            let backups = try await microblog.backups.saved()
-            form.paragraphs = [
-                backups.isEmpty
-                    ? say("There is no backup in \(microblog.backups.store?.place ?? "")")
-                    : say(
-                        "Everything will be as it was when the backup was made, and people stay signed in. What is on this server now will be lost."
-                    )
-            ]
-            if backups.isEmpty {
-                form.button = nil
-            } else {
-                var field = FormPage.Field(name: "backup", label: say("Backup"))
-                field.choices = backups.reversed().map { .init(value: $0.name, label: $0.name) }
-                form.fields.append(field)
-            }
-            try await body()
-            guard [.working, .restarting].contains(microblog.backups.restoreState) else { return pages.show(form) }
-            return .redirect("/setup/restore")
-        } catch { return try pages.again(form, error) }
-    }
-
-    /// The page that waits for the end of a restore; nil if there is none.
-    private func restoring(_ viewer: Viewer) async -> Response? {
-        let say = viewer.say
-        let next: String
-        switch microblog.backups.restoreState {
-        case .none, .failed: return nil
-        case .working: next = "3"
-        // By then, the server has started again.
-        case .restarting: next = "12; url=/login"
-        }
-        var form = await pages.form(say("The backup is being restored"), viewer, action: "/setup/restore", button: nil)
-        form.paragraphs = [
-            say("This page will continue by itself. A large site takes a few minutes."),
-            say("If the site federates, federation is paused afterwards. Resume it on the page /admin/federation."),
-        ]
-        var response = pages.show(form)
-        response.headers[.refresh] = next
-        return response
     }
 }
 
 extension HTTPField.Name {
     /// Makes browsers load a page again after some seconds. The name is valid, so this cannot fail.
-    fileprivate static let refresh = HTTPField.Name("Refresh")!
+    static let refresh = HTTPField.Name("Refresh")!
 }
 
 extension BackupAge {
@@ -315,7 +259,7 @@ struct BackupsView: FramedView {
                 case .suspension: say("\(name) was suspended")
                 case .role:
                     say(
-                        "The role of \(name) had changed: \(ActivityText.role(Account.Role(rawValue: action.detail) ?? .user, say))"
+                        "The role of \(name) had changed: \((Account.Role(rawValue: action.detail) ?? .user).label(say))"
                     )
                 case .password: say("The password of \(name) had changed")
                 case .signOut:

@@ -7,23 +7,37 @@ import SMTP
 import WebBasics
 
 /// The page where admins set the mail server, test it, and see the mails that were not sent.
-extension AdminPages {
-    func addMail(to routes: inout Routes) {
-        let (path, mail) = (AdminPage.mail.rawValue, microblog.mail)
-        pages.onPage(&routes, path, needs: .admin) { try await mailServerPage($1, $2, .none) }
-        onMailServerForm(&routes, path) { admin, form, say in
+final class MailServerPages: Sendable {
+    private let mail: MailService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let adminTabs: AdminTabs
+
+    init(mail: MailService, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs) {
+        self.mail = mail
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.adminTabs = adminTabs
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        let path = AdminPage.mail.rawValue
+        viewers.onPage(&routes, path, needs: .admin) { [self] in try await mailServerPage($1, $2, .none) }
+        onMailServerForm(&routes, path) { [self] admin, form, say in
             try await mail.set(Self.mailSettings(form), by: admin)
             return say("Saved. Now send a test mail.")
         }
-        onMailServerForm(&routes, "\(path)/test") { admin, form, say in
+        onMailServerForm(&routes, "\(path)/test") { [self] admin, form, say in
             try await mail.sendTest(to: form["address"] ?? "", in: say, by: admin)
             return say("The mail server has accepted the test mail.")
         }
-        onMailServerForm(&routes, "\(path)/clear") { admin, _, say in
+        onMailServerForm(&routes, "\(path)/clear") { [self] admin, _, say in
             try await mail.clearFailures(by: admin)
             return say("Saved")
         }
-        onMailServerForm(&routes, "\(path)/off") { admin, _, say in
+        onMailServerForm(&routes, "\(path)/off") { [self] admin, _, say in
             try await mail.turnOff(by: admin)
             return say("This site sends no e-mail.")
         }
@@ -33,9 +47,9 @@ extension AdminPages {
         _ routes: inout Routes, _ path: String,
         _ body: @escaping @Sendable (Administrator, Parameters, Language) async throws -> String
     ) {
-        routes.on(.post, path) { context in
-            try await pages.answer(context, needs: .admin, showing: mailServerPage) {
-                try await body(.user($0), $1, WebPages.language(context))
+        routes.on(.post, path) { [self] context in
+            try await forms.answer(context, needs: .admin, showing: mailServerPage) {
+                try await body(.user($0), $1, context.language)
             }
         }
     }
@@ -53,17 +67,9 @@ extension AdminPages {
         return settings
     }
 
-    /// The warning on the admins' first page, if mails have failed.
-    func mailWarnings(_ say: Language) async throws -> [OverviewView.Line] {
-        let overview = try await microblog.mail.overview()
-        let count = (overview.waiting + overview.failed).count { $0.problem != nil }
-        return count == 0
-            ? [] : [.init(AdminPage.mail.rawValue, say("Unsent mails"), say.number(count), isWarning: true)]
-    }
-
     private func mailServerPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response
     {
-        let (say, overview) = (viewer.say, try await microblog.mail.overview())
+        let (say, overview) = (viewer.say, try await mail.overview())
         let server = overview.settings?.server ?? SMTPServer()
         let securities: [(SMTPServer.Security, String)] = [
             (.startTLS, "STARTTLS"), (.implicitTLS, "TLS"), (.unencrypted, say("No encryption")),
@@ -78,14 +84,14 @@ extension AdminPages {
             overview.failed.map { row($0, say("Given up")) }
             + overview.waiting.prefix(BlogLimits.failedMails).map { row($0, say("In the queue")) }
         let view = MailServerView(
-            frame: await pages.frame(say("E-mail"), at: AdminPage.mail.rawValue, viewer),
-            tabs: adminTabs(.mail, viewer),
+            frame: await frames.frame(say("E-mail"), at: AdminPage.mail.rawValue, viewer),
+            tabs: adminTabs.tabs(.mail, viewer),
             token: viewer.formToken, problem: outcome.problem, isOn: overview.settings != nil, host: server.host,
             port: server.port == server.security.defaultPort ? "" : String(server.port),
             securities: securities.map { Choice(value: $0.0.rawValue, label: $0.1, isChosen: $0.0 == server.security) },
             login: server.user, hasPassword: !server.user.isEmpty, sender: overview.settings?.sender ?? "",
             authority: server.authority, mails: rows, hasMails: !rows.isEmpty, hasFailures: !overview.failed.isEmpty)
-        return pages.page(view, template: "mailserver", status: outcome.status)
+        return .page(view, template: "mailserver", status: outcome.status)
     }
 }
 

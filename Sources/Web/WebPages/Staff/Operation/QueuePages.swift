@@ -6,26 +6,46 @@ import Microblog
 import Queues
 import TupleSpace
 
-/// The work queues of programs: jobs that wait, run, come later or have failed. Admins see and change only what their own rights allow.
-extension AdminPages {
+/// The work queues of programs: jobs that wait, run, come later or have failed. Admins see and change only what their
+/// own rights allow.
+final class QueuePages: Sendable {
     private static let shownJobs = 50
 
-    func addQueues(to routes: inout Routes) {
+    private let clock: BlogClock
+    private let store: any SharedTupleStore
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let adminTabs: AdminTabs
+
+    init(
+        clock: BlogClock, store: any SharedTupleStore, viewers: Viewers, frames: Frames, forms: Forms,
+        adminTabs: AdminTabs
+    ) {
+        self.clock = clock
+        self.store = store
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.adminTabs = adminTabs
+    }
+
+    func addRoutes(to routes: inout Routes) {
         let path = AdminPage.queues.rawValue
-        pages.onPage(&routes, path, needs: .admin) { try await queuesPage(nil, $1, $2, .none) }
-        pages.onPage(&routes, "\(path)/:queue", needs: .admin) { context, viewer, user in
+        viewers.onPage(&routes, path, needs: .admin) { [self] in try await queuesPage(nil, $1, $2, .none) }
+        viewers.onPage(&routes, "\(path)/:queue", needs: .admin) { [self] context, viewer, user in
             try await queuesPage(context.parameter("queue"), viewer, user, .none)
         }
         func on(
             _ pattern: String,
             _ change: @escaping @Sendable (QueueActions, TupleID, Language) async throws -> String?
         ) {
-            routes.on(.post, "\(path)/:queue/\(pattern)") { context in
+            routes.on(.post, "\(path)/:queue/\(pattern)") { [self] context in
                 let queue = context.parameter("queue")
-                return try await pages.answer(
+                return try await forms.answer(
                     context, needs: .admin, showing: { try await queuesPage(queue, $0, $1, $2) }
                 ) { user, _ in
-                    let say = WebPages.language(context)
+                    let say = context.language
                     let id = pattern.hasPrefix(":id") ? UInt64(context.parameter("id")) ?? 0 : 0
                     do {
                         if let told = try await change(await actions(queue, user), TupleID(id), say) { return told }
@@ -70,14 +90,14 @@ extension AdminPages {
 
     /// Acts in the admin's own name, or else with the role `admin`, to which a queue of programs is open.
     private func actions(_ queue: String, _ user: SignedInUser) async -> QueueActions {
-        let admin = microblog.store.acting(as: .operator)
-        let own = microblog.store.acting(as: .user(user.name.text))
+        let admin = store.acting(as: .operator)
+        let own = store.acting(as: .user(user.name.text))
         let mayRead = (try? await own.count(Template([.any]), in: QueueSpaces(queue).jobs, consistency: .local)) != nil
         return QueueActions(queue, of: mayRead ? own : admin, reservations: admin)
     }
 
     private func isOpenToMembers(_ queue: String) async throws(Failure) -> Bool {
-        try await QueueActions(queue, of: microblog.store.acting(as: .operator)).isOpenToMembers()
+        try await QueueActions(queue, of: store.acting(as: .operator)).isOpenToMembers()
     }
 
     private func queuesPage(
@@ -86,19 +106,19 @@ extension AdminPages {
         let say = viewer.say
         let path = queue.flatMap(PagePath.component).map { "\(AdminPage.queues.rawValue)/\($0)" }
         var view = QueuesView(
-            frame: await pages.frame(queue ?? say("Queues"), at: path ?? AdminPage.queues.rawValue, viewer),
-            tabs: adminTabs(.queues, viewer), token: viewer.formToken, problem: outcome.problem)
+            frame: await frames.frame(queue ?? say("Queues"), at: path ?? AdminPage.queues.rawValue, viewer),
+            tabs: adminTabs.tabs(.queues, viewer), token: viewer.formToken, problem: outcome.problem)
         if let queue {
             view.queue = try await jobs(queue, path ?? "", user, say)
         } else {
-            for name in try await QueueActions.names(in: microblog.store.acting(as: .operator)) {
+            for name in try await QueueActions.names(in: store.acting(as: .operator)) {
                 // Leave out queues that the admin may not read.
                 guard let overview = try? await actions(name, user).overview() else { continue }
                 view.queues.append(QueuesView.Row(overview, isOpen: try await isOpenToMembers(name), say))
             }
             view.hasQueues = !view.queues.isEmpty
         }
-        return pages.page(view, template: "queues", status: outcome.status)
+        return .page(view, template: "queues", status: outcome.status)
     }
 
     private func jobs(
@@ -121,7 +141,7 @@ extension AdminPages {
         let finished = try await actions.finished(limit: Self.shownJobs).map { job in
             QueuesView.Job(
                 id: job.id, text: job.result.clipped(to: 500),
-                state: say.time(microblog.clock.time(of: job.record), now: microblog.clock.now))
+                state: say.time(clock.time(of: job.record), now: clock.now))
         }
         let workers = try await actions.workers()
         let isOpen = try await isOpenToMembers(queue)

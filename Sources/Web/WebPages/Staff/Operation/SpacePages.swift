@@ -1,26 +1,47 @@
-import HTTPServer
-import MicroblogHTTP
+import ClusterStatus
 import HTTPMessages
+import HTTPServer
 import Localization
 import Microblog
+import MicroblogHTTP
 import TupleAPI
 import TupleJSON
 import TupleSpace
 import WebBasics
 
-/// Shows the tuplespace to admins: all spaces, and the tuples that an admin's own rights allow them to read. Passwords and sessions stay hidden.
-extension WebPages {
-    func addSpaces(to routes: inout Routes) {
-        onPage(&routes, "/spaces", needs: .admin) { try await spaces(nil, "", $1, $2) }
-        onPage(&routes, "/spaces/:space", needs: .admin) { context, viewer, user in
+/// Shows the tuplespace to admins: all spaces, and the tuples that an admin's own rights allow them to read. Passwords
+/// and sessions stay hidden.
+final class SpacePages: Sendable {
+    private let sessions: SessionService
+    private let store: any SharedTupleStore
+    private let cluster: any ClusterView
+    private let tuples: TupleRoutes
+    private let viewers: Viewers
+    private let frames: Frames
+
+    init(
+        sessions: SessionService, store: any SharedTupleStore, cluster: any ClusterView, tuples: TupleRoutes,
+        viewers: Viewers, frames: Frames
+    ) {
+        self.sessions = sessions
+        self.store = store
+        self.cluster = cluster
+        self.tuples = tuples
+        self.viewers = viewers
+        self.frames = frames
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, "/spaces", needs: .admin) { [self] in try await spaces(nil, "", $1, $2) }
+        viewers.onPage(&routes, "/spaces/:space", needs: .admin) { [self] context, viewer, user in
             let template = try context.query(allowing: "template")["template"] ?? ""
             return try await spaces(context.parameter("space"), template, viewer, user)
         }
         // `/v1` accepts no cookies, so that pages of other sites cannot use it. This route accepts them, because it only reads.
-        onPage(&routes, "/spaces/:space/events", needs: .admin, by: .shared) { context, _, user in
+        viewers.onPage(&routes, "/spaces/:space/events", needs: .admin, by: .shared) { [self] context, _, user in
             var tuples = tuples
-            tuples.store = microblog.store.acting(as: .user(user.name.text))
-            return try await tuples.events(context, forPage: true) { await microblog.sessions.isSignedIn(user) }
+            tuples.store = store.acting(as: .user(user.name.text))
+            return try await tuples.events(context, forPage: true) { await self.sessions.isSignedIn(user) }
         }
     }
 
@@ -31,7 +52,7 @@ extension WebPages {
     private func spaces(
         _ space: String?, _ text: String, _ viewer: Viewer, _ user: SignedInUser
     ) async throws -> Response {
-        let everything = microblog.store.acting(as: .operator)
+        let everything = store.acting(as: .operator)
         let (reply, position) = try await everything.ask(
             .spaces(after: nil, limit: Limits.pageTuples), consistency: .local)
         guard case .spaces(let spaces, _) = reply else {
@@ -39,12 +60,12 @@ extension WebPages {
         }
         let title = space.map { "Space “\($0.prefix(64))”" } ?? "Tuplespace"
         var view = SpacesView(
-            frame: await frame(title, at: "/spaces", viewer),
+            frame: await frames.frame(title, at: "/spaces", viewer),
             heading: title,
             spaces: spaces.map {
                 .init(name: $0.name, url: Self.path(ofSpace: $0.name), count: Figures.count(UInt64($0.tuples)))
             }, template: text)
-        guard let space else { return page(view, template: "spaces") }
+        guard let space else { return .page(view, template: "spaces") }
         view.space = space
         view.events = Self.path(ofSpace: space).map {
             "\($0)/events?from=\(position)" + (text.isEmpty ? "" : "&template=\(PercentCoding.encode(text))")
@@ -61,7 +82,7 @@ extension WebPages {
         view.isAwaited = !view.waiting.isEmpty
         do {
             let template = text.isEmpty ? nil : try TemplateJSON.template(JSONParser.parse(Array(text.utf8)))
-            let own = microblog.store.acting(as: .user(user.name.text))
+            let own = store.acting(as: .user(user.name.text))
             // Without a template, show tuples with 1 to 8 fields.
             var found: [StoredTuple] = []
             for template in template.map({ [$0] }) ?? (1...8).map({ Template(Array(repeating: .any, count: $0)) }) {
@@ -79,7 +100,7 @@ extension WebPages {
         } catch let error as InvalidJSONValue {
             view.problem = "This is not a template: \(error)."
         }
-        return page(view, template: "spaces", status: view.problem == nil ? .ok : .unprocessableContent)
+        return .page(view, template: "spaces", status: view.problem == nil ? .ok : .unprocessableContent)
     }
 
     /// Whether the user may read every tuple of the space, whatever its content.

@@ -1,20 +1,38 @@
 import ClusterStatus
 import HTTPServer
-import HTTPMessages
 import Localization
 import Microblog
 
 /// The page that shows the free space, and the people who use the most.
-extension AdminPages {
+final class StoragePages: Sendable {
     /// The page lists only the people who use the most.
     private static let shownPeople = 100
 
-    func addStorage(to routes: inout Routes) {
-        pages.onPage(&routes, AdminPage.storage.rawValue, needs: .admin) { _, viewer, _ in
+    private let pictures: PictureService
+    private let site: SiteService
+    private let cluster: any ClusterView
+    private let viewers: Viewers
+    private let frames: Frames
+    private let adminTabs: AdminTabs
+
+    init(
+        pictures: PictureService, site: SiteService, cluster: any ClusterView, viewers: Viewers, frames: Frames,
+        adminTabs: AdminTabs
+    ) {
+        self.pictures = pictures
+        self.site = site
+        self.cluster = cluster
+        self.viewers = viewers
+        self.frames = frames
+        self.adminTabs = adminTabs
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, AdminPage.storage.rawValue, needs: .admin) { [self] _, viewer, _ in
             let say = viewer.say
-            let room = StorageRoom(microblog.pictures.pictureRoom, await pages.cluster.snapshot(), say)
-            let pictures = microblog.pictures.pictureUsage()
-            let tuples = try await microblog.site.tupleUsage()
+            let room = StorageRoom(self.pictures.pictureRoom, await cluster.snapshot(), say)
+            let pictures = self.pictures.pictureUsage()
+            let tuples = try await site.tupleUsage()
             let others = tuples.filter { name, _ in !pictures.contains { $0.name == name } }.map {
                 (name: $0.key, usage: PictureUsage())
             }
@@ -27,41 +45,12 @@ extension AdminPages {
                 return StorageView.Person(user: name.text, cells: [StorageView.text(usage, say), memory])
             }
             let view = StorageView(
-                frame: await pages.frame(say("Storage"), at: AdminPage.storage.rawValue, viewer),
-                tabs: adminTabs(.storage, viewer), room: room.text, isFull: room.isLow,
+                frame: await frames.frame(say("Storage"), at: AdminPage.storage.rawValue, viewer),
+                tabs: adminTabs.tabs(.storage, viewer), room: room.text, isFull: room.isLow,
                 columns: [say("Pictures"), say("Tuples")],
-                previews: StorageView.text(microblog.pictures.previewUsage, say),
+                previews: StorageView.text(self.pictures.previewUsage, say),
                 hasPeople: !people.isEmpty, people: people)
-            return pages.page(view, template: "storage")
-        }
-    }
-
-    func addPictureDeletion(to routes: inout Routes) {
-        pages.onPage(&routes, "/admin/people/:name/delete-pictures", needs: .moderator) { context, viewer, _ in
-            let (say, account) = (viewer.say, try pages.moderationPages.person(context))
-            var page = await pages.form(
-                say("Delete all pictures by \(account.name)?"), viewer,
-                action: "/admin/people/\(account.name)/delete-pictures", button: say("Delete all pictures"))
-            page.paragraphs = [
-                StorageView.text(microblog.pictures.pictureUsage(of: account.name), say),
-                say(
-                    "This also deletes the posts with these pictures. The pictures in the profile stay. This can’t be undone."
-                ),
-            ]
-            page.links = [.init(text: say("Cancel"), url: "/admin/people/\(account.name)")]
-            return pages.show(page)
-        }
-        routes.on(.post, "/admin/people/:name/delete-pictures") { context in
-            try await pages.moderationPages.lookAfter(context) { user, _ in
-                let (name, say) = (AccountName(context.parameter("name")), WebPages.language(context))
-                let (count, isAll) = try await microblog.moderation.deletePictures(of: name, by: user)
-                return FlashMessage(
-                    isAll
-                        ? say("All pictures by \(name) have been deleted.")
-                        : say(
-                            "\(count) posts have been deleted, and there are more. Delete all pictures again to continue."
-                        ))
-            }
+            return .page(view, template: "storage")
         }
     }
 }

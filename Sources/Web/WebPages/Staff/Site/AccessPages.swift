@@ -5,17 +5,31 @@ import Microblog
 import MicroblogHTTP
 
 /// The page where admins choose how much visitors see.
-extension AdminPages {
-    func addAccess(to routes: inout Routes) {
+final class AccessPages: Sendable {
+    private let access: AccessService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let adminTabs: AdminTabs
+
+    init(access: AccessService, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs) {
+        self.access = access
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.adminTabs = adminTabs
+    }
+
+    func addRoutes(to routes: inout Routes) {
         let path = AdminPage.access.rawValue
-        pages.onPage(&routes, path, needs: .admin) { await accessPage($1, $2, .none) }
-        routes.on(.post, path) { context in
-            try await pages.answer(context, needs: .admin, showing: accessPage) { user, form in
+        viewers.onPage(&routes, path, needs: .admin) { [self] in await accessPage($1, $2, .none) }
+        routes.on(.post, path) { [self] context in
+            try await forms.answer(context, needs: .admin, showing: accessPage) { user, form in
                 guard let access = SiteAccess(rawValue: form["access"] ?? "") else {
                     throw APIError.malformed("'access' is one of \(SiteAccess.allCases.map(\.rawValue))")
                 }
-                try await microblog.access.set(access, by: .user(user))
-                let say = WebPages.language(context)
+                try await self.access.set(access, by: .user(user))
+                let say = context.language
                 return say("Saved")
             }
         }
@@ -24,12 +38,12 @@ extension AdminPages {
     private func accessPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
         let say = viewer.say
         let view = AccessView(
-            frame: await pages.frame(say("Visitors"), at: AdminPage.access.rawValue, viewer),
-            tabs: adminTabs(.access, viewer), token: viewer.formToken, problem: outcome.problem,
+            frame: await frames.frame(say("Visitors"), at: AdminPage.access.rawValue, viewer),
+            tabs: adminTabs.tabs(.access, viewer), token: viewer.formToken, problem: outcome.problem,
             options: SiteAccess.allCases.map {
                 .init(value: $0.rawValue, label: $0.label(say), hint: $0.hint(say), isChosen: $0 == viewer.access)
             })
-        return pages.page(view, template: "access", status: outcome.status)
+        return .page(view, template: "access", status: outcome.status)
     }
 }
 

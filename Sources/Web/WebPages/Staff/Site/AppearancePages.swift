@@ -7,20 +7,43 @@ import MicroblogHTTP
 import TupleSpace
 
 /// The page where admins choose the site's colour and pictures.
-extension AdminPages {
-    func addAppearance(to routes: inout Routes) {
+final class AppearancePages: Sendable {
+    private let pictures: PictureService
+    private let site: SiteService
+    private let limits: RequestLimits
+    private let webSessions: WebSessions
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let adminTabs: AdminTabs
+
+    init(
+        pictures: PictureService, site: SiteService, limits: RequestLimits, webSessions: WebSessions, viewers: Viewers,
+        frames: Frames, forms: Forms, adminTabs: AdminTabs
+    ) {
+        self.pictures = pictures
+        self.site = site
+        self.limits = limits
+        self.webSessions = webSessions
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.adminTabs = adminTabs
+    }
+
+    func addRoutes(to routes: inout Routes) {
         let path = AdminPage.appearance.rawValue
-        pages.onPage(&routes, path, needs: .admin) { context, viewer, _ in
+        viewers.onPage(&routes, path, needs: .admin) { [self] context, viewer, _ in
             // The script asks for the samples of a colour that is not saved yet.
             let chosen = try Parameters(context.query)["accent"].map { try Colour(parsing: $0) }
             return await appearancePage(viewer, .none, trying: chosen)
         }
-        routes.on(.post, path) { context in
-            let (sender, say) = (try await pages.sessions.user(context), WebPages.language(context))
+        routes.on(.post, path) { [self] context in
+            let (sender, say) = (try await webSessions.user(context), context.language)
             let form = try await Parameters.read(
                 context, upTo: GatewayLimits.sentPicturesBytes,
-                uploadsTo: try sender.map { try microblog.pictures.uploads.request(by: $0.name) })
-            return try await pages.answer(
+                uploadsTo: try sender.map { try pictures.uploads.request(by: $0.name) })
+            return try await forms.answer(
                 context, form, needs: .admin, showing: { viewer, _, outcome in await appearancePage(viewer, outcome) }
             ) { user, form in
                 try await saveAppearance(form, by: user, say)
@@ -30,7 +53,7 @@ extension AdminPages {
     }
 
     private func saveAppearance(_ form: Parameters, by user: SignedInUser, _ say: Language) async throws {
-        let former = microblog.site.look.theme?.accent
+        let former = site.look.theme?.accent
         var accent = try form["accent"].map { try Colour(parsing: $0) } ?? former
         // A colour field always has a value, so the usual colour means no choice.
         if form.flag("remove-accent") || accent == Theme.defaultAccent { accent = nil }
@@ -40,36 +63,36 @@ extension AdminPages {
             guard let file = form.uploads[kind.rawValue], !file.isEmpty else { continue }
             do {
                 guard !file.isVideoOrSound else { throw BlogError(.videoOrSound) }
-                uploads[kind] = try await microblog.pictures.upload(file, for: kind.use, as: user, pages.limits).id
+                uploads[kind] = try await pictures.upload(file, for: kind.use, as: user, limits).id
             } catch let error as BlogError {
                 throw BlogError(error.kind, Phrase(verbatim: "\(kind.texts(say).label): \(say(error.phrase))"))
             }
         }
         for kind in SitePicture.Kind.allCases {
             if let upload = uploads[kind] {
-                try await microblog.pictures.setSitePicture(kind, to: upload, by: user)
+                try await pictures.setSitePicture(kind, to: upload, by: user)
             } else if form.flag("remove-\(kind.rawValue)") {
-                try await microblog.site.remove(kind, by: .user(user))
+                try await site.remove(kind, by: .user(user))
             }
         }
-        if accent != former { try await microblog.site.setAccent(accent, by: .user(user)) }
+        if accent != former { try await site.setAccent(accent, by: .user(user)) }
     }
 
     private func appearancePage(_ viewer: Viewer, _ outcome: FormOutcome, trying accent: Colour? = nil) async
         -> Response
     {
-        let (say, look) = (viewer.say, microblog.site.look)
+        let (say, look) = (viewer.say, site.look)
         let theme = accent.map { Theme(accent: $0) } ?? look.theme ?? Theme(accent: Theme.defaultAccent)
         let view = AppearanceView(
-            frame: await pages.frame(say("Appearance"), at: AdminPage.appearance.rawValue, viewer),
-            tabs: adminTabs(.appearance, viewer), token: viewer.formToken, problem: outcome.problem,
+            frame: await frames.frame(say("Appearance"), at: AdminPage.appearance.rawValue, viewer),
+            tabs: adminTabs.tabs(.appearance, viewer), token: viewer.formToken, problem: outcome.problem,
             accent: theme.accent.text,
             samples: [.init(say("Light"), theme.light), .init(say("Dark"), theme.dark)],
             pictures: SitePicture.Kind.allCases.map { kind in
                 let (label, hint) = kind.texts(say)
                 return .init(name: kind.rawValue, label: label, hint: hint, url: look.pictures[kind]?.smallPath)
             }, pictureTypes: viewer.pictureTypes)
-        return pages.page(view, template: "appearance", status: outcome.status)
+        return .page(view, template: "appearance", status: outcome.status)
     }
 }
 

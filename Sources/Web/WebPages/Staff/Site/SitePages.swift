@@ -5,22 +5,41 @@ import Localization
 import Microblog
 
 /// The page where admins describe the site.
-extension AdminPages {
-    func addSite(to routes: inout Routes) {
-        pages.onPage(&routes, "/admin/site", needs: .admin) { await sitePage($1, $2, .none) }
-        routes.on(.post, "/admin/site") { context in
+final class SitePages: Sendable {
+    private let previews: PreviewService
+    private let site: SiteService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let adminTabs: AdminTabs
+
+    init(
+        previews: PreviewService, site: SiteService, viewers: Viewers, frames: Frames, forms: Forms,
+        adminTabs: AdminTabs
+    ) {
+        self.previews = previews
+        self.site = site
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.adminTabs = adminTabs
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, "/admin/site", needs: .admin) { [self] in await sitePage($1, $2, .none) }
+        routes.on(.post, "/admin/site") { [self] context in
             // A character of the long texts can take nine bytes or more in a form.
             let form = try await Parameters.read(context, upTo: 4 * GatewayLimits.formBytes)
-            return try await pages.answer(context, form, needs: .admin, showing: sitePage) { user, form in
+            return try await forms.answer(context, form, needs: .admin, showing: sitePage) { user, form in
                 var site = Self.site(form)
-                site.postLength = form["length"].map { Int($0.trimmed) ?? 0 } ?? microblog.site.current.postLength
-                try await microblog.site.setSite(site, privacy: form["privacy"], by: user)
+                site.postLength = form["length"].map { Int($0.trimmed) ?? 0 } ?? self.site.current.postLength
+                try await self.site.setSite(site, privacy: form["privacy"], by: user)
                 // Forms of earlier versions have no such field.
-                let previews = form["previews"].map { $0 == "on" } ?? microblog.previews.isOn
-                if previews != microblog.previews.isOn { try await microblog.previews.turn(on: previews, by: user) }
-                let say = WebPages.language(context)
+                let previews = form["previews"].map { $0 == "on" } ?? self.previews.isOn
+                if previews != self.previews.isOn { try await self.previews.turn(on: previews, by: user) }
+                let say = context.language
                 let saved = say("Saved. Everybody can see it now.")
-                return microblog.site.current.isContactForVisitors ? saved : "\(saved) \(Self.contactAdvice(say))"
+                return self.site.current.isContactForVisitors ? saved : "\(saved) \(Self.contactAdvice(say))"
             }
         }
     }
@@ -42,20 +61,20 @@ extension AdminPages {
     }
 
     private func sitePage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
-        let site = microblog.site.current
+        let site = self.site.current
         let say = viewer.say
-        let isOn = microblog.previews.isOn
+        let isOn = previews.isOn
         let view = SiteView(
-            frame: await pages.frame(say("About this place"), at: "/admin/site", viewer),
-            tabs: adminTabs(.site, viewer),
-            token: viewer.formToken, problem: outcome.problem, site: site, privacy: microblog.site.privacy?.text ?? "",
+            frame: await frames.frame(say("About this place"), at: "/admin/site", viewer),
+            tabs: adminTabs.tabs(.site, viewer),
+            token: viewer.formToken, problem: outcome.problem, site: site, privacy: self.site.privacy?.text ?? "",
             rules: site.rules.joined(separator: "\n"),
             contactAdvice: site.isContactForVisitors ? nil : Self.contactAdvice(say),
             previews: [
                 Choice(value: "on", label: say("Show them"), isChosen: isOn),
                 Choice(value: "off", label: say("Do not show them"), isChosen: !isOn),
             ])
-        return pages.page(view, template: "site", status: outcome.status)
+        return .page(view, template: "site", status: outcome.status)
     }
 }
 

@@ -5,22 +5,36 @@ import Localization
 import Microblog
 
 /// Topics with limited access: who can read them, and who can post there.
-extension AdminPages {
+final class TopicPages: Sendable {
     private static let shownTopics = 100
 
-    func addAdminTopics(to routes: inout Routes) {
-        pages.onPage(&routes, AdminPage.topics.rawValue, needs: .admin) { try await topicsPage($1, $2, .none) }
-        routes.on(.post, AdminPage.topics.rawValue) { context in
-            try await pages.answer(context, needs: .admin, showing: topicsPage) { user, form in
+    private let site: SiteService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let adminTabs: AdminTabs
+
+    init(site: SiteService, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs) {
+        self.site = site
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.adminTabs = adminTabs
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, AdminPage.topics.rawValue, needs: .admin) { [self] in try await topicsPage($1, $2, .none) }
+        routes.on(.post, AdminPage.topics.rawValue) { [self] context in
+            try await forms.answer(context, needs: .admin, showing: topicsPage) { user, form in
                 let topic = form["topic"] ?? ""
                 var rights = TopicRights()
                 (rights.isRestricted, rights.posters) = TopicRightsForm.read(
                     form["posting"], form["posters"], shown: form["posters-shown"])
                 (rights.isPrivate, rights.readers) = TopicRightsForm.read(
                     form["reading"], form["readers"], shown: form["readers-shown"])
-                let name = try await microblog.site.setRights(rights, of: topic, by: user)
+                let name = try await site.setRights(rights, of: topic, by: user)
                 return TopicRightsForm.sentence(
-                    name, try await microblog.site.rights(of: name), WebPages.language(context))
+                    name, try await site.rights(of: name), context.language)
             }
         }
     }
@@ -29,15 +43,15 @@ extension AdminPages {
         _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome
     ) async throws -> Response {
         var topics: [AdminTopicsView.Topic] = []
-        for name in try await microblog.site.topicsForSome().prefix(Self.shownTopics) {
-            topics.append(.init(name, try await microblog.site.rights(of: name), viewer.say))
+        for name in try await site.topicsForSome().prefix(Self.shownTopics) {
+            topics.append(.init(name, try await site.rights(of: name), viewer.say))
         }
         let view = AdminTopicsView(
-            frame: await pages.frame(viewer.say("Topics"), at: AdminPage.topics.rawValue, viewer),
-            tabs: adminTabs(.topics, viewer),
+            frame: await frames.frame(viewer.say("Topics"), at: AdminPage.topics.rawValue, viewer),
+            tabs: adminTabs.tabs(.topics, viewer),
             token: viewer.formToken,
             problem: outcome.problem, topics: topics, newTopic: .init("", .init(), viewer.say))
-        return pages.page(view, template: "admintopics", status: outcome.status)
+        return .page(view, template: "admintopics", status: outcome.status)
     }
 }
 

@@ -1,22 +1,35 @@
-import HTTPServer
 import HTTPMessages
+import HTTPServer
 import Localization
 import Microblog
 import MicroblogHTTP
-import TupleSpace
 
 /// The page where admins subscribe to shared blocklists, and accept their changes.
-extension SpamPages {
-    func addBlocklists(to routes: inout Routes) {
-        let (path, service) = (SpamPage.blocklists.rawValue, microblog.blocklists)
-        pages.onPage(&routes, path, needs: .admin) { try await blocklistsPage($1, $2, .none) }
+final class BlocklistPages: Sendable {
+    private let blocklists: BlocklistService
+    private let clock: BlogClock
+    private let viewers: Viewers
+    private let forms: Forms
+    private let spamFrames: SpamFrames
+
+    init(blocklists: BlocklistService, clock: BlogClock, viewers: Viewers, forms: Forms, spamFrames: SpamFrames) {
+        self.blocklists = blocklists
+        self.clock = clock
+        self.viewers = viewers
+        self.forms = forms
+        self.spamFrames = spamFrames
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        let (path, service) = (SpamPage.blocklists.rawValue, blocklists)
+        viewers.onPage(&routes, path, needs: .admin) { [self] in try await blocklistsPage($1, $2, .none) }
         func on(
             _ action: String,
             _ body: @escaping @Sendable (String, Parameters, Administrator, Language) async throws -> String
         ) {
-            routes.on(.post, path + action) { context in
-                try await pages.answer(context, needs: .admin, showing: blocklistsPage) { user, form in
-                    try await body(form["address"] ?? "", form, .user(user), WebPages.language(context))
+            routes.on(.post, path + action) { [self] context in
+                try await forms.answer(context, needs: .admin, showing: blocklistsPage) { user, form in
+                    try await body(form["address"] ?? "", form, .user(user), context.language)
                 }
             }
         }
@@ -42,39 +55,29 @@ extension SpamPages {
         }
     }
 
-    /// The lines of the admins' overview about held accounts, and about lists that wait or fail.
-    func spamWarnings(_ say: Language) async throws -> [OverviewView.Line] {
-        let lists = try await microblog.blocklists.subscriptions().count { $0.pending != nil || $0.failure != nil }
-        let lines = [
-            (SpamPage.held, say("Held accounts"), microblog.spam.heldCount),
-            (.blocklists, say("Blocklists to check"), lists),
-        ]
-        return lines.filter { $0.2 > 0 }.map { .init($0.rawValue, $1, say.number($2), isWarning: true) }
-    }
-
     private func blocklistsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response
     {
         if case .done = outcome { return .redirect(SpamPage.blocklists.rawValue) }
         let say = viewer.say
         var view = BlocklistsView(
-            frame: await frame(of: .blocklists, viewer), head: head(of: .blocklists, viewer, outcome),
+            frame: await spamFrames.frame(of: .blocklists, viewer), head: spamFrames.head(of: .blocklists, viewer, outcome),
             token: viewer.formToken)
-        for list in try await microblog.blocklists.subscriptions() {
+        for list in try await blocklists.subscriptions() {
             let details = [
                 say("Entries in force: \(list.applied?.count ?? 0)"),
                 list.skipped > 0 ? say("Unusable entries: \(list.skipped)") : nil,
                 list.checked > .epoch
-                    ? say("Last download: \(say.time(list.checked, now: microblog.clock.now))")
+                    ? say("Last download: \(say.time(list.checked, now: clock.now))")
                     : say("The list is being downloaded. Reload this page in a moment."),
             ]
-            let changes = try await microblog.blocklists.preview(list)?.summary ?? []
+            let changes = try await blocklists.preview(list)?.summary ?? []
             view.lists.append(
                 .init(
                     host: list.host, address: list.address, details: details.compactMap { $0 }.joined(separator: " · "),
                     failure: list.failure.map { say($0) }, pending: list.pending?.id,
                     changes: changes.map { .init(text: say($0), examples: $1.isEmpty ? nil : $1) }))
         }
-        return pages.page(view, template: "blocklists", status: outcome.status)
+        return .page(view, template: "blocklists", status: outcome.status)
     }
 }
 

@@ -1,4 +1,3 @@
-import HTTPServer
 import Localization
 import Microblog
 
@@ -26,32 +25,30 @@ struct SpamHead: Encodable, Sendable {
     var problem: String?
 }
 
-extension SpamPages {
+/// Makes the frame and the tabs of these pages.
+final class SpamFrames: Sendable {
+    private let spam: SpamService
+    private let frames: Frames
+    private let adminTabs: AdminTabs
+
+    init(spam: SpamService, frames: Frames, adminTabs: AdminTabs) {
+        self.spam = spam
+        self.frames = frames
+        self.adminTabs = adminTabs
+    }
+
     func frame(of page: SpamPage, _ viewer: Viewer) async -> Frame {
         let say = viewer.say
-        return await pages.frame(say("Spam") + " · " + page.label(say), at: page.rawValue, viewer)
+        return await frames.frame(say("Spam") + " · " + page.label(say), at: page.rawValue, viewer)
     }
 
     func head(of current: SpamPage, _ viewer: Viewer, _ outcome: FormOutcome) -> SpamHead {
-        let (say, held) = (viewer.say, microblog.spam.heldCount)
+        let (say, held) = (viewer.say, spam.heldCount)
         let parts = (viewer.user?.role == .admin ? SpamPage.allCases : [.find, .held]).map { page in
             PageTab(
                 url: page.rawValue, label: page.label(say), isCurrent: page == current,
                 count: page == .held && held > 0 ? say.number(held) : nil)
         }
-        return SpamHead(tabs: pages.adminPages.adminTabs(.spam, viewer), parts: parts, problem: outcome.problem)
-    }
-}
-
-extension ActivityText {
-    static func aboutSpam(_ what: String, _ who: String, _ about: String, _ say: Language) -> String? {
-        switch what {
-        case "spam rules": say("\(who) changed the rules against spam")
-        case "release": say("\(who) released \(about)")
-        case "blocklist": say("\(who) applied a blocklist from \(about)")
-        case "update blocklist": say("A blocklist from \(about) was updated")
-        case "remove blocklist": say("\(who) unsubscribed from a blocklist of \(about)")
-        default: nil
-        }
+        return SpamHead(tabs: adminTabs.tabs(.spam, viewer), parts: parts, problem: outcome.problem)
     }
 }

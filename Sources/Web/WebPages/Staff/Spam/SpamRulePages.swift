@@ -6,25 +6,39 @@ import MicroblogHTTP
 import TupleSpace
 
 /// The page where admins make rules against spam, and see the refused posts.
-extension SpamPages {
-    func addSpamRules(to routes: inout Routes) {
-        pages.onPage(&routes, SpamPage.rules.rawValue, needs: .admin) { try await spamRulesPage($1, $2, .none) }
-        routes.on(.post, SpamPage.rules.rawValue) { context in
+final class SpamRulePages: Sendable {
+    private let clock: BlogClock
+    private let spam: SpamService
+    private let viewers: Viewers
+    private let forms: Forms
+    private let spamFrames: SpamFrames
+
+    init(clock: BlogClock, spam: SpamService, viewers: Viewers, forms: Forms, spamFrames: SpamFrames) {
+        self.clock = clock
+        self.spam = spam
+        self.viewers = viewers
+        self.forms = forms
+        self.spamFrames = spamFrames
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, SpamPage.rules.rawValue, needs: .admin) { [self] in try await spamRulesPage($1, $2, .none) }
+        routes.on(.post, SpamPage.rules.rawValue) { [self] context in
             // Only admins can make this server read so much. A form needs up to three bytes for each byte of a word.
-            let words = try await pages.viewer(context).user?.role == .admin ? BlogLimits.refusedWords : 0
+            let words = try await viewers.viewer(context).user?.role == .admin ? BlogLimits.refusedWords : 0
             let sent = try await Parameters.read(
                 context, upTo: GatewayLimits.formBytes + 3 * words * BlogLimits.refusedWordBytes)
-            return try await pages.answer(context, sent, needs: .admin, showing: spamRulesPage) { user, form in
-                let list = try WordList(form["words"] ?? "", known: try await microblog.spam.rules().words)
+            return try await forms.answer(context, sent, needs: .admin, showing: spamRulesPage) { user, form in
+                let list = try WordList(form["words"] ?? "", known: try await spam.rules().words)
                 if form["confirmed"] == nil {
-                    let trial = try await microblog.spam.trial(
+                    let trial = try await spam.trial(
                         words: list.words, links: form.all("links"), by: .user(user))
                     if !list.warnings.isEmpty || trial.refused > 0 {
-                        let viewer = try await pages.viewer(context)
+                        let viewer = try await viewers.viewer(context)
                         throw ResponseInstead(try await spamRulesPage(viewer, .none, asking: (form, list, trial)))
                     }
                 }
-                try await microblog.spam.changeRules(from: form["version"].flatMap { Int($0) }, by: .user(user)) {
+                try await spam.changeRules(from: form["version"].flatMap { Int($0) }, by: .user(user)) {
                     rules in
                     rules.words = list.words
                     rules.links = form.all("links")
@@ -32,7 +46,7 @@ extension SpamPages {
                     rules.mentions = mentions.isEmpty ? 0 : Int(mentions) ?? -1
                     rules.hold = form["hold"].flatMap(SpamRules.Hold.init) ?? rules.hold
                 }
-                let say = WebPages.language(context)
+                let say = context.language
                 return say("Saved")
             }
         }
@@ -47,18 +61,18 @@ extension SpamPages {
     private func spamRulesPage(
         _ viewer: Viewer, _ outcome: FormOutcome, asking question: (form: Parameters, list: WordList, trial: RuleTrial)?
     ) async throws -> Response {
-        let (say, clock, rules) = (viewer.say, microblog.clock, try await microblog.spam.rules())
+        let (say, rules) = (viewer.say, try await spam.rules())
         let holds: [(SpamRules.Hold, String)] = [
             (.off, say("Nobody")), (.young, say("Accounts younger than a month")),
             (.all, say("All accounts that are new to this site")),
         ]
         var view = SpamRulesView(
-            frame: await frame(of: .rules, viewer), head: head(of: .rules, viewer, outcome), token: viewer.formToken,
+            frame: await spamFrames.frame(of: .rules, viewer), head: spamFrames.head(of: .rules, viewer, outcome), token: viewer.formToken,
             version: String(rules.version), words: rules.words.joined(separator: "\n"),
             links: rules.links.joined(separator: "\n"),
-            mentions: rules.mentions == 0 ? "" : String(rules.mentions), isFederated: pages.isFederated,
+            mentions: rules.mentions == 0 ? "" : String(rules.mentions), isFederated: viewer.isFederated,
             holds: holds.map { Choice(value: $0.rawValue, label: $1, isChosen: $0 == rules.hold) },
-            refused: try await microblog.spam.refusedPosts().map { post in
+            refused: try await spam.refusedPosts().map { post in
                 .init(
                     author: post.author.text, time: say.time(clock.time(of: post.id), now: clock.now),
                     reason: say(post.reason.phrase), excerpt: post.excerpt.isEmpty ? nil : post.excerpt)
@@ -75,7 +89,7 @@ extension SpamPages {
                     .init(author: $0.author.text, time: "", reason: say($0.reason), excerpt: $0.excerpt)
                 })
         }
-        return pages.page(view, template: "spamrules", status: outcome.status)
+        return .page(view, template: "spamrules", status: outcome.status)
     }
 }
 

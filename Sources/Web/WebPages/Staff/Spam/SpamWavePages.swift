@@ -6,17 +6,45 @@ import MicroblogHTTP
 import TupleSpace
 
 /// The pages where moderators find spam, review held accounts, and act on many of them at once.
-extension SpamPages {
-    func addSpamWaves(to routes: inout Routes) {
+final class SpamWavePages: Sendable {
+    private let accounts: AccountService
+    private let clock: BlogClock
+    private let federationAdmin: FederationAdmin
+    private let spam: SpamService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let spamFrames: SpamFrames
+
+    init(
+        accounts: AccountService, clock: BlogClock, federationAdmin: FederationAdmin, spam: SpamService,
+        viewers: Viewers, frames: Frames, forms: Forms, spamFrames: SpamFrames
+    ) {
+        self.accounts = accounts
+        self.clock = clock
+        self.federationAdmin = federationAdmin
+        self.spam = spam
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.spamFrames = spamFrames
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        addSpamWaves(to: &routes)
+        addInstanceBlocks(to: &routes)
+    }
+
+    private func addSpamWaves(to routes: inout Routes) {
         for page in [SpamPage.find, .held] {
-            pages.onPage(&routes, page.rawValue, needs: .moderator) { context, viewer, user in
+            viewers.onPage(&routes, page.rawValue, needs: .moderator) { [self] context, viewer, user in
                 var search = SpamSearch(Parameters(context.query))
                 if page == .held { search.query.state = .held }
                 return try await wavePage(search, viewer, user, .none)
             }
         }
         for action in SpamService.Action.allCases {
-            onWave(&routes, action.rawValue) { form, viewer, user in
+            onWave(&routes, action.rawValue) { [self] form, viewer, user in
                 // Undo sends several names of accounts in each field. Those have no spaces.
                 let listed = form.all("names").flatMap { $0.split(separator: " ").map(String.init) }
                 let (say, names) = (viewer.say, (form.all("name") + listed).map { AccountName($0) })
@@ -24,8 +52,8 @@ extension SpamPages {
                 {
                     throw await confirmation(say("Suspend"), of: "suspend", form, viewer, questions)
                 }
-                let active = names.filter { microblog.accounts.account(named: $0)?.standing == .active }
-                let outcome = try await microblog.spam.perform(
+                let active = names.filter { accounts.account(named: $0)?.standing == .active }
+                let outcome = try await spam.perform(
                     action, on: names, reason: form["reason"] ?? "", by: .user(user))
                 let text =
                     switch action {
@@ -41,22 +69,47 @@ extension SpamPages {
                 return message
             }
         }
-        onWave(&routes, "delete") { form, viewer, user in
+        onWave(&routes, "delete") { [self] form, viewer, user in
             let (say, ids) = (viewer.say, form.all("post").compactMap { TupleID($0) })
             if form["confirmed"] == nil, !ids.isEmpty {
                 throw await confirmation(
                     say("Delete posts"), of: "delete", form, viewer,
                     [say("Posts to delete: \(ids.count). You cannot undo this.")])
             }
-            let outcome = try await microblog.spam.delete(ids, by: user)
+            let outcome = try await spam.delete(ids, by: user)
             return try Self.message(say("Posts deleted: \(outcome.done)."), outcome, say)
+        }
+    }
+
+    /// Moderators cannot open the page about federation, so they block instances here.
+    private func addInstanceBlocks(to routes: inout Routes) {
+        onWave(&routes, "block") { [self] form, viewer, user in
+            let (say, host) = (viewer.say, form["host"] ?? "")
+            if form["confirmed"] == nil {
+                let people = try await federationAdmin.follows(endedByBlocking: host)
+                throw await confirmation(
+                    say("Block \(host)"), of: "block", form, viewer,
+                    [
+                        say(
+                            "A block hides everything from an instance at once. After 30 days, its posts and follows are deleted for good."
+                        ),
+                        say("Members who lose follows: \(people.count)"),
+                    ])
+            }
+            try await federationAdmin.change(host, RuleChange(.block), by: .user(user))
+            return FlashMessage(say("Blocked. Everything from there is hidden, and will be deleted in 30 days."))
+        }
+        onWave(&routes, "unblock") { [self] form, viewer, user in
+            let (say, host) = (viewer.say, form["host"] ?? "")
+            try await federationAdmin.removeRule(for: host, by: user)
+            return FlashMessage(say("There is no rule for \(String(host.prefix(255))) any more."))
         }
     }
 
     /// Nil for one remote account that has no follows here.
     private func questions(beforeSuspending names: [AccountName], _ say: Language) -> [String]? {
         // Lifting a suspension does not bring a remote follower back.
-        let (linked, members) = (microblog.spam.membersLinked(to: names), names.count { !$0.isRemote })
+        let (linked, members) = (spam.membersLinked(to: names), names.count { !$0.isRemote })
         guard names.count > 1 || members > 0 || linked > 0 else { return nil }
         return [say("Accounts to suspend: \(names.count). Members of this site among them: \(members).")]
             + (linked > 0 ? [say("Members who lose follows: \(linked)")] : [])
@@ -70,43 +123,18 @@ extension SpamPages {
         return .init(action: "\(SpamPage.find.rawValue)/restore", fields: lines.map { .init(name: "names", value: $0) })
     }
 
-    /// Moderators cannot open the page about federation, so they block instances here.
-    func addInstanceBlocks(to routes: inout Routes) {
-        onWave(&routes, "block") { form, viewer, user in
-            let (say, host) = (viewer.say, form["host"] ?? "")
-            if form["confirmed"] == nil {
-                let people = try await microblog.federationAdmin.follows(endedByBlocking: host)
-                throw await confirmation(
-                    say("Block \(host)"), of: "block", form, viewer,
-                    [
-                        say(
-                            "A block hides everything from an instance at once. After 30 days, its posts and follows are deleted for good."
-                        ),
-                        say("Members who lose follows: \(people.count)"),
-                    ])
-            }
-            try await microblog.federationAdmin.change(host, RuleChange(.block), by: .user(user))
-            return FlashMessage(say("Blocked. Everything from there is hidden, and will be deleted in 30 days."))
-        }
-        onWave(&routes, "unblock") { form, viewer, user in
-            let (say, host) = (viewer.say, form["host"] ?? "")
-            try await microblog.federationAdmin.removeRule(for: host, by: user)
-            return FlashMessage(say("There is no rule for \(String(host.prefix(255))) any more."))
-        }
-    }
-
     /// Adds the route of a form that leads back to the moderator's search.
     private func onWave(
         _ routes: inout Routes, _ action: String,
         _ body: @escaping @Sendable (Parameters, Viewer, SignedInUser) async throws -> FlashMessage
     ) {
-        routes.on(.post, "\(SpamPage.find.rawValue)/\(action)") { context in
+        routes.on(.post, "\(SpamPage.find.rawValue)/\(action)") { [self] context in
             let form = try await Parameters.read(context)
             let search = SpamSearch(form)
-            return try await pages.reply(
+            return try await forms.reply(
                 to: context, form, needs: .moderator, showing: { try await wavePage(search, $0, $1, $2) }
             ) { user, form in
-                var viewer = try await pages.viewer(context)
+                var viewer = try await viewers.viewer(context)
                 let message = try await body(form, viewer, user)
                 guard !message.fitsIntoCookie else { return message }
                 // A redirect would lose the Undo of a large selection.
@@ -123,13 +151,13 @@ extension SpamPages {
         let chosen = sent.values.filter { ["post", "host", "name", "reason"].contains($0.name) }.map {
             ($0.name, $0.value)
         }
-        var page = await pages.form(
+        var page = await frames.form(
             heading, viewer, action: "\(SpamPage.find.rawValue)/\(action)", button: heading,
             hidden: search.fields + chosen + [("confirmed", "yes")])
         page.paragraphs = paragraphs
         page.frame.path = search.address
         page.links = [.init(text: say("Cancel"), url: search.address)]
-        return ResponseInstead(pages.show(page))
+        return ResponseInstead(Response.form(page))
     }
 
     private static func message(_ text: String, _ outcome: SpamService.Outcome, _ say: Language) throws -> FlashMessage
@@ -145,13 +173,13 @@ extension SpamPages {
     {
         if case .done = outcome { return .redirect(search.address) }
         var (wave, outcome) = (SpamWave(), outcome)
-        do { wave = try await microblog.spam.find(search.query, by: .user(user)) } catch let problem as BlogError {
+        do { wave = try await spam.find(search.query, by: .user(user)) } catch let problem as BlogError {
             outcome = .problem(viewer.say(problem))
         }
         var view = SpamWaveView(
-            frame: await frame(of: search.page, viewer), head: head(of: search.page, viewer, outcome), search, wave,
-            microblog.clock, viewer)
-        view.isFederated = pages.isFederated
-        return pages.page(view, template: "spam", status: outcome.status)
+            frame: await spamFrames.frame(of: search.page, viewer), head: spamFrames.head(of: search.page, viewer, outcome), search, wave,
+            clock, viewer)
+        view.isFederated = viewer.isFederated
+        return .page(view, template: "spam", status: outcome.status)
     }
 }

@@ -1,3 +1,4 @@
+import Localization
 import Microblog
 import RichText
 
@@ -7,5 +8,15 @@ extension Account {
         let name = remoteEmoji.reduce(displayName ?? "") { $0.replacing(":\($1.code):", with: "") }
         let words = remoteEmoji.isEmpty ? name : name.split(separator: " ").joined(separator: " ")
         return words.isEmpty ? handle.text.clipped(to: 64) : words
+    }
+}
+
+extension Account.Role {
+    func label(_ say: Language) -> String {
+        switch self {
+        case .user: say("Member")
+        case .moderator: say("Moderator")
+        case .admin: say("Admin")
+        }
     }
 }

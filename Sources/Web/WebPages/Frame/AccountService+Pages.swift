@@ -1,0 +1,31 @@
+import HTMLTemplates
+import HTTPMessages
+import HTTPServer
+import Microblog
+import MicroblogHTTP
+
+extension AccountService {
+    /// The person whom the address names.
+    func addressedAccount(_ context: RequestContext) throws(APIError) -> Account {
+        guard let account = account(named: AccountName(context.parameter("user"))) else {
+            throw APIError(.notFound, "not-found", "there is nobody of that name")
+        }
+        return account
+    }
+
+    /// Whether the timeline's person does not exist. Deleted accounts count as such. Without accounts, anybody may
+    /// write under any name.
+    func isNobody(_ timeline: Timeline, hasPosts: Bool) async throws -> Bool {
+        guard case .user = timeline, !hasPosts else { return false }
+        return try await hasAccounts() && !isSomebody(timeline)
+    }
+
+    func isSomebody(_ timeline: Timeline) -> Bool {
+        if case .user(let name) = timeline { account(named: name) != nil } else { false }
+    }
+
+    func renderer(of text: String) -> TextHTML { TextHTML(people: people(mentionedIn: text)) }
+
+    /// A text with its links as HTML. Posts already know the people whom they mention: see `PostView`.
+    func withLinks(_ text: String) -> HTML { renderer(of: text).html(ofPlain: text) }
+}

@@ -1,0 +1,163 @@
+import ClusterStatus
+import HTTPServer
+import Localization
+import Microblog
+import MicroblogHTTP
+import WebBasics
+
+/// Makes the frame around a page: the tabs with their counts, the user's menu, warnings and the other servers.
+final class Frames: Sendable {
+    private static let settingsPaths = ["/account", "/admin", "/moderation", "/cluster", "/spaces"]
+
+    private let accounts: AccountService
+    private let autoDeletion: AutoDeletionService
+    private let blogView: BlogView
+    private let clock: BlogClock
+    private let moderation: ModerationService
+    private let notifications: NotificationService
+    private let posts: PostService
+    private let relationships: RelationshipService
+    private let site: SiteService
+    private let timelines: TimelineService
+    private let cluster: any ClusterView
+    private let announcementViews: AnnouncementViews
+    private let guide: FirstStepsGuide
+
+    init(
+        accounts: AccountService, autoDeletion: AutoDeletionService, blogView: BlogView, clock: BlogClock,
+        moderation: ModerationService, notifications: NotificationService, posts: PostService,
+        relationships: RelationshipService, site: SiteService, timelines: TimelineService, cluster: any ClusterView,
+        announcementViews: AnnouncementViews, guide: FirstStepsGuide
+    ) {
+        self.accounts = accounts
+        self.autoDeletion = autoDeletion
+        self.blogView = blogView
+        self.clock = clock
+        self.moderation = moderation
+        self.notifications = notifications
+        self.posts = posts
+        self.relationships = relationships
+        self.site = site
+        self.timelines = timelines
+        self.cluster = cluster
+        self.announcementViews = announcementViews
+        self.guide = guide
+    }
+
+    /// - Parameter path: the page's own path, for the links to the same page of other servers.
+    func frame(
+        _ title: String, at path: String, _ viewer: Viewer, place: Frame.Place? = nil, banner: String? = nil
+    ) async -> Frame {
+        let (status, say) = (await cluster.snapshot(), viewer.say)
+        var others = status.members.filter { $0.name != status.server }.compactMap { member in
+            status.address(of: member).map {
+                Frame.Other(name: member.name, url: $0 + path, isReachable: member.isReachable)
+            }
+        }
+        if !others.isEmpty {
+            others[others.count - 1].isLast = true
+            others[others.firstIndex(where: \.isReachable) ?? 0].isOffered = true
+        }
+        let tabs = await tabs(viewer, place)
+        var frame = Frame(
+            language: say.code, title: title, site: site.current.name,
+            hasSettingsStyle: Self.settingsPaths.contains(where: path.hasPrefix), tabs: tabs.main, moreTabs: tabs.more,
+            reader: reader(viewer),
+            signIn: viewer.hasAccounts && viewer.user == nil ? "/login?back=\(PercentCoding.encode(path))" : nil,
+            server: status.server, others: others, hasOthers: !others.isEmpty, path: path,
+            banner: banner ?? Self.warning(status, say), notice: viewer.notice,
+            renewedCookie: viewer.renewedCookie, sent: viewer.sent)
+        // The site's pictures need the view, too.
+        if blogView.isServing { frame.show(site.look) }
+        frame.scheme = viewer.preferences.scheme?.rawValue
+        frame.isInner = viewer.user != nil && !tabs.main.contains { $0.isCurrent && $0.url == path }
+        frame.showsServers = !viewer.hasAccounts || viewer.user.map { $0.role == .admin } ?? true
+        if frame.hasSettingsStyle { frame.guide = await guide.view(at: path, viewer) }
+        frame.announcements = announcementViews.announcements(for: viewer, onTimeline: place == .home || place == .everyone)
+        if place == .home, frame.banner == nil, let user = viewer.user, autoDeletion.isPaused(for: user.name)
+        {
+            frame.banner = Frame.autoDeletionPause(say)
+        }
+        return frame
+    }
+
+    private func tabs(_ viewer: Viewer, _ place: Frame.Place?) async -> (main: [Frame.Tab], more: [Frame.Tab]) {
+        let say = viewer.say
+        func tab(_ place: Frame.Place, _ url: String, _ icon: String, _ label: String) -> Frame.Tab {
+            Frame.Tab(url: url, icon: icon, label: label, isCurrent: place == current)
+        }
+        let current = place
+        let everyone = tab(.everyone, "/", "everyone", say("Everyone"))
+        let explore = tab(.explore, "/explore", "search", say("Explore"))
+        let compose = tab(.compose, "/compose", "new", say("New post"))
+        guard let user = viewer.user else {
+            if viewer.access == .closed { return ([tab(.everyone, "/about", "everyone", say("About"))], []) }
+            return (viewer.hasAccounts ? [everyone, explore] : [everyone, compose, explore], [])
+        }
+        var notifications = tab(.notifications, "/notifications", "notifications", say("Notifications"))
+        let news = await unreadNotifications(of: user, upTo: 100)
+        notifications.news = Self.badge(news, say)
+        notifications.id = "news"
+        var messages = tab(.messages, "/messages", "message", say("Messages"))
+        messages.news = Self.badge(timelines.unreadConversations(of: user), say)
+        messages.id = "mail"
+        let more = [
+            explore, tab(.bookmarks, "/bookmarks", "bookmark", say("Bookmarks")),
+            tab(.likes, "/favourites", "like", say("Likes")), tab(.lists, "/lists", "list", say("Lists")),
+        ]
+        return ([tab(.home, "/home", "home", say("Home")), everyone, compose, notifications, messages], more)
+    }
+
+    private static func badge(_ news: Int, _ say: Language) -> String? {
+        news == 0 ? nil : news < 100 ? say.number(news) : "99+"
+    }
+
+    /// The number of new notifications that the user will find on their page.
+    func unreadNotifications(of user: SignedInUser, upTo limit: Int) async -> Int {
+        let wanted = accounts.preferences(of: user.name).notifications
+        let all = notifications.unreadNotifications(of: user, only: wanted, upTo: limit)
+        guard all > 0 else { return 0 }
+        // Filters may hide some of them. Only this reads posts, which is not possible without the cluster.
+        return (try? await notifications.shownUnreadNotifications(of: user, only: wanted, upTo: limit))
+            ?? all
+    }
+
+    private func reader(_ viewer: Viewer) -> Frame.Reader? {
+        viewer.user.map { user in
+            let reports = moderation.openReports(for: user)
+            let scheduled = posts.scheduledPosts(StatusPage(limit: BlogLimits.scheduledPosts), of: user)
+            let missed = scheduled.count { $0.isMissed(at: clock.now) }
+            let requests = relationships.requestCount(to: user.name)
+            return Frame.Reader(
+                name: user.name.text, url: PagePath.person(user.name) ?? PagePath.id(ofPerson: user.name),
+                face: Avatar.url(of: user.account), token: viewer.formToken, isStaff: user.role >= .moderator,
+                isAdmin: user.role == .admin, isGuest: !viewer.hasAccounts,
+                reports: reports == 0 ? nil : viewer.say.number(reports),
+                requests: requests == 0 ? nil : viewer.say.number(requests),
+                hasScheduled: !scheduled.isEmpty, missed: missed == 0 ? nil : viewer.say.number(missed))
+        }
+    }
+
+    private static func warning(_ status: ClusterStatus, _ say: Language) -> String? {
+        guard status.members.contains(where: { $0.name == status.server }) else {
+            return say(
+                "\(status.server) is waiting to be added to the cluster. An admin can do that on the “Servers” page of another server."
+            )
+        }
+        return status.leader == nil ? Frame.staleBanner(say) : nil
+    }
+
+    /// A page with one form. The form carries the viewer's token.
+    func form(
+        _ heading: String, _ viewer: Viewer, action: String, button: String?, fields: [FormPage.Field] = [],
+        hidden: [(String, String)] = []
+    ) async -> FormPage {
+        var page = FormPage(
+            frame: await frame(heading, at: "/", viewer), heading: heading, action: action, fields: fields,
+            button: button)
+        page.hidden = (hidden + [("token", viewer.formToken)]).map { FormPage.Hidden(name: $0.0, value: $0.1) }
+        // After choosing another language, the viewer comes back to the form.
+        page.frame.path = action
+        return page
+    }
+}

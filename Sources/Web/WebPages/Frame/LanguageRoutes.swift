@@ -1,0 +1,35 @@
+import HTTPMessages
+import HTTPServer
+import Localization
+import Microblog
+import MicroblogHTTP
+
+/// Lets viewers choose the language of the pages. A cookie keeps their choice.
+final class LanguageRoutes: Sendable {
+    fileprivate static let cookie = "starling-language"
+
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.post, "/language") { context in
+            let form = try await Parameters.read(context)
+            guard let language = Languages.named(form["language"] ?? "") else {
+                throw APIError.malformed("'language' is one of \(Languages.all.map(\.code))")
+            }
+            let secure = context.origin.isSecure ? "; Secure" : ""
+            return .redirect(
+                WayBack.own(form["back"]),
+                cookies: "\(Self.cookie)=\(language.code); Path=/; Max-Age=31536000; SameSite=Lax\(secure)")
+        }
+    }
+}
+
+extension RequestContext {
+    /// The language that the viewer chose in this browser, or the best one for the browser's own settings.
+    var language: Language {
+        let cookies = request.headers[values: .cookie].flatMap { $0.split(separator: ";") }
+        let chosen = cookies.lazy.compactMap { cookie -> Language? in
+            let halves = cookie.drop { $0 == " " }.split(separator: "=", maxSplits: 1)
+            return halves.count == 2 && halves[0] == LanguageRoutes.cookie ? Languages.named(halves[1]) : nil
+        }
+        return chosen.first ?? Languages.best(for: request.headers[.acceptLanguage] ?? "")
+    }
+}

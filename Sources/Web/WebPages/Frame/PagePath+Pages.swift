@@ -1,0 +1,29 @@
+import Microblog
+import MicroblogHTTP
+import TupleSpace
+import WebBasics
+
+/// The paths to which several areas link.
+extension PagePath {
+    static let followRequests = "/account/requests"
+    static let appeal = "/login/appeal"
+    static let suspendedData = "/login/data"
+
+    /// The path of the post's page. A boost leads to the boosted post.
+    static func status(_ status: Status) -> String {
+        PagePath.post(status.original.id, by: status.original.account.handle)
+    }
+
+    static func list(_ list: UserList) -> String { "/lists/\(list.id)" }
+
+    static func collection(_ id: TupleID) -> String { "/collections/\(id)" }
+
+    static func search(_ text: String, _ more: String = "") -> String {
+        "/search?q=\(PercentCoding.encode(text))\(more)"
+    }
+
+    static func moderation(of name: AccountName) -> String { "/admin/people/\(segment(name))" }
+
+    /// A name as a part of a path.
+    static func segment(_ name: AccountName) -> String { PercentCoding.encode(name.text).replacing("%40", with: "@") }
+}

@@ -1,0 +1,76 @@
+import HTTPServer
+import Localization
+import Microblog
+import MicroblogHTTP
+import TupleSpace
+
+/// Makes the parts that pages with a timeline share.
+final class TimelineViews: Sendable {
+    private let relationships: RelationshipService
+    private let timelines: TimelineService
+    private let frames: Frames
+    private let postLists: PostLists
+
+    init(relationships: RelationshipService, timelines: TimelineService, frames: Frames, postLists: PostLists) {
+        self.relationships = relationships
+        self.timelines = timelines
+        self.frames = frames
+        self.postLists = postLists
+    }
+
+    /// The page of the selected posts that the address asks for.
+    func view(
+        _ selection: PostSelection, _ heading: String, at path: String, _ place: Frame.Place?,
+        _ context: RequestContext, _ viewer: Viewer
+    ) async throws -> TimelineView {
+        var wanted = try context.statusPage()
+        var found = try await timelines.statuses(selection, wanted, for: viewer.user?.reader)
+        if wanted.minID != nil, !found.hasMore {
+            // There are no newer posts, so show the first page.
+            wanted = StatusPage(limit: wanted.limit)
+            found = try await timelines.statuses(selection, wanted, for: viewer.user?.reader)
+        }
+        let isNewest = wanted.maxID == nil && wanted.minID == nil
+        var statuses = found.statuses
+        if case .home = selection { statuses.removeAll { !viewer.preferences.showsOnHome($0, to: viewer.user?.name) } }
+        var view = TimelineView(
+            frame: await frames.frame(heading, at: path, viewer, place: place), heading: heading, emptyText: "",
+            newestURL: path,
+            posts: try await postLists.html(
+                statuses, back: WayBack.address(context), viewer, in: selection.place),
+            newerURL: isNewest ? nil : found.newest.map { "\(path)?after=\($0)" } ?? path,
+            olderURL: found.hasMore || wanted.minID != nil ? found.oldest.map { "\(path)?before=\($0)" } : nil)
+        view.pageURL = TimelineView.address(path, from: found.newest)
+        view.oldest = found.hasMore ? found.oldest?.rawValue : nil
+        if isNewest, let live = LiveList(selection) { view.stream = live.address(from: found.newest) }
+        return view
+    }
+
+    /// Home and the user's lists, each one press from the others; nil if the user has no list.
+    func listTabs(of user: SignedInUser, at current: String, _ say: Language) -> TimelineView.Scopes? {
+        let lists = relationships.lists(of: user.name).map { (PagePath.list($0), $0.title) }
+        guard !lists.isEmpty else { return nil }
+        let tabs = [("/home", say("Home"))] + lists
+        return .init(tabs: tabs.map { PageTab(url: $0, label: $1, isCurrent: $0 == current) })
+    }
+
+    /// Adds the topics and people of the whole site. On phones they stand below the posts, so a person's page leaves
+    /// them out: they would seem to belong to that person. So would the people on the page of a topic.
+    /// - Parameter timeline: nil for the home page.
+    func addActivity(to view: inout TimelineView, _ timeline: Timeline?, _ reader: Reader?) {
+        if case .user = timeline { return }
+        let activity = timelines.activity(inNewest: GatewayLimits.recentPosts, for: reader)
+        func entry(_ entry: Activity.Entry, _ path: String?, _ isCurrent: Bool) -> TimelineView.Entry? {
+            path.map { .init(name: String(entry.name.prefix(64)), url: $0, count: entry.posts, isCurrent: isCurrent) }
+        }
+        view.topics = activity.topics.prefix(14).compactMap {
+            entry($0, PagePath.topic($0.name), timeline == .topic($0.name))
+        }
+        if timeline == .everyone {
+            view.users = activity.users.prefix(10).compactMap {
+                entry($0, PagePath.person(AccountName($0.name)), false)
+            }
+        }
+        (view.hasTopics, view.hasUsers) = (!view.topics.isEmpty, !view.users.isEmpty)
+    }
+}
