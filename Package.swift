@@ -131,9 +131,9 @@ let web = folder(
             "TupleJSON", "TupleSpace", "WebBasics", "ZeroMQ"),
         module(
             "WebPages", imports: "AccountArchives", "Base64Coding", "ClusterStatus", "CQREncode", "Federation",
-            "HTMLTemplates", "HTTPMessages", "HTTPServer", "InputFiles", "Localization", "Microblog", "MicroblogHTTP",
-            "Pictures", "Queues", "Raft", "RichText", "SMTP", "Sodium", "StarlingCollections", "TupleAPI", "TupleJSON",
-            "TupleSpace", "WebBasics"),
+            "HTMLTemplates", "HTTPMessages", "HTTPServer", "Localization", "Microblog", "MicroblogHTTP", "Pictures",
+            "RichText", "Sodium", "StarlingCollections", "TupleAPI", "TupleJSON", "TupleSpace", "WebBasics",
+            exclude: "README.md"),
         module(
             "MastodonAPI", imports: "Base64Coding", "CVersion", "Federation", "HexCoding", "HTMLTemplates",
             "HTTPMessages", "HTTPServer", "Localization", "Microblog", "MicroblogHTTP", "OutgoingHTTP", "Pictures",
@@ -150,9 +150,15 @@ let web = folder(
             "LinkPreviews", imports: "Federation", "Microblog", "OutgoingHTTP", "RichText", "ServerLogging",
             "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
         module(
+            "StaffPages", imports: "AccountArchives", "ClusterStatus", "Federation", "HTMLTemplates", "HTTPMessages",
+            "HTTPServer", "InputFiles", "Localization", "Microblog", "MicroblogHTTP", "Pictures", "Queues", "Raft",
+            "RichText", "SMTP", "Sodium", "TupleAPI", "TupleJSON", "TupleSpace", "WebBasics", "WebPages",
+            exclude: "README.md"),
+        module(
             "Gateways", imports: "Certificates", "ClusterStatus", "FederationHTTP", "HTTPMessages", "HTTPServer",
             "InputFiles", "LegacyClients", "LinkPreviews", "MastodonAPI", "Microblog", "MicroblogHTTP", "OutgoingHTTP",
-            "Queues", "Raft", "ServerLogging", "StarlingSockets", "TupleAPI", "TupleJSON", "TupleSpace", "WebPages"),
+            "Queues", "Raft", "ServerLogging", "StaffPages", "StarlingSockets", "TupleAPI", "TupleJSON", "TupleSpace",
+            "WebPages"),
     ])
 
 /// The simulator and the models that check the engine.
@@ -319,8 +325,8 @@ let webTests = folder(
         tests(
             "WebPagesTests", imports: "Base64Coding", "Blobs", "ClusterStatus", "Federation", "Gateways",
             "HTMLTemplates", "HTTPMessages", "HTTPServer", "Localization", "Microblog", "MicroblogHTTP", "Repository",
-            "SMTP", "Sodium", "TestGateway", "TestPlan", "TestReceiver", "TupleJSON", "TupleSpace", "WebBasics",
-            "WebPages"),
+            "SMTP", "Sodium", "StaffPages", "TestGateway", "TestPlan", "TestReceiver", "TupleJSON", "TupleSpace",
+            "WebBasics", "WebPages"),
         tests(
             "MastodonAPITests", imports: "ByteCoding", "Federation", "Gateways", "HTTPMessages", "HTTPServer",
             "MastodonAPI", "Microblog", "OutgoingHTTP", "TestGateway", "TestReceiver", "TupleJSON", "TupleSpace",

@@ -10,6 +10,7 @@ import ServerLogging
 import MastodonAPI
 import Microblog
 import OutgoingHTTP
+import StaffPages
 import TupleAPI
 import TupleSpace
 import WebPages

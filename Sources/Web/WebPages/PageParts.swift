@@ -8,20 +8,20 @@ import TupleAPI
 ///
 /// Only the code that makes the areas uses this type. An area gets the single parts that it needs.
 package final class PageParts: Sendable {
-    let cluster: any ClusterView
+    package let cluster: any ClusterView
     let positions: LatestPosition
-    let limits: RequestLimits
-    let webSessions: WebSessions
-    let passwords: PasswordGuard
-    let tuples: TupleRoutes
+    package let limits: RequestLimits
+    package let webSessions: WebSessions
+    package let passwords: PasswordGuard
+    package let tuples: TupleRoutes
 
     // Each part uses only those above it.
-    let announcementViews: AnnouncementViews
-    let guide: FirstStepsGuide
-    let frames: Frames
-    let flash: FlashCookies
-    let viewers: Viewers
-    let forms: Forms
+    package let announcementViews: AnnouncementViews
+    package let guide: FirstStepsGuide
+    package let frames: Frames
+    package let flash: FlashCookies
+    package let viewers: Viewers
+    package let forms: Forms
     let siteSummary: SiteSummary
     package let errorPages: ErrorPages
     let settingsFrames: SettingsFrames
@@ -33,8 +33,8 @@ package final class PageParts: Sendable {
     let postForms: PostForms
     let messageRecipients: MessageRecipients
     let signInForms: SignInForms
-    let setupSecret: SetupSecret
-    let decisionViews: DecisionViews
+    package let setupSecret: SetupSecret
+    package let decisionViews: DecisionViews
 
     package init(
         microblog: Microblog, cluster: any ClusterView, positions: LatestPosition, limits: RequestLimits,

@@ -9,6 +9,7 @@ import WebBasics
 @testable import HTTPServer
 @testable import MicroblogHTTP
 @testable import TestGateway
+@testable import StaffPages
 @testable import WebPages
 
 @Suite("Rendering")

@@ -4,7 +4,7 @@ import RichText
 
 extension Account {
     /// The person's name for titles, labels and other plain text. It leaves out the codes of a remote person's emoji.
-    var plainName: String {
+    package var plainName: String {
         let name = remoteEmoji.reduce(displayName ?? "") { $0.replacing(":\($1.code):", with: "") }
         let words = remoteEmoji.isEmpty ? name : name.split(separator: " ").joined(separator: " ")
         return words.isEmpty ? handle.text.clipped(to: 64) : words
@@ -12,7 +12,7 @@ extension Account {
 }
 
 extension Account.Role {
-    func label(_ say: Language) -> String {
+    package func label(_ say: Language) -> String {
         switch self {
         case .user: say("Member")
         case .moderator: say("Moderator")

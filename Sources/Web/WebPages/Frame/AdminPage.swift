@@ -1,5 +1,5 @@
 /// The pages for moderators and admins. Each has a tab in `admintabs.mustache`, which shows the `tabs` of a view.
-enum AdminPage: String, CaseIterable {
+package enum AdminPage: String, CaseIterable {
     case overview = "/admin"
     case reports = "/moderation"
     case spam = "/admin/spam"

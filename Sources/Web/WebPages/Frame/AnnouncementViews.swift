@@ -6,7 +6,7 @@ import RichText
 import TupleSpace
 
 /// Prepares announcements for the frame, and for the pages that list them.
-final class AnnouncementViews: Sendable {
+package final class AnnouncementViews: Sendable {
     private static let suggestedReactions = ["👍", "❤️", "🎉"]
 
     private let accounts: AccountService
@@ -27,7 +27,7 @@ final class AnnouncementViews: Sendable {
         return Frame.Announcements(unread: viewer.say.number(unread), newest: newest.map { view(of: $0, viewer) })
     }
 
-    func view(of shown: ShownAnnouncement, _ viewer: Viewer) -> AnnouncementView {
+    package func view(of shown: ShownAnnouncement, _ viewer: Viewer) -> AnnouncementView {
         let (announcement, say) = (shown.announcement, viewer.say)
         let used = shown.reactions.map { reaction in
             AnnouncementView.Reaction(
@@ -45,7 +45,7 @@ final class AnnouncementViews: Sendable {
     }
 }
 
-struct AnnouncementView: Encodable, Sendable {
+package struct AnnouncementView: Encodable, Sendable {
     struct Reaction: Encodable, Sendable {
         var name: String
         /// Nil for a suggestion.

@@ -5,7 +5,7 @@ import Localization
 import Microblog
 
 /// The guide through the first steps. The overview lists the open steps, and the page of a step leads to the next one.
-final class FirstStepsGuide: Sendable {
+package final class FirstStepsGuide: Sendable {
     /// The pages that lead to the next step, each with the last step that it covers.
     private static let guidedPages: [String: FirstStep] = [
         AdminPage.site.rawValue: .previews, AdminPage.appearance.rawValue: .look, AdminPage.access.rawValue: .access,
@@ -42,7 +42,7 @@ final class FirstStepsGuide: Sendable {
     }
 
     /// The guide for the frame of a page. The page works without it.
-    func view(at path: String, _ viewer: Viewer) async -> GuideView? {
+    package func view(at path: String, _ viewer: Viewer) async -> GuideView? {
         guard let last = Self.guidedPages[path], let user = viewer.user, user.role == .admin else { return nil }
         var guide =
             await log.attempt(to: "read the first steps") {
@@ -54,7 +54,7 @@ final class FirstStepsGuide: Sendable {
 
     /// - Parameter last: the last step of the page that shows the guide.
     /// - Returns: nil if no later step is open.
-    func view(after last: FirstStep? = nil, _ user: SignedInUser, _ say: Language) async throws -> GuideView? {
+    package func view(after last: FirstStep? = nil, _ user: SignedInUser, _ say: Language) async throws -> GuideView? {
         let (status, all) = (await cluster.snapshot(), FirstStep.allCases)
         let skipped = try await site.skippedSteps()
         var open: [FirstStep] = []
@@ -87,7 +87,7 @@ final class FirstStepsGuide: Sendable {
     }
 }
 
-struct GuideView: Encodable, Sendable {
+package struct GuideView: Encodable, Sendable {
     struct Step: Encodable, Sendable {
         var id: String
         var title: String

@@ -7,12 +7,17 @@ import Sodium
 
 /// The result of a form. The form redirects to a page that shows the notice, so that reloading the page does not repeat the action. A cookie carries
 /// the notice, which is shown once.
-struct FlashMessage: Encodable, Sendable {
+package struct FlashMessage: Encodable, Sendable {
     /// A form with one button, which undoes the action.
-    struct Undo: Encodable, Sendable {
-        struct Field: Encodable, Sendable {
+    package struct Undo: Encodable, Sendable {
+        package struct Field: Encodable, Sendable {
             var name: String
             var value: String
+
+            package init(name: String, value: String) {
+                self.name = name
+                self.value = value
+            }
         }
 
         var action: String
@@ -20,7 +25,7 @@ struct FlashMessage: Encodable, Sendable {
         /// The id of the deleted post that the button brings back. The page shows the notice where the post was.
         let deletedPost: String?
 
-        init(action: String, fields: [Field] = []) {
+        package init(action: String, fields: [Field] = []) {
             self.action = action
             self.fields = fields
             deletedPost = action.wholeMatch(of: #/\/posts\/(\d+)\/restore/#).map { String($0.1) }
@@ -28,7 +33,7 @@ struct FlashMessage: Encodable, Sendable {
     }
 
     var text: String
-    var undo: Undo?
+    package var undo: Undo?
     /// A text to copy, such as a link. Some are shown only once.
     var secret: String?
     /// The page that shows the notice, or nil for the page with the form.
@@ -36,7 +41,7 @@ struct FlashMessage: Encodable, Sendable {
     /// The cookie header that deletes the notice in the browser; nil if no cookie carried it.
     fileprivate(set) var end: String?
 
-    init(_ text: String, undo: Undo? = nil, secret: String? = nil, address: String? = nil) {
+    package init(_ text: String, undo: Undo? = nil, secret: String? = nil, address: String? = nil) {
         self.text = text
         self.undo = undo
         self.secret = secret
@@ -50,7 +55,7 @@ struct FlashMessage: Encodable, Sendable {
     private static let limit = 1_000
 
     /// Whether a cookie can carry the whole Undo form.
-    var fitsIntoCookie: Bool {
+    package var fitsIntoCookie: Bool {
         (undo?.fields ?? []).allSatisfy { $0.value.utf8.count <= Self.limit } && encoded.utf8.count <= 3_700
     }
 
@@ -86,7 +91,7 @@ struct FlashMessage: Encodable, Sendable {
 }
 
 /// Carries a notice across a redirect, in a sealed cookie.
-final class FlashCookies: Sendable {
+package final class FlashCookies: Sendable {
     private static let noticeSeconds: UInt64 = 60
 
     private let webSessions: WebSessions
@@ -96,7 +101,7 @@ final class FlashCookies: Sendable {
     }
 
     /// - Parameter response: the redirect to the page that shows the notice.
-    func send(
+    package func send(
         _ notice: FlashMessage, with response: Response, to user: SignedInUser, _ context: RequestContext
     ) async throws -> Response {
         // Any other response shows the form's result itself.

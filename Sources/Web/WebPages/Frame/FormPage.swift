@@ -5,8 +5,8 @@ import Microblog
 import MicroblogHTTP
 
 /// A page with one form, such as the one where people sign in.
-struct FormPage: FramedView {
-    struct Field: Encodable, Sendable {
+package struct FormPage: FramedView {
+    package struct Field: Encodable, Sendable {
         var name: String
         var label: String
         var type = "text"
@@ -20,12 +20,26 @@ struct FormPage: FramedView {
         /// Whether the field has several lines.
         var isLong = false
         /// The address of a picture that the field is about.
-        var picture: String?
+        package var picture: String?
         /// The options of a list. If there are none, the field is for text.
-        var choices: [Choice] = [] { didSet { hasChoices = !choices.isEmpty } }
+        package var choices: [Choice] = [] { didSet { hasChoices = !choices.isEmpty } }
         private(set) var hasChoices = false
         /// Whether the first option is empty, and the form cannot be sent with it.
         var needsChoice = false
+
+        package init(
+            name: String, label: String, type: String = "text", value: String = "", autocomplete: String = "off", hint: String? = nil, isRequired: Bool = true, isProse: Bool = false, isLong: Bool = false
+        ) {
+            self.name = name
+            self.label = label
+            self.type = type
+            self.value = value
+            self.autocomplete = autocomplete
+            self.hint = hint
+            self.isRequired = isRequired
+            self.isProse = isProse
+            self.isLong = isLong
+        }
     }
 
     /// An answer that the page hides until the viewer opens its question.
@@ -34,42 +48,53 @@ struct FormPage: FramedView {
         var html: HTML
     }
 
-    struct Hidden: Encodable, Sendable {
+    package struct Hidden: Encodable, Sendable {
         var name: String
         var value: String
+
+        package init(name: String, value: String) {
+            self.name = name
+            self.value = value
+        }
     }
 
-    var frame: Frame
+    package var frame: Frame
     var heading: String
-    var paragraphs: [String] = []
+    package var paragraphs: [String] = []
     /// A list below the paragraphs.
-    var points: [String] = [] { didSet { hasPoints = !points.isEmpty } }
+    package var points: [String] = [] { didSet { hasPoints = !points.isEmpty } }
     private(set) var hasPoints = false
-    var problem: String?
+    package var problem: String?
     var action: String
-    var fields: [Field] = []
-    var hidden: [Hidden] = []
+    package var fields: [Field] = []
+    package var hidden: [Hidden] = []
     /// The button's label, or nil if there is nothing to send.
-    var button: String?
+    package var button: String?
     /// Links below the form.
-    var links: [Link] = []
+    package var links: [Link] = []
     var help: Help?
     var passkey: PasskeyForm?
 
-    struct Link: Encodable, Sendable {
+    package struct Link: Encodable, Sendable {
         var text: String
         var url: String
         var opensAnew = false
+
+        package init(text: String, url: String, opensAnew: Bool = false) {
+            self.text = text
+            self.url = url
+            self.opensAnew = opensAnew
+        }
     }
 }
 
 extension Response {
-    static func form(_ form: FormPage, status: HTTPStatus = .ok) -> Response {
+    package static func form(_ form: FormPage, status: HTTPStatus = .ok) -> Response {
         Response.page(form, template: "form", status: status)
     }
 
     /// Shows the form again with a message, if the user can correct the problem or wait until it is over. Throws all other errors again.
-    static func refused(_ form: FormPage, _ error: any Error) throws -> Response {
+    package static func refused(_ form: FormPage, _ error: any Error) throws -> Response {
         var form = form
         let say = Languages.named(form.frame.language) ?? Languages.english
         guard let (problem, status) = Forms.problem(error, say) else { throw error }
@@ -83,7 +108,7 @@ extension Response {
 }
 
 extension FormPage.Field {
-    static func password(_ say: Language) -> FormPage.Field {
+    package static func password(_ say: Language) -> FormPage.Field {
         .init(name: "password", label: say("Your password"), type: "password", autocomplete: "current-password")
     }
 }

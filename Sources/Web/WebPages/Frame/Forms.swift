@@ -10,7 +10,7 @@ import TupleSpace
 /// A form's action runs only if the form was made for the sender's session, and the sender has the role. A successful
 /// action redirects, so that reloading the page does not repeat it. If the user can correct a problem, they see the
 /// form again with everything that they typed.
-final class Forms: Sendable {
+package final class Forms: Sendable {
     private let sessions: SessionService
     private let passwords: PasswordGuard
     private let webSessions: WebSessions
@@ -53,7 +53,7 @@ final class Forms: Sendable {
     /// Performs an action that needs a signed-in user's password. If it is wrong, the message does not doubt the name,
     /// as the one for signing in does.
     @discardableResult
-    func checkingPassword<T: Sendable>(
+    package func checkingPassword<T: Sendable>(
         _ user: SignedInUser, _ context: RequestContext, _ body: @Sendable () async throws -> T
     ) async throws -> T {
         do {
@@ -64,7 +64,7 @@ final class Forms: Sendable {
     }
 
     /// Checks the user's password before an action for which a borrowed browser must not be enough.
-    func confirm(_ user: SignedInUser, password: String?, _ context: RequestContext) async throws {
+    package func confirm(_ user: SignedInUser, password: String?, _ context: RequestContext) async throws {
         guard let password, !password.isEmpty else { throw BlogError(.invalid, "Enter your password for this.") }
         try await checkingPassword(user, context) { try await sessions.verify(password: password, of: user) }
     }
@@ -72,7 +72,7 @@ final class Forms: Sendable {
     /// Reads a form. Checks that the sender is signed in and has the role, and that the form was made for their
     /// session.
     /// - Parameter form: the form, if it was read already.
-    func submitted(
+    package func submitted(
         _ context: RequestContext, _ form: Parameters? = nil, needs role: Account.Role = .user
     ) async throws -> (form: Parameters, viewer: Viewer, user: SignedInUser) {
         let form = if let form { form } else { try await Parameters.read(context) }
@@ -119,7 +119,7 @@ final class Forms: Sendable {
     /// until it is over, shows the form's page with it instead, and with everything that the user typed.
     /// - Parameter form: the form, if it was read already.
     /// - Parameter role: the lowest role whose people can see the page.
-    func reply(
+    package func reply(
         to context: RequestContext, _ form: Parameters? = nil, needs role: Account.Role = .user,
         showing page: (Viewer, SignedInUser, FormOutcome) async throws -> Response,
         _ body: (SignedInUser, Parameters) async throws -> FlashMessage
@@ -141,7 +141,7 @@ final class Forms: Sendable {
     }
 
     /// Performs a form's action, and redirects to the form's page, which shows the result.
-    func answer(
+    package func answer(
         _ context: RequestContext, _ form: Parameters? = nil, needs role: Account.Role = .user,
         showing page: (Viewer, SignedInUser, FormOutcome) async throws -> Response,
         _ body: (SignedInUser, Parameters) async throws -> String
@@ -168,14 +168,14 @@ final class Forms: Sendable {
 }
 
 /// The result of a form, for a page that has several forms.
-enum FormOutcome: Sendable {
+package enum FormOutcome: Sendable {
     case none
     case done
     case problem(String)
 
-    var problem: String? { if case .problem(let text) = self { text } else { nil } }
+    package var problem: String? { if case .problem(let text) = self { text } else { nil } }
     /// After success, the browser is redirected to the page instead.
-    var status: HTTPStatus {
+    package var status: HTTPStatus {
         switch self {
         case .none: .ok
         case .done: .seeOther

@@ -4,7 +4,7 @@ import MicroblogHTTP
 import WebBasics
 
 /// The frame around every page.
-struct Frame: Encodable, Sendable {
+package struct Frame: Encodable, Sendable {
     /// A link that is on every page.
     struct Tab: Encodable, Sendable {
         var url: String
@@ -18,7 +18,7 @@ struct Frame: Encodable, Sendable {
         var id: String?
     }
 
-    enum Place: Sendable { case home, everyone, explore, compose, notifications, messages, bookmarks, likes, lists }
+    package enum Place: Sendable { case home, everyone, explore, compose, notifications, messages, bookmarks, likes, lists }
 
     /// The signed-in user.
     struct Reader: Encodable, Sendable {
@@ -78,9 +78,9 @@ struct Frame: Encodable, Sendable {
     var others: [Other]
     let hasOthers: Bool
     /// The path of this page, for forms that lead back to it.
-    var path: String
+    package var path: String
     /// A warning that the reader must see before the page.
-    var banner: String?
+    package var banner: String?
     /// The result of the form that the reader sent.
     var notice: FlashMessage?
     /// The cookie that keeps the reader signed in, if it is time to send it again.
@@ -96,7 +96,7 @@ struct Frame: Encodable, Sendable {
 }
 
 /// A view that a template shows within the frame.
-protocol FramedView: Encodable, Sendable {
+package protocol FramedView: Encodable, Sendable {
     var frame: Frame { get }
 }
 
@@ -124,7 +124,7 @@ extension Frame {
 extension Avatar {
     /// The address of a person's avatar.
     /// - Parameter isLarge: whether it is shown larger than beside a post.
-    static func url(of account: Account, isLarge: Bool = false) -> String {
+    package static func url(of account: Account, isLarge: Bool = false) -> String {
         account.remoteAvatar ?? account.shownProfile.avatar.map { "/media/\($0)\(isLarge ? "" : "/small")" }
             ?? "/avatars/\(PercentCoding.encode(account.name.text)).png"
     }

@@ -6,7 +6,7 @@ import MicroblogHTTP
 import WebBasics
 
 /// Makes the frame around a page: the tabs with their counts, the user's menu, warnings and the other servers.
-final class Frames: Sendable {
+package final class Frames: Sendable {
     private static let settingsPaths = ["/account", "/admin", "/moderation", "/cluster", "/spaces"]
 
     private let accounts: AccountService
@@ -45,7 +45,7 @@ final class Frames: Sendable {
     }
 
     /// - Parameter path: the page's own path, for the links to the same page of other servers.
-    func frame(
+    package func frame(
         _ title: String, at path: String, _ viewer: Viewer, place: Frame.Place? = nil, banner: String? = nil
     ) async -> Frame {
         let (status, say) = (await cluster.snapshot(), viewer.say)
@@ -148,7 +148,7 @@ final class Frames: Sendable {
     }
 
     /// A page with one form. The form carries the viewer's token.
-    func form(
+    package func form(
         _ heading: String, _ viewer: Viewer, action: String, button: String?, fields: [FormPage.Field] = [],
         hidden: [(String, String)] = []
     ) async -> FormPage {

@@ -4,8 +4,8 @@ import Localization
 import Microblog
 
 extension Language {
-    func callAsFunction(_ problem: BlogError) -> String { self(problem.phrase) }
-    func callAsFunction(_ problem: PostError) -> String { self(problem.phrase.sentence) }
+    package func callAsFunction(_ problem: BlogError) -> String { self(problem.phrase) }
+    package func callAsFunction(_ problem: PostError) -> String { self(problem.phrase.sentence) }
 
     /// Tells users who did something too often how long they must wait.
     func waiting(_ error: APIError) -> String { self(Self.waiting(error)) }

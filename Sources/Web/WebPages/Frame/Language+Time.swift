@@ -4,7 +4,7 @@ import WebBasics
 
 extension Language {
     /// The time since `milliseconds` in a few characters, or the date after a week. The page's script updates it by the reader's own clock.
-    func time(_ time: WallTime, now: WallTime) -> String {
+    package func time(_ time: WallTime, now: WallTime) -> String {
         let seconds = now.since(time).wholeSeconds
         switch seconds {
         case ..<60: return self("now")
@@ -16,7 +16,7 @@ extension Language {
     }
 
     /// The day in UTC, as in `Sep 6, 2026`. The page's script writes dates in the same way, by the reader's own clock.
-    func date(_ time: WallTime) -> String {
+    package func date(_ time: WallTime) -> String {
         let parts = Timestamp.iso8601(time).prefix(10).split(separator: "-")
         let say = self
         let year = parts[0]
@@ -39,7 +39,7 @@ extension Language {
     }
 
     /// A length of time. The texts of `time` say in some languages that it has passed.
-    func span(_ seconds: Double) -> String {
+    package func span(_ seconds: Double) -> String {
         let (say, minutes) = (self, UInt64(max(1, (seconds / 60).rounded(.up))))
         return switch minutes {
         case ..<60: say("\(minutes) minutes")
@@ -48,5 +48,5 @@ extension Language {
         }
     }
 
-    func span(_ length: TimeSpan) -> String { span(Double(length.milliseconds) / 1_000) }
+    package func span(_ length: TimeSpan) -> String { span(Double(length.milliseconds) / 1_000) }
 }

@@ -24,7 +24,7 @@ final class LanguageRoutes: Sendable {
 
 extension RequestContext {
     /// The language that the viewer chose in this browser, or the best one for the browser's own settings.
-    var language: Language {
+    package var language: Language {
         let cookies = request.headers[values: .cookie].flatMap { $0.split(separator: ";") }
         let chosen = cookies.lazy.compactMap { cookie -> Language? in
             let halves = cookie.drop { $0 == " " }.split(separator: "=", maxSplits: 1)

@@ -22,8 +22,8 @@ extension PagePath {
         "/search?q=\(PercentCoding.encode(text))\(more)"
     }
 
-    static func moderation(of name: AccountName) -> String { "/admin/people/\(segment(name))" }
+    package static func moderation(of name: AccountName) -> String { "/admin/people/\(segment(name))" }
 
     /// A name as a part of a path.
-    static func segment(_ name: AccountName) -> String { PercentCoding.encode(name.text).replacing("%40", with: "@") }
+    package static func segment(_ name: AccountName) -> String { PercentCoding.encode(name.text).replacing("%40", with: "@") }
 }

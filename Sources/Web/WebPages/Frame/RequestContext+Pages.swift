@@ -4,7 +4,7 @@ import Microblog
 import TupleSpace
 
 extension RequestContext {
-    func postID() throws(APIError) -> TupleID {
+    package func postID() throws(APIError) -> TupleID {
         guard let id = TupleID(parameter("id")) else {
             throw APIError(.notFound, "not-found", "there is no such post")
         }
@@ -14,7 +14,7 @@ extension RequestContext {
     /// The id of the post on its page, for buttons in its menu.
     var postAnchor: String { "post-\(parameter("id"))" }
 
-    func recordID() throws(APIError) -> TupleID {
+    package func recordID() throws(APIError) -> TupleID {
         guard let id = TupleID(parameter("id")) else {
             throw APIError(.notFound, "not-found", "there is nothing at this address")
         }

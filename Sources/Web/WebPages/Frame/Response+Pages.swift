@@ -8,7 +8,7 @@ extension Response {
     private static let contentPolicy = policy(styles: "")
 
     /// - Parameter status: `seeOther` redirects to the page instead of showing it.
-    static func page(_ view: some FramedView, template: String, status: HTTPStatus = .ok) -> Response {
+    package static func page(_ view: some FramedView, template: String, status: HTTPStatus = .ok) -> Response {
         guard status != .seeOther else { return .redirect(view.frame.path) }
         let language = Languages.named(view.frame.language) ?? Languages.english
         var html = Templates.shared.render(view, template, in: language)

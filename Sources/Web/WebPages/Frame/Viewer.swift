@@ -5,17 +5,17 @@ import Pictures
 import RichText
 
 /// The person who looks at a page.
-struct Viewer: Sendable {
-    var user: SignedInUser?
+package struct Viewer: Sendable {
+    package var user: SignedInUser?
     /// Without accounts, everybody may write under any name. The guest of a demo is the only user then.
-    var hasAccounts: Bool
+    package var hasAccounts: Bool
     /// The token for the forms on the page.
-    var formToken = ""
+    package var formToken = ""
     /// Says which files the viewer may choose; nil on a site without accounts.
     var uploads: UploadOptions?
     /// The default visibility of the viewer's posts.
     var visibility = Visibility.public
-    var access = SiteAccess.open
+    package var access = SiteAccess.open
     /// The language of the viewer's posts, if they have said it.
     var writtenLanguage: String?
     /// The default quote policy of the viewer's posts.
@@ -24,14 +24,14 @@ struct Viewer: Sendable {
     /// Whether a server of an earlier release may receive the page's forms.
     var isUpgrading = false
     /// Whether this site exchanges posts with other instances.
-    var isFederated = false
+    package var isFederated = false
     /// Whether the viewer approves each follower. Then posts for followers also go to other instances.
     var approvesFollowers = false
     var preferences = Preferences()
     /// Translates texts into the viewer's language: `say("Reply")`.
-    var say = Languages.english
+    package var say = Languages.english
     /// The result of the form that the viewer sent.
-    var notice: FlashMessage?
+    package var notice: FlashMessage?
     /// The cookie that keeps the viewer signed in, if it is time to send it again.
     var renewedCookie: String?
     /// The form that the viewer sent, for the page that says why it was refused.
@@ -40,10 +40,10 @@ struct Viewer: Sendable {
     var revision: UInt64 = 0
 
     /// Somebody who is not signed in, on a site with accounts.
-    static func visitor(_ say: Language) -> Viewer { Viewer(hasAccounts: true, say: say) }
+    package static func visitor(_ say: Language) -> Viewer { Viewer(hasAccounts: true, say: say) }
 
     /// The file types of pictures that the viewer may choose.
-    var pictureTypes: String { uploads?.pictureTypes ?? "" }
+    package var pictureTypes: String { uploads?.pictureTypes ?? "" }
     /// The names of their formats.
     var pictureFormats: String { uploads?.pictureFormats ?? "" }
     /// The file types that the viewer may attach to a post.

@@ -6,7 +6,7 @@ import MicroblogHTTP
 import WebBasics
 
 /// Finds out who sent a request, and keeps people from pages that their role does not allow.
-final class Viewers: Sendable {
+package final class Viewers: Sendable {
     private let access: AccessService
     private let accounts: AccountService
     private let blogView: BlogView
@@ -30,7 +30,7 @@ final class Viewers: Sendable {
         self.flash = flash
     }
 
-    func viewer(_ context: RequestContext) async throws -> Viewer {
+    package func viewer(_ context: RequestContext) async throws -> Viewer {
         let (say, revision) = (context.language, blogView.revision)
         let hasAccounts = try await accounts.hasAccounts()
         guard hasAccounts || webSessions.isDemo else { return Viewer(hasAccounts: false, say: say) }
@@ -58,7 +58,7 @@ final class Viewers: Sendable {
 
     /// Adds a page for signed-in people.
     /// - Parameter role: the lowest role whose people can open the page.
-    func onPage(
+    package func onPage(
         _ routes: inout Routes, _ pattern: String, needs role: Account.Role, by threads: Routes.Threads? = nil,
         _ answer: @escaping @Sendable (RequestContext, Viewer, SignedInUser) async throws -> Response
     ) {
@@ -71,7 +71,7 @@ final class Viewers: Sendable {
     /// - Parameter form: the form that was sent, if any.
     /// - Throws: a redirect to the sign-in page, which leads back here, or to the page with the form; 403 if the user's
     ///   role is lower than `role`.
-    func signedIn(
+    package func signedIn(
         _ context: RequestContext, sending form: Parameters? = nil, needs role: Account.Role = .user
     ) async throws -> (Viewer, SignedInUser) {
         let viewer = try await viewer(context)
@@ -92,14 +92,14 @@ final class Viewers: Sendable {
     }
 
     /// The viewer who sent a form. If a page with this form is shown now, it has everything that they typed.
-    func viewer(_ context: RequestContext, sending form: Parameters) async throws -> Viewer {
+    package func viewer(_ context: RequestContext, sending form: Parameters) async throws -> Viewer {
         var viewer = try await viewer(context)
         viewer.sent = SentForm(form, to: context.path)
         return viewer
     }
 
     /// Returns a signed-out viewer if the cluster cannot say who it is, because these pages must work even then.
-    func anyViewer(_ context: RequestContext) async -> Viewer {
+    package func anyViewer(_ context: RequestContext) async -> Viewer {
         guard blogView.isServing else {
             return Viewer(hasAccounts: accounts.isKnownToHaveAccounts, say: context.language)
         }

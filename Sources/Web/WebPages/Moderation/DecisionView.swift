@@ -5,7 +5,7 @@ import TupleSpace
 import WebBasics
 
 /// A decision with its appeal, for `decision.mustache`.
-struct DecisionView: Encodable, Sendable {
+package struct DecisionView: Encodable, Sendable {
     struct End: Encodable, Sendable {
         var label: String
         var iso: String
@@ -81,7 +81,7 @@ struct DecisionView: Encodable, Sendable {
             }
     }
 
-    static func effectOfLimit(_ say: Language) -> String {
+    package static func effectOfLimit(_ say: Language) -> String {
         say(
             "Only followers see the account’s posts in timelines and searches. Other people must accept its notifications and follows first."
         )
@@ -89,7 +89,7 @@ struct DecisionView: Encodable, Sendable {
 }
 
 /// Prepares decisions for the person concerned, or for the staff.
-final class DecisionViews: Sendable {
+package final class DecisionViews: Sendable {
     private let clock: BlogClock
     private let timelines: TimelineService
 
@@ -98,7 +98,7 @@ final class DecisionViews: Sendable {
         self.timelines = timelines
     }
 
-    func views(of decisions: some Sequence<Decision>, _ viewer: Viewer) async throws -> [DecisionView] {
+    package func views(of decisions: some Sequence<Decision>, _ viewer: Viewer) async throws -> [DecisionView] {
         var views: [DecisionView] = []
         for decision in decisions {
             var view = DecisionView(decision, clock, viewer)

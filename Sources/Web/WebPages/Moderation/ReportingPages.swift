@@ -148,7 +148,7 @@ final class ReportingPages: Sendable {
 extension SiteService {
     /// The site's rules, after an option for none. It is empty if the site has no rules.
     /// - Parameter cited: the first of these that the site still has is chosen.
-    func ruleChoices(_ say: Language, cited: [CitedRule] = []) -> [Choice] {
+    package func ruleChoices(_ say: Language, cited: [CitedRule] = []) -> [Choice] {
         let site = current
         let chosen = site.numbers(of: cited).first
         let rules = zip(1..., site.plainRules).map {

@@ -84,7 +84,7 @@ final class DeletionPages: Sendable {
 extension PostService {
     /// The notice that brings a deleted post back. It is shown where the post was. The post's own page is gone, so its
     /// reader goes on at the post that it replied to, or at home.
-    func undoNotice(
+    package func undoNotice(
         _ text: String, of id: TupleID, _ form: Parameters, answering answered: String? = nil,
         as user: SignedInUser
     ) async throws -> FlashMessage {

@@ -8,7 +8,7 @@ import Microblog
 
 /// Renders a post as HTML. A page has thirty posts, so this is plain code: a template takes four times as long.
 extension PostView {
-    var html: HTML {
+    package var html: HTML {
         let place: HTML = isMain ? "post main" : "post"
         var html: HTML = "<article class=\"\(place)\" id=\"post-\(id)\" tabindex=\"-1\" aria-labelledby=\"by-\(id)\""
         if let boost { html += " data-boost=\"\(boost)\"" }

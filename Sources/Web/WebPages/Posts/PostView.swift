@@ -9,7 +9,7 @@ import TupleSpace
 import WebBasics
 
 /// A post as a page shows it, with the actions that its reader can take.
-struct PostView: Sendable {
+package struct PostView: Sendable {
     struct Link: Encodable, Equatable, Sendable {
         var name: String
         var url: String?
@@ -74,7 +74,7 @@ struct PostView: Sendable {
     }
 
     /// The post's position on its page.
-    enum Place: Sendable {
+    package enum Place: Sendable {
         /// The post is in a list, which may show only its beginning.
         case list
         /// The page is about a reply to this post, which shows only its beginning, so that the reply is in view.
@@ -92,7 +92,7 @@ struct PostView: Sendable {
         }
     }
 
-    var id: String
+    package var id: String
     /// The path of the post's own page.
     var path: String
     /// The page of a remote post on its own instance; nil for local posts.
@@ -186,7 +186,7 @@ struct PostView: Sendable {
     var say: Language
 
     /// - Parameter filters: the reader's filters for this place apply to the post. nil applies none.
-    init(
+    package init(
         _ status: Status, _ clock: BlogClock, back: String, viewer: Viewer,
         in filters: PostFilter.Place? = .public, as place: Place = .list
     ) {
@@ -348,7 +348,7 @@ struct PostView: Sendable {
 
 extension PostContent {
     /// Describes a post in a line of text. It contains nothing that a content warning hides, because the reader could not open it there.
-    func excerpt(_ say: Language) -> String {
+    package func excerpt(_ say: Language) -> String {
         guard details.warning.isEmpty else { return say("Content warning: \(details.warning)") }
         let text = ownText.prefix(200)
         if text.isEmpty, pictures.isEmpty, let quoted = quote?.status?.original.post {

@@ -7,9 +7,9 @@ import MicroblogHTTP
 import TupleSpace
 
 /// The download of an account's archive, by its owner or by an admin.
-enum ArchiveDownload {
+package enum ArchiveDownload {
     /// The addresses of this site, for archives.
-    static func links(_ context: RequestContext) -> SiteLinks {
+    package static func links(_ context: RequestContext) -> SiteLinks {
         let origin = context.origin.baseURL
         return SiteLinks(
             person: { origin + PagePath.id(ofPerson: $0) },
@@ -19,7 +19,7 @@ enum ArchiveDownload {
     }
 
     /// Sends the archive piece by piece, as fast as the client reads it.
-    static func response(_ archive: OutgoingArchive, of name: String, _ context: RequestContext) throws -> Response {
+    package static func response(_ archive: OutgoingArchive, of name: String, _ context: RequestContext) throws -> Response {
         try context.memory?.add(archive.memoryBytes)
         let headers: HTTPFields = [
             .contentType: "application/zip", .contentDisposition: "attachment; filename=\"starling-\(name).zip\"",

@@ -2,7 +2,7 @@ import Localization
 import MicroblogHTTP
 
 /// Finds the common name of a browser that calls itself `Mozilla/5.0 (Android 15; Mobile; rv:140.0) Gecko/140.0 Firefox/140.0`.
-enum BrowserName {
+package enum BrowserName {
     /// Parts of browsers' own names. The more specific ones come first, because nearly all browsers also claim to be Safari.
     private static let browsers = [
         ("Edg", "Edge"), ("OPR/", "Opera"), ("Vivaldi/", "Vivaldi"), ("SamsungBrowser/", "Samsung Internet"),
@@ -14,7 +14,7 @@ enum BrowserName {
         ("Macintosh", "Mac"), ("Linux", "Linux"),
     ]
 
-    static func title(_ agent: String, _ say: Language) -> String {
+    package static func title(_ agent: String, _ say: Language) -> String {
         func first(_ names: [(sign: String, name: String)]) -> String? { names.first { agent.contains($0.sign) }?.name }
         switch (first(browsers), first(systems)) {
         case (let browser?, let system?): return say("\(browser) on \(system)")

@@ -2,7 +2,7 @@ import Microblog
 import Sodium
 
 /// Checks the secret that lets somebody make the first account, or restore a backup instead.
-final class SetupSecret: Sendable {
+package final class SetupSecret: Sendable {
     private let accounts: AccountService
     private let ownSecret: String
 
@@ -12,7 +12,7 @@ final class SetupSecret: Sendable {
     }
 
     /// Accepts the secret of any server, because a proxy may have led the user to a different one.
-    func matches(_ secret: String) async -> Bool {
+    package func matches(_ secret: String) async -> Bool {
         if ConstantTime.areEqual(secret.utf8, ownSecret.utf8) { return true }
         return (try? await accounts.isSetupSecret(secret)) == true
     }

@@ -2,11 +2,11 @@ import Localization
 import Microblog
 
 /// Reads the form with a topic's rights, and puts the rights into words.
-enum TopicRightsForm {
+package enum TopicRightsForm {
     /// If the user types new names, the topic is limited to them, even if the button beside them still says `Everybody`, as it does at first.
     /// - Parameters:
     ///   - shown: the names on the page when it was made. If `text` has no others, `Everybody` lifts the limit, even if the form is sent twice.
-    static func read(_ button: String?, _ text: String?, shown: String?) -> (isForSome: Bool, names: [AccountName]) {
+    package static func read(_ button: String?, _ text: String?, shown: String?) -> (isForSome: Bool, names: [AccountName]) {
         let names = names(text)
         let isForSome = button == "some" || !Set(names).isSubset(of: Self.names(shown))
         return (isForSome, isForSome ? names : [])
@@ -16,7 +16,7 @@ enum TopicRightsForm {
         (text ?? "").split { $0.isWhitespace || $0 == "," }.map { AccountName($0.drop { $0 == "@" }) }
     }
 
-    static func sentence(_ topic: String, _ rights: TopicRights, _ say: Language) -> String {
+    package static func sentence(_ topic: String, _ rights: TopicRights, _ say: Language) -> String {
         func who(_ isForSome: Bool, _ names: [AccountName], _ everybody: Phrase) -> Phrase {
             guard isForSome else { return everybody }
             guard let last = names.last else { return Phrase("nobody") }

@@ -1,0 +1,162 @@
+import ClusterStatus
+import HTMLTemplates
+import HTTPServer
+import Localization
+import Microblog
+import Raft
+import WebBasics
+import WebPages
+
+/// The cluster's state for people: whether all is well, what to do if not, and recent events.
+struct ClusterPageView: FramedView {
+    struct Member: Encodable, Sendable {
+        var name: String
+        var isHere: Bool
+        var isReachable: Bool
+        var role: String
+        var roleClass: String
+        var trails: String?
+        var httpAddress: String
+        var url: String?
+        /// The actions that an admin can take.
+        var actions: [Action] = []
+        var logEnd: LogEnd?
+    }
+
+    struct Action: Encodable, Sendable {
+        var text: String
+        var url: String
+        /// The label for screen readers, which may read the links alone.
+        var label: String
+
+        init(_ text: String, _ kind: ClusterAction.Kind, _ member: MemberStatus) {
+            self.text = text
+            label = "\(text): \(member.name)"
+            let key = kind == .add ? "?key=\(PercentCoding.encode(member.publicKey))" : ""
+            url = "/cluster/\(kind.rawValue)/\(member.id.rawValue)\(key)"
+        }
+    }
+
+    /// A server that asks to be added.
+    struct Joiner: Encodable, Sendable {
+        var name: String
+        var address: String
+        var key: String
+        var add: Action?
+    }
+
+    struct Event: Encodable, Sendable {
+        var text: String
+        var iso: String
+        var readable: String
+        var relative: String
+
+        init(_ event: ClusterStatus.Event, _ text: String, now: WallTime, _ say: Language) {
+            self.text = text
+            let time = WallTime(milliseconds: event.millisecondsSince1970)
+            iso = Timestamp.iso8601(time)
+            readable = Timestamp.readable(time)
+            relative = say.time(time, now: now)
+        }
+    }
+
+    var frame: Frame
+    var quorum: QuorumView
+    /// The result of an action.
+    var notice: String?
+    var missing: [MissingServerView]
+    /// Whether `starling demo` starts the servers.
+    var isDemo = false
+    var wrongClocks: [WrongClockView]
+    /// The certificates for browsers that expire soon.
+    var certificates: [ExpiringCertificateView] = []
+    var pushProblems: [PushProblemView] = []
+    var pictureStore: PictureStoreView?
+    var map: HTML
+    var members: [Member]
+    var hasJoiners: Bool
+    var joiners: [Joiner]
+    var hasEvents: Bool
+    var events: [Event]
+
+    /// - Parameter isAdmin: whether the viewer may change the cluster.
+    /// - Parameter isOperator: whether the viewer may be the person who starts the servers.
+    init(_ status: ClusterStatus, _ frame: Frame, now: WallTime, isAdmin: Bool, isOperator: Bool, _ say: Language) {
+        self.frame = frame
+        // Hide the frame's warning, because the page explains the problem better.
+        self.frame.banner = nil
+        quorum = QuorumView(status, say)
+        map = ClusterMap.svg(status, say)
+        let silent = status.members.filter { !$0.isReachable }
+        missing =
+            isOperator ? silent.map { MissingServerView($0, status, mayRemove: isAdmin, say) } : []
+        wrongClocks = isOperator ? status.wrongClocks.map { WrongClockView($0.member, $0.clock, status, say) } : []
+        pictureStore = isOperator ? status.pictureStoreProblem.map { PictureStoreView($0, say) } : nil
+        members = status.members.map { member in
+            var view = Self.member(member, status, say)
+            view.logEnd = LogEnd(of: member, in: status, say)
+            // Without a leader nothing can be changed.
+            if isAdmin, status.leader != nil { view.actions = Self.actions(member, status, say) }
+            return view
+        }
+        joiners = status.joining.map {
+            Joiner(
+                name: $0.name, address: $0.peerAddress, key: $0.publicKey,
+                add: isAdmin ? Action(say("Add"), .add, $0) : nil)
+        }
+        hasJoiners = !joiners.isEmpty
+        events = status.events.compactMap { event in
+            event.meaning.map { Event(event, Self.sentence($0, say), now: now, say) }
+        }
+        hasEvents = !events.isEmpty
+    }
+
+    private static func actions(_ member: MemberStatus, _ status: ClusterStatus, _ say: Language) -> [Action] {
+        var actions: [Action] = []
+        if member.isVoter, member.isReachable, member.name != status.leader {
+            actions.append(Action(say("Make leader"), .lead, member))
+        }
+        if !member.isVoter, !member.isPromoted { actions.append(Action(say("Make voter"), .promote, member)) }
+        if status.members.count > 1 { actions.append(Action(say("Remove"), .remove, member)) }
+        return actions
+    }
+
+    private static func member(_ member: MemberStatus, _ status: ClusterStatus, _ say: Language) -> Member {
+        let trails: String? =
+            switch member.trailsBy {
+            case nil: nil
+            // Without a leader, this server may be cut off, and then does not know how far the others are.
+            case 0: member.role == .leader || !member.isReachable || status.leader == nil ? nil : say("up to date")
+            case let behind?: say("\(behind) changes behind")
+            }
+        return Member(
+            name: member.name, isHere: member.name == status.server, isReachable: member.isReachable,
+            role: member.roleText(say), roleClass: member.role.rawValue, trails: trails,
+            httpAddress: member.httpAddress,
+            url: status.address(of: member).map { "\($0)/cluster" })
+    }
+
+    private static func sentence(_ event: ClusterStatus.Event.Meaning, _ say: Language) -> String {
+        switch event {
+        case .leads(let name): say("\(name) became the leader")
+        case .hasNoLeader: say("The servers had to choose a new leader")
+        case .isFarBehind(let name): say("\(name) was far behind, and is getting a new copy of everything")
+        case .hasCaughtUp(let name): say("\(name) has caught up")
+        case .isRepaired(let name): say("\(name) lost data, and gets it back from the others")
+        case .hasJoined(let name): say("\(name) was added")
+        case .hasLeft(let name): say("\(name) was removed")
+        }
+    }
+}
+
+extension MemberStatus {
+    func roleText(_ say: Language) -> String {
+        guard isReachable else { return say("Does not answer") }
+        return switch role {
+        case .leader: say("Leader")
+        case .learner: say("Is catching up")
+        case .candidate: say("Wants to lead")
+        case .follower, .unknown: say("Follower")
+        }
+    }
+}

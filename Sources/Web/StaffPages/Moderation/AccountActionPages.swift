@@ -1,0 +1,100 @@
+import AccountArchives
+import HTTPServer
+import HTTPMessages
+import Localization
+import Microblog
+import MicroblogHTTP
+import WebPages
+
+/// Actions for which an admin enters their own password: deleting accounts, and downloading a person's data.
+final class AccountActionPages: Sendable {
+    private static let deletion = "/admin/accounts/delete"
+
+    private let accounts: AccountService
+    private let exports: ExportService
+    private let sessions: SessionService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let flash: FlashCookies
+
+    init(
+        accounts: AccountService, exports: ExportService, sessions: SessionService, viewers: Viewers, frames: Frames,
+        forms: Forms, flash: FlashCookies
+    ) {
+        self.accounts = accounts
+        self.exports = exports
+        self.sessions = sessions
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.flash = flash
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        // The forms on other pages send names, and get this one, which asks for the password.
+        routes.on(.post, Self.deletion) { [self] context in
+            let (form, viewer, user) = try await forms.submitted(context, needs: .admin)
+            let (names, say) = (form.all("name").map { AccountName($0) }, viewer.say)
+            let page = await deletionPage(names, viewer)
+            guard let password = form["password"], !names.isEmpty else { return .form(page) }
+            do {
+                try await forms.checkingPassword(user, context) {
+                    try await accounts.deleteAccounts(names, by: user, password: password)
+                }
+            } catch { return try .refused(page, error) }
+            let notice = FlashMessage(say("\(names.count) accounts deleted."))
+            return try await flash.send(notice, with: .redirect(AdminPage.people.rawValue), to: user, context)
+        }
+        viewers.onPage(&routes, "/admin/people/:name/data", needs: .admin) { [self] context, viewer, _ in
+            Response.form(await dataPage(of: try accounts.moderatedAccount(context), viewer))
+        }
+        routes.on(.post, "/admin/people/:name/data") { [self] context in
+            let (form, viewer, user) = try await forms.submitted(context, needs: .admin)
+            let account = try accounts.moderatedAccount(context)
+            do {
+                try await forms.checkingPassword(user, context) {
+                    try await sessions.confirm(
+                        "export data", about: account.name.text, by: user, password: form["password"] ?? "")
+                }
+            } catch { return try .refused(await dataPage(of: account, viewer), error) }
+            return try ArchiveDownload.response(
+                try await exports.archiveForAdmin(of: account, ArchiveDownload.links(context)), of: account.name.text,
+                context)
+        }
+    }
+
+    private func deletionPage(_ names: [AccountName], _ viewer: Viewer) async -> FormPage {
+        let say = viewer.say
+        var page = await frames.form(
+            say("Delete \(names.count) accounts?"), viewer, action: Self.deletion, button: say("Delete for good"),
+            fields: [.password(say)], hidden: names.map { ("name", $0.text) })
+        page.paragraphs = [
+            say(
+                "Everything that they wrote will be deleted from every server, and nobody can use these names again. This can’t be undone."
+            )
+        ]
+        page.points = names.map { "@\($0)" }
+        page.links = [.init(text: say("Cancel"), url: AdminPage.people.rawValue)]
+        if names.isEmpty {
+            page.problem = say("Choose somebody first.")
+            page.fields = []
+            page.button = nil
+        }
+        return page
+    }
+
+    private func dataPage(of account: Account, _ viewer: Viewer) async -> FormPage {
+        let say = viewer.say
+        var page = await frames.form(
+            say("Download the data of \(account.name)?"), viewer, action: "/admin/people/\(account.name)/data",
+            button: say("Download"), fields: [.password(say)])
+        page.paragraphs = [
+            say(
+                "For people who ask for their data but cannot sign in, and for courts. The file contains posts for followers, but no direct messages. The activity log will show that you downloaded it."
+            )
+        ]
+        page.links = [.init(text: say("Cancel"), url: "/admin/people/\(account.name)")]
+        return page
+    }
+}

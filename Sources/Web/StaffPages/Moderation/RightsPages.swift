@@ -1,0 +1,106 @@
+import HTTPServer
+import MicroblogHTTP
+import HTTPMessages
+import Localization
+import Microblog
+import TupleSpace
+import WebBasics
+import WebPages
+
+/// The actions that give somebody another person's account, or all rights. Each asks for the admin's password.
+final class RightsPages: Sendable {
+    private let accounts: AccountService
+    private let sessions: SessionService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let personPages: PersonPages
+
+    init(
+        accounts: AccountService, sessions: SessionService, viewers: Viewers, frames: Frames, forms: Forms,
+        personPages: PersonPages
+    ) {
+        self.accounts = accounts
+        self.sessions = sessions
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.personPages = personPages
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        addRoles(to: &routes)
+        addPasswordLinks(to: &routes)
+    }
+
+    private func addRoles(to routes: inout Routes) {
+        routes.on(.post, "/admin/users/:name") { [self] context in
+            let (form, viewer, _) = try await forms.submitted(context, needs: .admin)
+            guard let role = form["role"].flatMap(Account.Role.init) else {
+                throw APIError(.unprocessableContent, "invalid", "'role' has a value that is not known.")
+            }
+            let (name, say) = (AccountName(context.parameter("name")), viewer.say)
+            let former = accounts.account(named: name)?.role ?? .user
+            let isPromotion = role == .admin && former != .admin
+            if isPromotion, form["password"] == nil {
+                return .form(try await promotionForm(context, viewer), status: .unprocessableContent)
+            }
+            return try await personPages.perform(context, form, needs: .admin) { user, _ in
+                if isPromotion { try await forms.confirm(user, password: form["password"], context) }
+                let account = try await accounts.setRole(role, of: name, by: user).account
+                let label = role.label(say)
+                return FlashMessage(
+                    say("The role of \(account.name) is now: \(label)"),
+                    undo: .init(
+                        action: "/admin/users/\(account.name)", fields: [.init(name: "role", value: former.rawValue)]),
+                    address: PagePath.moderation(of: account.name))
+            }
+        }
+    }
+
+    private func addPasswordLinks(to routes: inout Routes) {
+        viewers.onPage(&routes, "/admin/people/:name/password", needs: .admin) { [self] context, viewer, _ in
+            let (say, name) = (viewer.say, try accounts.moderatedAccount(context).name)
+            var page = await passwordForm(
+                say("Forgotten password"), about: name, viewer, action: context.path, button: say("Create a link"))
+            page.paragraphs = [
+                "@\(name)",
+                say("You get a link to send to them. It lets them choose a new password, which you do not see."),
+            ]
+            return .form(page)
+        }
+        routes.on(.post, "/admin/people/:name/password") { [self] context in
+            try await personPages.perform(context, needs: .admin) { user, form in
+                let (name, say) = (AccountName(context.parameter("name")), context.language)
+                try await forms.confirm(user, password: form["password"], context)
+                let code = try await sessions.makePasswordLink(for: name, by: user)
+                return FlashMessage(
+                    say("Send this link to \(name). It works once, within 24 hours, and is shown only now."),
+                    secret: "\(context.origin.baseURL)/new-password?code=\(code)",
+                    address: PagePath.moderation(of: name))
+            }
+        }
+    }
+
+    private func promotionForm(_ context: RequestContext, _ viewer: Viewer) async throws -> FormPage {
+        let (say, name) = (viewer.say, try accounts.moderatedAccount(context).name)
+        var page = await passwordForm(
+            say("Make \(name) an admin?"), about: name, viewer, action: context.path, button: say("Save"))
+        page.hidden.append(.init(name: "role", value: Account.Role.admin.rawValue))
+        page.paragraphs = [say("Admins can do everything. Their apps have to sign in again.")]
+        return page
+    }
+
+    private func passwordForm(
+        _ title: String, about name: AccountName, _ viewer: Viewer, action: String, button: String
+    ) async -> FormPage {
+        let say = viewer.say
+        var page = await frames.form(
+            title, viewer, action: action, button: button,
+            fields: [
+                .init(name: "password", label: say("Your password"), type: "password", autocomplete: "current-password")
+            ])
+        page.links = [.init(text: say("Cancel"), url: PagePath.moderation(of: name))]
+        return page
+    }
+}

@@ -1,0 +1,123 @@
+import HTTPServer
+import HTTPMessages
+import Localization
+import Microblog
+import MicroblogHTTP
+import SMTP
+import WebBasics
+import WebPages
+
+/// The page where admins set the mail server, test it, and see the mails that were not sent.
+final class MailServerPages: Sendable {
+    private let mail: MailService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let adminTabs: AdminTabs
+
+    init(mail: MailService, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs) {
+        self.mail = mail
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.adminTabs = adminTabs
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        let path = AdminPage.mail.rawValue
+        viewers.onPage(&routes, path, needs: .admin) { [self] in try await mailServerPage($1, $2, .none) }
+        onMailServerForm(&routes, path) { [self] admin, form, say in
+            try await mail.set(Self.mailSettings(form), by: admin)
+            return say("Saved. Now send a test mail.")
+        }
+        onMailServerForm(&routes, "\(path)/test") { [self] admin, form, say in
+            try await mail.sendTest(to: form["address"] ?? "", in: say, by: admin)
+            return say("The mail server has accepted the test mail.")
+        }
+        onMailServerForm(&routes, "\(path)/clear") { [self] admin, _, say in
+            try await mail.clearFailures(by: admin)
+            return say("Saved")
+        }
+        onMailServerForm(&routes, "\(path)/off") { [self] admin, _, say in
+            try await mail.turnOff(by: admin)
+            return say("This site sends no e-mail.")
+        }
+    }
+
+    private func onMailServerForm(
+        _ routes: inout Routes, _ path: String,
+        _ body: @escaping @Sendable (Administrator, Parameters, Language) async throws -> String
+    ) {
+        routes.on(.post, path) { [self] context in
+            try await forms.answer(context, needs: .admin, showing: mailServerPage) {
+                try await body(.user($0), $1, context.language)
+            }
+        }
+    }
+
+    private static func mailSettings(_ form: Parameters) -> MailSettings {
+        func text(_ name: String) -> String { (form[name] ?? "").trimmed }
+        var settings = MailSettings()
+        settings.sender = text("sender")
+        settings.server.host = text("host")
+        settings.server.security = SMTPServer.Security(rawValue: text("security")) ?? .startTLS
+        settings.server.port = text("port").isEmpty ? settings.server.security.defaultPort : Int(text("port")) ?? 0
+        settings.server.user = text("login")
+        settings.server.password = form["password"] ?? ""
+        settings.server.authority = text("authority")
+        return settings
+    }
+
+    private func mailServerPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response
+    {
+        let (say, overview) = (viewer.say, try await mail.overview())
+        let server = overview.settings?.server ?? SMTPServer()
+        let securities: [(SMTPServer.Security, String)] = [
+            (.startTLS, "STARTTLS"), (.implicitTLS, "TLS"), (.unencrypted, say("No encryption")),
+        ]
+        func row(_ mail: QueuedMail, _ state: String) -> MailServerView.Row {
+            .init(
+                name: mail.name.text, subject: mail.subject, state: state,
+                time: Timestamp.readable(mail.time),
+                reason: mail.problem.map { say($0.phrase) })
+        }
+        let rows =
+            overview.failed.map { row($0, say("Given up")) }
+            + overview.waiting.prefix(BlogLimits.failedMails).map { row($0, say("In the queue")) }
+        let view = MailServerView(
+            frame: await frames.frame(say("E-mail"), at: AdminPage.mail.rawValue, viewer),
+            tabs: adminTabs.tabs(.mail, viewer),
+            token: viewer.formToken, problem: outcome.problem, isOn: overview.settings != nil, host: server.host,
+            port: server.port == server.security.defaultPort ? "" : String(server.port),
+            securities: securities.map { Choice(value: $0.0.rawValue, label: $0.1, isChosen: $0.0 == server.security) },
+            login: server.user, hasPassword: !server.user.isEmpty, sender: overview.settings?.sender ?? "",
+            authority: server.authority, mails: rows, hasMails: !rows.isEmpty, hasFailures: !overview.failed.isEmpty)
+        return .page(view, template: "mailserver", status: outcome.status)
+    }
+}
+
+struct MailServerView: FramedView {
+    struct Row: Encodable, Sendable {
+        var name: String
+        var subject: String
+        var state: String
+        var time: String
+        var reason: String?
+    }
+
+    var frame: Frame
+    var tabs: [PageTab]
+    var token: String
+    var problem: String?
+    var isOn: Bool
+    var host: String
+    var port: String
+    var securities: [Choice]
+    var login: String
+    var hasPassword: Bool
+    var sender: String
+    var authority: String
+    var mails: [Row]
+    var hasMails: Bool
+    var hasFailures: Bool
+}

@@ -1,0 +1,201 @@
+import ClusterStatus
+import HTTPMessages
+import HTTPServer
+import Localization
+import Microblog
+import WebBasics
+import WebPages
+
+/// The first page for admins: the steps that a new site still needs, and the current state.
+final class OverviewPages: Sendable {
+    private let accounts: AccountService
+    private let backups: BackupService
+    private let blocklists: BlocklistService
+    private let clock: BlogClock
+    private let federation: FederationService
+    private let log: FailureLog
+    private let mail: MailService
+    private let moderation: ModerationService
+    private let pictures: PictureService
+    private let restoring: RestoreService
+    private let site: SiteService
+    private let spam: SpamService
+    private let cluster: any ClusterView
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let adminTabs: AdminTabs
+    private let guide: FirstStepsGuide
+
+    init(
+        accounts: AccountService, backups: BackupService, blocklists: BlocklistService, clock: BlogClock,
+        federation: FederationService, log: FailureLog, mail: MailService, moderation: ModerationService,
+        pictures: PictureService, restoring: RestoreService, site: SiteService, spam: SpamService,
+        cluster: any ClusterView, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs,
+        guide: FirstStepsGuide
+    ) {
+        self.accounts = accounts
+        self.backups = backups
+        self.blocklists = blocklists
+        self.clock = clock
+        self.federation = federation
+        self.log = log
+        self.mail = mail
+        self.moderation = moderation
+        self.pictures = pictures
+        self.restoring = restoring
+        self.site = site
+        self.spam = spam
+        self.cluster = cluster
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.adminTabs = adminTabs
+        self.guide = guide
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        routes.on(.get, "/admin") { [self] context in
+            let query = try context.query(allowing: "q")
+            // Earlier versions searched for people at this address.
+            if let text = query["q"] { return .redirect("/admin/people?q=\(PercentCoding.encode(text))") }
+            let (viewer, user) = try await viewers.signedIn(context, needs: .admin)
+            return try await overviewPage(viewer, user, .none)
+        }
+        routes.on(.post, "/admin/steps/:step/skip") { [self] context in
+            try await forms.answer(context, needs: .admin, showing: overviewPage) { user, _ in
+                guard let step = FirstStep(rawValue: context.parameter("step")) else {
+                    throw APIError(.notFound, "not-found", "there is no such step")
+                }
+                try await site.skip(step, by: user)
+                let say = context.language
+                return say("Skipped. You can still do it later.")
+            }
+        }
+    }
+
+    private func overviewPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
+        let (say, now) = (viewer.say, clock.now)
+        let (status, backup) = (await cluster.snapshot(), try await backups.last())
+        let accounts = site.counts(now: now).accounts
+        let age = BackupAge(backup, try await backups.plan(), now: now)
+        let last = try await site.lostBackup() == nil ? age.label(say) : say("The last backup is gone")
+        let undone = try await restoring.undoneActions().count
+        let (reports, rule) = (moderation.openReports(for: user), try await self.accounts.signUpRule())
+        let missing = status.members.filter { !$0.isReachable }.map(\.name)
+        let warning = ClusterWarning.all(status, say).first?.heading ?? status.pictureStoreProblem?.heading(say)
+        let servers =
+            if !missing.isEmpty {
+                say("No answer from \(say.list(missing))")
+            } else {
+                warning ?? say("All \(status.members.count) answer")
+            }
+        let storage = StorageRoom(pictures.pictureRoom, status, say)
+        var lines: [OverviewView.Line] = [
+            .init(AdminPage.reports.rawValue, say("Reports"), say("\(reports) open"), isWarning: reports > 0),
+            .init(AdminPage.people.rawValue, say("People"), say.number(accounts)),
+            .init(AdminPage.invitations.rawValue, say("Sign-ups"), rule.label(say)),
+            .init(
+                "/cluster", say("Servers"), servers,
+                isWarning: !missing.isEmpty || warning != nil),
+            .init(AdminPage.storage.rawValue, say("Storage"), storage.text, isWarning: storage.isLow),
+            .init(AdminPage.backups.rawValue, say("Last backup"), last, isWarning: age.isOld),
+        ]
+        if let obstacle = await pictures.checkVideo() {
+            lines.append(.init(AdminPage.storage.rawValue, say("Video"), say(obstacle.phrase), isWarning: true))
+        }
+        lines += leftOutRecords(say)
+        lines.insert(contentsOf: try await mailWarnings(say), at: 0)
+        if undone > 0 {
+            let path = AdminPage.backups.rawValue + "#undone"
+            lines.insert(.init(path, say("What the restore undid"), say.number(undone), isWarning: true), at: 0)
+        }
+        lines.insert(contentsOf: try await spamWarnings(say), at: 0)
+        let interruption = await federation.interruption()
+        if let interruption {
+            let state = interruption == .copy ? say("Paused") : say("Interrupted")
+            lines.insert(.init(AdminPage.federation.rawValue, say("Federation"), state, isWarning: true), at: 0)
+        }
+        let view = OverviewView(
+            frame: await frames.frame(say("Administration"), at: "/admin", viewer), tabs: adminTabs.tabs(.overview, viewer),
+            token: viewer.formToken, problem: outcome.problem,
+            interruption: interruption.map { say(FederationAdmin.sentence(for: $0)) },
+            guide: try await guide.view(user, say), lines: lines)
+        return .page(view, template: "admin", status: outcome.status)
+    }
+
+    /// One line for each owner, with a link to that person.
+    private func leftOutRecords(_ say: Language) -> [OverviewView.Line] {
+        Dictionary(grouping: log.leftOut.all, by: \.owner).sorted { $0.key < $1.key }.map { owner, entries in
+            let kinds = Set(entries.map(\.kind)).sorted().joined(separator: ", ")
+            return .init(
+                owner.isEmpty
+                    ? AdminPage.storage.rawValue : "\(AdminPage.people.rawValue)?q=\(PercentCoding.encode(owner))",
+                say("Left out, because it is beyond a limit or unusable"), LeftOutRecords.Entry.label(kinds, of: owner),
+                isWarning: true)
+        }
+    }
+
+    /// The warning on the admins' first page, if mails have failed.
+    private func mailWarnings(_ say: Language) async throws -> [OverviewView.Line] {
+        let overview = try await mail.overview()
+        let count = (overview.waiting + overview.failed).count { $0.problem != nil }
+        return count == 0
+            ? [] : [.init(AdminPage.mail.rawValue, say("Unsent mails"), say.number(count), isWarning: true)]
+    }
+
+    /// The lines of the admins' overview about held accounts, and about lists that wait or fail.
+    private func spamWarnings(_ say: Language) async throws -> [OverviewView.Line] {
+        let lists = try await blocklists.subscriptions().count { $0.pending != nil || $0.failure != nil }
+        let lines = [
+            (SpamPage.held, say("Held accounts"), spam.heldCount),
+            (.blocklists, say("Blocklists to check"), lists),
+        ]
+        return lines.filter { $0.2 > 0 }.map { .init($0.rawValue, $1, say.number($2), isWarning: true) }
+    }
+}
+
+struct OverviewView: FramedView {
+    struct Line: Encodable, Sendable {
+        var url: String
+        var name: String
+        var value: String
+        var isWarning: Bool
+
+        init(_ url: String, _ name: String, _ value: String, isWarning: Bool = false) {
+            self.url = url
+            self.name = name
+            self.value = value
+            self.isWarning = isWarning
+        }
+    }
+
+    var frame: Frame
+    var tabs: [PageTab]
+    var token: String
+    var problem: String?
+    /// Why this server does not federate although federation is on.
+    var interruption: String?
+    var guide: GuideView?
+    var lines: [Line]
+}
+
+extension SignUpRule {
+    func label(_ say: Language) -> String {
+        switch self {
+        case .open: say("Anyone")
+        case .approval: say("Anyone, after approval")
+        case .invitation: say("By invitation")
+        case .closed: say("Nobody")
+        }
+    }
+}
+
+extension Language {
+    /// Joins names as in `a, b and c`.
+    func list(_ names: [String]) -> String {
+        guard let last = names.last, names.count > 1 else { return names.first ?? "" }
+        let (say, others) = (self, names.dropLast().joined(separator: ", "))
+        return say("\(others) and \(last)")
+    }
+}

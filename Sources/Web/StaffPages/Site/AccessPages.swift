@@ -1,0 +1,85 @@
+import HTTPServer
+import HTTPMessages
+import Localization
+import Microblog
+import MicroblogHTTP
+import WebPages
+
+/// The page where admins choose how much visitors see.
+final class AccessPages: Sendable {
+    private let access: AccessService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let adminTabs: AdminTabs
+
+    init(access: AccessService, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs) {
+        self.access = access
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.adminTabs = adminTabs
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        let path = AdminPage.access.rawValue
+        viewers.onPage(&routes, path, needs: .admin) { [self] in await accessPage($1, $2, .none) }
+        routes.on(.post, path) { [self] context in
+            try await forms.answer(context, needs: .admin, showing: accessPage) { user, form in
+                guard let access = SiteAccess(rawValue: form["access"] ?? "") else {
+                    throw APIError.malformed("'access' is one of \(SiteAccess.allCases.map(\.rawValue))")
+                }
+                try await self.access.set(access, by: .user(user))
+                let say = context.language
+                return say("Saved")
+            }
+        }
+    }
+
+    private func accessPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
+        let say = viewer.say
+        let view = AccessView(
+            frame: await frames.frame(say("Visitors"), at: AdminPage.access.rawValue, viewer),
+            tabs: adminTabs.tabs(.access, viewer), token: viewer.formToken, problem: outcome.problem,
+            options: SiteAccess.allCases.map {
+                .init(value: $0.rawValue, label: $0.label(say), hint: $0.hint(say), isChosen: $0 == viewer.access)
+            })
+        return .page(view, template: "access", status: outcome.status)
+    }
+}
+
+struct AccessView: FramedView {
+    struct Option: Encodable, Sendable {
+        var value: String
+        var label: String
+        var hint: String
+        var isChosen: Bool
+    }
+
+    var frame: Frame
+    var tabs: [PageTab]
+    var token: String
+    var problem: String?
+    var options: [Option]
+}
+
+extension SiteAccess {
+    func label(_ say: Language) -> String {
+        switch self {
+        case .open: say("Open site")
+        case .members: say("Members only by default")
+        case .closed: say("Closed site")
+        }
+    }
+
+    fileprivate func hint(_ say: Language) -> String {
+        switch self {
+        case .open: say("Visitors see profiles and public posts. Authors can limit a post to members.")
+        case .members:
+            say(
+                "New posts are for members, unless their authors choose “Everybody”. Visitors still see profiles and public posts."
+            )
+        case .closed: say("Visitors see only the name, the rules and the sign-in. Federation must be off.")
+        }
+    }
+}

@@ -1,0 +1,72 @@
+import HTTPServer
+import HTTPMessages
+import Localization
+import Microblog
+import MicroblogHTTP
+import RichText
+import WebPages
+
+/// The page where admins add and delete custom emoji.
+final class EmojiPages: Sendable {
+    private let pictures: PictureService
+    private let limits: RequestLimits
+    private let webSessions: WebSessions
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let adminTabs: AdminTabs
+
+    init(
+        pictures: PictureService, limits: RequestLimits, webSessions: WebSessions, viewers: Viewers, frames: Frames,
+        forms: Forms, adminTabs: AdminTabs
+    ) {
+        self.pictures = pictures
+        self.limits = limits
+        self.webSessions = webSessions
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.adminTabs = adminTabs
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        let path = AdminPage.emoji.rawValue
+        viewers.onPage(&routes, path, needs: .admin) { [self] in await emojiPage($1, $2, .none) }
+        routes.on(.post, path) { [self] context in
+            let (sender, say) = (try await webSessions.user(context), context.language)
+            let form = try await Parameters.read(
+                context, upTo: GatewayLimits.sentPicturesBytes,
+                uploadsTo: try sender.map { try pictures.uploads.request(by: $0.name) })
+            return try await forms.reply(to: context, form, needs: .admin, showing: emojiPage) { user, form in
+                guard let file = form.uploads["file"] else { throw BlogError(.invalid, "The file is empty.") }
+                let picture = try await pictures.upload(file, as: user, limits)
+                try await pictures.addEmoji(form["code"] ?? "", picture: picture.id, by: user)
+                return FlashMessage(say("Saved"))
+            }
+        }
+        routes.on(.post, "\(path)/delete") { [self] context in
+            try await forms.answer(context, needs: .admin, showing: emojiPage) { user, form in
+                try await pictures.deleteEmoji(form["code"] ?? "", by: user)
+                let say = context.language
+                return say("Saved")
+            }
+        }
+    }
+
+    private func emojiPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
+        let view = EmojiView(
+            frame: await frames.frame(viewer.say("Emoji"), at: AdminPage.emoji.rawValue, viewer),
+            tabs: adminTabs.tabs(.emoji, viewer), token: viewer.formToken,
+            problem: outcome.problem, emoji: pictures.emoji, pictureTypes: viewer.pictureTypes)
+        return .page(view, template: "emoji", status: outcome.status)
+    }
+}
+
+struct EmojiView: FramedView {
+    var frame: Frame
+    var tabs: [PageTab]
+    var token: String
+    var problem: String?
+    var emoji: [CustomEmoji]
+    var pictureTypes: String
+}

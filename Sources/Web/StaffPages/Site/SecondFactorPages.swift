@@ -1,0 +1,78 @@
+import HTTPServer
+import HTTPMessages
+import Localization
+import Microblog
+import MicroblogHTTP
+import WebPages
+
+/// The page on which admins require a second factor of staff, and help people who are locked out.
+final class SecondFactorPages: Sendable {
+    private let sessions: SessionService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let adminTabs: AdminTabs
+
+    init(sessions: SessionService, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs) {
+        self.sessions = sessions
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.adminTabs = adminTabs
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        let path = AdminPage.secondFactors.rawValue
+        viewers.onPage(&routes, path, needs: .admin) { [self] in try await adminFactorsPage($1, $2, .none) }
+        routes.on(.post, path) { [self] context in
+            try await forms.answer(context, needs: .admin, showing: adminFactorsPage) { user, form in
+                try await sessions.secondFactors.requireOfStaff(form.flag("required"), by: .user(user))
+                let say = context.language
+                return say("Saved")
+            }
+        }
+        routes.on(.post, "\(path)/reset") { [self] context in
+            try await forms.answer(context, needs: .admin, showing: adminFactorsPage) { user, form in
+                let (say, name) = (
+                    context.language,
+                    AccountName((form["name"] ?? "").filter { $0 != "@" && !$0.isWhitespace })
+                )
+                try await forms.checkingPassword(user, context) {
+                    try await sessions.verify(password: form["password"] ?? "", of: user)
+                }
+                return try await sessions.enrolment.reset(name, by: .user(user))
+                    ? say("\(name) can now sign in with the password alone.") : say("\(name) has no second factor.")
+            }
+        }
+    }
+
+    private func adminFactorsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws
+        -> Response
+    {
+        let (say, factors) = (viewer.say, sessions.secondFactors)
+        let view = AdminFactorsView(
+            frame: await frames.frame(say("Second factors"), at: AdminPage.secondFactors.rawValue, viewer),
+            tabs: adminTabs.tabs(.secondFactors, viewer), token: viewer.formToken, problem: outcome.problem,
+            isRequired: try await factors.isRequiredOfStaff(),
+            staff: factors.staff.map {
+                .init(
+                    name: $0.account.name.text, role: $0.account.role.label(say), hasFactor: $0.hasFactor)
+            })
+        return .page(view, template: "adminfactors", status: outcome.status)
+    }
+}
+
+struct AdminFactorsView: FramedView {
+    struct Row: Encodable, Sendable {
+        var name: String
+        var role: String
+        var hasFactor: Bool
+    }
+
+    var frame: Frame
+    var tabs: [PageTab]
+    var token: String
+    var problem: String?
+    var isRequired: Bool
+    var staff: [Row]
+}
