@@ -67,7 +67,7 @@ struct BadRecordTests {
                 let (stage, leftOut) = (try await blog.restoring.stage(), try await listed(.leftOutRecord, blog))
                 #expect(stage == nil && leftOut == ["bob block", "bob notification-policy", "bob preferences"])
                 #expect(blog.index.read { $0.accounts["mallory"]?.standing } == .suspended)
-                #expect(blog.index.read { !$0.preferences(of: "bob").isIndexable && $0.blocks("bob", "carol") })
+                #expect(blog.index.read { !$0.preferences(of: "bob").isIndexable && $0.blocks.separate("bob", "carol") })
                 #expect(blog.index.read { $0.person("bob")?.attention.policies.current[.notFollowing] } == .drop)
             }
         }
@@ -102,7 +102,7 @@ struct BadRecordTests {
             try await TestBackup(of: test.store).restore(later: later) { blog in
                 let (stage, refused) = (try await blog.restoring.stage(), try await listed(.refusedRecord, blog))
                 #expect(stage == .awaitsAdmin && refused == [" private"])
-                #expect(blog.index.read { !$0.isVisible("board", to: nil) })
+                #expect(blog.index.read { !$0.topicRules.isVisible("board", to: nil) })
                 #expect(try await blog.restoring.reopen(by: .operator("a test")))
             }
         }
@@ -151,7 +151,7 @@ struct BadRecordTests {
             #expect(rights.records.all.count == 6)
             later.rights = rights
             try await backup.restore(later: later.encoded(try await blog.database.clusterSecret())) { restored in
-                let found = restored.index.read { state in posts.map { state.quotePolicy(of: $0) } }
+                let found = restored.index.read { state in posts.map { state.quoteRules.quotePolicy(of: $0) } }
                 let leftOut = try await listed(.leftOutRecord, restored)
                 #expect(found == [.nobody, .followers] && leftOut == ["bob quote-policy"])
             }

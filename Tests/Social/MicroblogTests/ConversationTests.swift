@@ -38,24 +38,24 @@ struct ConversationTests {
 
     @Test("are identified in a bounded number of steps, and another reply to a long one does not start a new one")
     func longThreads() {
-        var state = BlogIndex.State()
+        let state = BlogIndex.State()
         let author = state.number(of: "mallory")
-        let length = TupleID(UInt64(BlogIndex.State.longestWalk) * 2 + 500)
+        let length = TupleID(UInt64(Threads.longestWalk) * 2 + 500)
         for time in 1...length {
-            state.posts[time << 16] = PostTable.Place(author: author, topic: .notPublic)
+            state.posts[time << 16] = PostHeader(author: author, topic: .notPublic)
             guard time > 1 else { continue }
             let reply = Fact.reply(by: "mallory", post: time << 16, to: (time - 1) << 16, author: "mallory")
-            state.change(reply, time << 16 + 1, isPresent: true)
+            state.factIndexer.change(reply, time << 16 + 1, isPresent: true)
         }
         let roots = [length - 1, length].map { post in
             var known: [TupleID: TupleID] = [:]
-            let root = state.root(of: post << 16, &known)
-            #expect(known.count <= BlogIndex.State.longestWalk)
+            let root = state.threads.root(of: post << 16, &known)
+            #expect(known.count <= Threads.longestWalk)
             return root
         }
         #expect(roots[0] == roots[1])
         var known: [TupleID: TupleID] = [:]
-        #expect(state.root(of: 300 << 16, &known) == 1 << 16)
+        #expect(state.threads.root(of: 300 << 16, &known) == 1 << 16)
     }
 
     @Test("can be marked as read or removed, and return as unread with a new post")
@@ -158,18 +158,18 @@ struct ConversationTests {
 
     @Test("count as unread only while the reader may see them")
     func rights() {
-        var state = BlogIndex.State()
+        let state = BlogIndex.State()
         var post = Post(id: TupleID(5 << 16), user: "bob", topic: "board", message: "hi")
         post.limited = LimitedPost(tuple: post.id, visibility: .direct, audience: ["ann"])
-        state.add(post)
-        #expect(state.unreadState(for: "ann").unread == 1)
-        state.changeRights(by: 1, [TopicRight.isPrivate, "board"], isPresent: true)
-        #expect(state.unreadState(for: "ann").unread == 0)
-        state.changeRights(by: 2, [TopicRight.reader, "board", "ann"], isPresent: true)
-        #expect(state.unreadState(for: "ann").unread == 1)
-        state.change(.block(by: "bob", "ann"), 3, isPresent: true)
-        #expect(state.unreadState(for: "ann").unread == 0)
-        state.change(.block(by: "bob", "ann"), 3, isPresent: false)
-        #expect(state.unreadState(for: "ann").unread == 1)
+        state.postIndexer.add(post)
+        #expect(state.conversations.unreadState(for: "ann").unread == 1)
+        state.postIndexer.changeRights(by: 1, [TopicRight.isPrivate, "board"], isPresent: true)
+        #expect(state.conversations.unreadState(for: "ann").unread == 0)
+        state.postIndexer.changeRights(by: 2, [TopicRight.reader, "board", "ann"], isPresent: true)
+        #expect(state.conversations.unreadState(for: "ann").unread == 1)
+        state.factIndexer.change(.block(by: "bob", "ann"), 3, isPresent: true)
+        #expect(state.conversations.unreadState(for: "ann").unread == 0)
+        state.factIndexer.change(.block(by: "bob", "ann"), 3, isPresent: false)
+        #expect(state.conversations.unreadState(for: "ann").unread == 1)
     }
 }

@@ -108,7 +108,7 @@ struct FirstAccountTests {
         await test.store.pass(milliseconds: Self.minute)
         let last = try await test.raw(BlogSpaces.server).write(Tuple([.int(1)]), to: BlogSpaces.topics, key: nil)
         await test.microblog.index.wait(for: last.position)
-        #expect(test.microblog.index.read { $0.isPrivate(topic: "board") })
+        #expect(test.microblog.index.read { $0.topicRules.isPrivate(topic: "board") })
     }
 
     @Test("setup empties the microblog's own spaces of tuples with any number of fields")

@@ -143,7 +143,7 @@ struct FollowRequestTests {
 
     @Test("an old follow tuple that is held and given back after approval was turned on does not count")
     func heldTuples() {
-        var state = beginning
+        let state = beginning
         let follow = Fact.follow(by: "ann", "bob")
         _ = state.apply(event(10, follow.fields, in: follow.space))
         _ = state.apply(event(10, follow.fields, in: follow.space, isPresent: false))
@@ -155,7 +155,7 @@ struct FollowRequestTests {
         #expect(state.followers["bob"] == nil && state.requests.inOldTuples == [10])
         _ = state.apply(event(10, follow.fields, in: follow.space, isPresent: false))
         _ = state.apply(event(30, follow.fields, in: follow.space))
-        #expect(state.requests.inOldTuples.isEmpty && state.hasAsked("ann", toFollow: "bob"))
+        #expect(state.requests.inOldTuples.isEmpty && state.follows.hasAsked("ann", toFollow: "bob"))
     }
 
     // MARK: - Any order
@@ -164,7 +164,7 @@ struct FollowRequestTests {
 
     /// An index with the accounts and the setting alone.
     private var beginning: BlogIndex.State {
-        var state = BlogIndex.State()
+        let state = BlogIndex.State()
         for (number, name) in Self.people.dropLast().enumerated() {
             let account = Account(id: TupleID(UInt64(number) + 1), name: name)
             state.change(account: StoredTuple(id: account.id, tuple: Tuple(account.fields)), isPresent: true)
@@ -229,13 +229,13 @@ struct FollowRequestTests {
             guard let former = left.removeValue(forKey: gone) else { continue }
             streams[former.space, default: []].append(event(gone, former.fields, in: former.space, isPresent: false))
         }
-        var old = beginning
+        let old = beginning
         while let space = streams.keys.sorted().randomElement(using: &random) {
             if let event = streams[space]?.first { _ = old.apply(event) }
             streams[space]?.removeFirst()
             if streams[space]?.isEmpty ?? true { streams[space] = nil }
         }
-        var new = beginning
+        let new = beginning
         for space in [FederationSpaces.people, BlogSpaces.relations, BlogSpaces.own] {
             for (id, tuple) in left.sorted(by: { $0.key < $1.key }) where tuple.space == space {
                 _ = new.apply(event(id, tuple.fields, in: space))
@@ -249,11 +249,11 @@ struct FollowRequestTests {
 
     @Test("before federation, a program whose name has an @ is followed as before")
     func programs() {
-        var state = BlogIndex.State()
-        state.change(.follow(by: "ann", "bot@machine"), 7, isPresent: true)
+        let state = BlogIndex.State()
+        state.factIndexer.change(.follow(by: "ann", "bot@machine"), 7, isPresent: true)
         #expect(state.person("ann")?.following["bot@machine"] == 7)
         let setting = FederationSetting(.on, at: "https://blog.example").fields
         _ = state.apply(event(9, setting, in: BlogSpaces.settings))
-        #expect(state.hasAsked("ann", toFollow: "bot@machine") && state.followers.followed.isEmpty)
+        #expect(state.follows.hasAsked("ann", toFollow: "bot@machine") && state.followers.followed.isEmpty)
     }
 }

@@ -14,7 +14,7 @@ struct IndexLoaderTests {
 
     private struct Indexes {
         var loader = IndexLoader(BlogIndex.State())
-        var followed = BlogIndex.State()
+        let followed = BlogIndex.State()
 
         mutating func add(account name: AccountName, _ id: TupleID) {
             let fields: [Value] = [.string(name.key), .name(name), .string("user"), .string("active"), .map([])]
@@ -65,7 +65,7 @@ struct IndexLoaderTests {
     private func compare(_ loaded: BlogIndex.State, _ followed: BlogIndex.State) throws {
         for name in Self.people {
             let (one, other) = (try #require(loaded.person(name)), try #require(followed.person(name)))
-            #expect(one.notifications.map(loaded.notification) == other.notifications.map(followed.notification))
+            #expect(one.notifications.map(loaded.notificationFeed.notification) == other.notifications.map(followed.notificationFeed.notification))
             #expect(ids(one.favourites) == ids(other.favourites) && ids(one.boosts) == ids(other.boosts))
         }
         #expect(ids(loaded.allReplies) == ids(followed.allReplies))

@@ -29,8 +29,8 @@ struct IndexTableTests {
 
     @Test("matches the facts that were added, and is empty after they are removed")
     func roundTrip() {
-        var state = BlogIndex.State()
-        for (id, fact) in zip(TupleID(100)..., facts) { state.change(fact, id, isPresent: true) }
+        let state = BlogIndex.State()
+        for (id, fact) in zip(TupleID(100)..., facts) { state.factIndexer.change(fact, id, isPresent: true) }
         for (id, fact) in zip(TupleID(100)..., facts) {
             #expect(state.facts[id] == fact)
             let (last, expected) = (state.facts[id]?.fields.last, fact.fields.last)
@@ -38,7 +38,7 @@ struct IndexTableTests {
         }
         let edits = (["ann", "bob"] as [AccountName]).map { state.numbers[$0].map(state.facts.edits)?.map(\.message) }
         #expect(edits == [["before"], []])
-        for (id, fact) in zip(TupleID(100)..., facts) { state.change(fact, id, isPresent: false) }
+        for (id, fact) in zip(TupleID(100)..., facts) { state.factIndexer.change(fact, id, isPresent: false) }
         #expect(zip(TupleID(100)..., facts).allSatisfy { state.facts[$0.0] == nil })
         #expect(state.marks.isEmpty && state.quotes.isEmpty && state.followers.followed.isEmpty)
     }
@@ -51,7 +51,7 @@ struct IndexTableTests {
             var post = Post(id: number, user: "ann", topic: "Tea", message: "hi")
             post.limited = LimitedPost(tuple: number + 50, visibility: visibility, audience: ["bob"])
             if number.rawValue.isMultiple(of: 2) { post.limited?.details = details }
-            state.add(post)
+            state.postIndexer.add(post)
             let known = state.limited[number]
             #expect(known?.tuple == number + 50 && known?.visibility == visibility && known?.audience == ["bob"])
             #expect(known?.topic == "tea" && known?.details == post.limited?.details && known?.isBackfilled == false)
@@ -102,23 +102,23 @@ struct LongListShareTests {
     /// Three replies to one post, each with 1,500 replies by somebody whom carol mutes.
     @Test("a page of a thread scans a limited number of replies, and later pages have the rest")
     func thread() {
-        var state = BlogIndex.State()
+        let state = BlogIndex.State()
         var last: TupleID = 1
         func add(_ author: AccountName, to parent: TupleID?) -> TupleID {
             last = last.next
-            state.add(Post(id: last << 16, user: author, topic: "tea", message: "hi"))
+            state.postIndexer.add(Post(id: last << 16, user: author, topic: "tea", message: "hi"))
             guard let parent else { return last << 16 }
             let reply = Fact.reply(by: author, post: last << 16, to: parent, author: "bob")
-            state.change(reply, last << 16 + 1, isPresent: true)
+            state.factIndexer.change(reply, last << 16 + 1, isPresent: true)
             return last << 16
         }
-        state.change(.mute(by: "carol", "mallory"), 1, isPresent: true)
+        state.factIndexer.change(.mute(by: "carol", "mallory"), 1, isPresent: true)
         let post = add("bob", to: nil)
         let answers = (0..<3).map { _ in add("bob", to: post) }
         for answer in answers { for _ in 0..<1_500 { _ = add("mallory", to: answer) } }
         var (found, before, pages) = ([TupleID](), TupleID?.none, 0)
         repeat {
-            let page = state.answers(to: post, before: before, upTo: 50, for: "carol")
+            let page = state.threads.replies(to: post, before: before, upTo: 50, for: "carol")
             found += page.ids.reversed()
             (before, pages) = (page.earlier, pages + 1)
         } while before != nil && pages < 10
@@ -134,10 +134,10 @@ struct LongListShareTests {
                     number.rawValue.isMultiple(of: 2) ? ("ann", "bob") : ("bob", "ann")
                 var post = Post(id: number << 16, user: author, topic: "general", message: "hi")
                 post.limited = LimitedPost(tuple: post.id, visibility: .direct, audience: [other])
-                state.add(post)
+                state.postIndexer.add(post)
                 guard number > 1 else { continue }
                 let reply = Fact.reply(by: author, post: number << 16, to: (number - 1) << 16, author: other)
-                state.change(reply, number << 16 + 1, isPresent: true)
+                state.factIndexer.change(reply, number << 16 + 1, isPresent: true)
             }
         }
         let talks = index.conversations(of: "ann", StatusPage())
@@ -148,26 +148,26 @@ struct LongListShareTests {
 
     @Test("a post that many people boost appears once in an app's home timeline, and again the next day")
     func repeats() {
-        var state = BlogIndex.State()
+        let state = BlogIndex.State()
         let hour: UInt64 = 3_600_000 << 16
         func boost(_ post: UInt64, by name: AccountName, at time: UInt64) {
-            state.change(.boost(by: name, post: TupleID(post), author: "mallory"), TupleID(time), isPresent: true)
+            state.factIndexer.change(.boost(by: name, post: TupleID(post), author: "mallory"), TupleID(time), isPresent: true)
         }
         for (id, name) in zip(TupleID(1)..., ["ann", "bob", "eve"] as [AccountName]) {
-            state.change(.follow(by: "carol", name), id, isPresent: true)
+            state.factIndexer.change(.follow(by: "carol", name), id, isPresent: true)
         }
-        state.add(Post(id: TupleID(hour), user: "mallory", topic: "tea", message: "far away"))
+        state.postIndexer.add(Post(id: TupleID(hour), user: "mallory", topic: "tea", message: "far away"))
         // Carol does not follow Dan.
         boost(hour, by: "dan", at: 2 * hour)
         boost(hour, by: "ann", at: 3 * hour)
         boost(hour, by: "bob", at: 4 * hour)
         boost(hour, by: "eve", at: 17 * hour)
-        state.add(Post(id: TupleID(20 * hour), user: "ann", topic: "tea", message: "near"))
+        state.postIndexer.add(Post(id: TupleID(20 * hour), user: "ann", topic: "tea", message: "near"))
         boost(20 * hour, by: "bob", at: 21 * hour)
         let all = [21, 20, 17, 4, 3].map { TupleID($0 * hour) }
-        #expect(state.home(of: "carol", withRepeats: true, StatusPage()).ids == all)
-        #expect(state.home(of: "carol", withRepeats: false, StatusPage()).ids == [20, 17, 3].map { TupleID($0 * hour) })
-        #expect(state.isAtHome(TupleID(3 * hour), by: "ann", of: "carol") && !state.isAtHome(TupleID(4 * hour), by: "bob", of: "carol"))
+        #expect(state.homeTimeline.page(of: "carol", withRepeats: true, StatusPage()).ids == all)
+        #expect(state.homeTimeline.page(of: "carol", withRepeats: false, StatusPage()).ids == [20, 17, 3].map { TupleID($0 * hour) })
+        #expect(state.homeTimeline.contains(TupleID(3 * hour), by: "ann", of: "carol") && !state.homeTimeline.contains(TupleID(4 * hour), by: "bob", of: "carol"))
     }
 
     @Test("a search does not wait for another one")

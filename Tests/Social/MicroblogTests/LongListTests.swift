@@ -50,25 +50,25 @@ struct LongListTests {
         var (random, state) = (SeededGenerator(state: seed), BlogIndex.State())
         let names = (0..<80).map { AccountName("user\($0)") }
         for (number, name) in zip(TupleID(1)..., names) where number.rawValue % 8 > 0 {
-            state.change(.follow(by: "ann", name), number, isPresent: true)
+            state.factIndexer.change(.follow(by: "ann", name), number, isPresent: true)
         }
-        state.change(.mute(by: "ann", names[9]), 100, isPresent: true)
+        state.factIndexer.change(.mute(by: "ann", names[9]), 100, isPresent: true)
         var told: [(id: TupleID, by: AccountName)] = []
         for step in TupleID(200)..<1_200 {
             // Few of those who write in the middle are followed.
             let name = (500..<800).contains(step) ? names[8] : names.randomElement(using: &random) ?? "ann"
             let boosted = told.randomElement(using: &random)
             if let boosted, state.posts[boosted.id] != nil, Bool.random(using: &random) {
-                state.change(.boost(by: name, post: boosted.id, author: boosted.by), step << 16, isPresent: true)
+                state.factIndexer.change(.boost(by: name, post: boosted.id, author: boosted.by), step << 16, isPresent: true)
             } else {
-                state.add(Post(id: step << 16, user: name, topic: "tea", message: "hi"))
+                state.postIndexer.add(Post(id: step << 16, user: name, topic: "tea", message: "hi"))
             }
             told.append((step << 16, name))
         }
-        let expected = told.reversed().filter { state.isAtHome($0.id, by: $0.by, of: "ann") }.map(\.id)
+        let expected = told.reversed().filter { state.homeTimeline.contains($0.id, by: $0.by, of: "ann") }.map(\.id)
         var (found, page) = ([TupleID](), StatusPage(limit: 20))
-        while let oldest = state.home(of: "ann", withRepeats: false, page).oldest {
-            found += state.home(of: "ann", withRepeats: false, page).ids
+        while let oldest = state.homeTimeline.page(of: "ann", withRepeats: false, page).oldest {
+            found += state.homeTimeline.page(of: "ann", withRepeats: false, page).ids
             page.maxID = oldest
         }
         #expect(found == expected && expected.count > 100)
@@ -87,7 +87,7 @@ struct LongListTests {
             blog.index.change { state in
                 for number in 1...UInt64(25_000) {
                     let id = picture + number << 16
-                    state.add(Post(id: id, user: "bob", topic: "tea", message: "words"))
+                    state.postIndexer.add(Post(id: id, user: "bob", topic: "tea", message: "words"))
                 }
             }
             var conditions = PostConditions()

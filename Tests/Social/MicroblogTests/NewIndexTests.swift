@@ -127,7 +127,7 @@ struct NewIndexTests {
     }
 
     private func view(_ blog: Microblog, _ name: AccountName) async throws -> View {
-        var view = View(notifications: blog.index.read { Array($0.notifications(of: .member(name))) })
+        var view = View(notifications: blog.index.read { Array($0.notificationFeed.notifications(of: .member(name))) })
         view.tables = blog.index.read { $0.dump(for: name) }
         for list in [PostSelection.home, .everything, .by(name), .favourites] {
             view.lists.append(

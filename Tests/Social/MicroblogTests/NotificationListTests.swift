@@ -12,12 +12,12 @@ struct NotificationListTests {
 
     @Test("keeps the newest ones and few others, in whatever order they arrive", arguments: [false, true])
     func limit(isReversed: Bool) {
-        var state = BlogIndex.State()
+        let state = BlogIndex.State()
         let person = state.number(of: "ann")
         let (limit, ids) = (BlogLimits.notifications, Array(1...UInt64(3 * BlogLimits.notifications)))
         for id in isReversed ? ids.reversed() : ids {
             let sender = state.number(of: AccountName("fan\(id % 50)"))
-            state.notify(person, .init(id: NotificationID(rawValue: id), kind: .favourite, from: sender, post: 1, pollEnd: nil))
+            state.notifier.notify(person, .init(id: NotificationID(rawValue: id), kind: .favourite, from: sender, post: 1, pollEnd: nil))
         }
         #expect(state.people[person].notifications.suffix(limit).map(\.id.rawValue) == Array(ids.suffix(limit)))
         #expect(state.people[person].notifications.count <= limit * 17 / 16)

@@ -24,7 +24,7 @@ struct NotificationNumberTests {
     /// Carol's numbers by the people who caused the notifications.
     private func numbers(_ blog: Microblog) async -> [AccountName: UInt64] {
         let numbers = await blog.notifications.numbers(of: "carol")
-        let notifications = blog.index.read { Array($0.notifications(of: "carol")) }
+        let notifications = blog.index.read { Array($0.notificationFeed.notifications(of: "carol")) }
         return Dictionary(uniqueKeysWithValues: notifications.map { ($0.from, numbers.number(of: $0.id)) })
     }
 
@@ -74,8 +74,8 @@ struct NotificationNumberTests {
     func polls() async throws {
         try await useOneSecond { test, _ in
             let (blog, first) = (test.microblog, await numbers(test.microblog))
-            let id = blog.index.read { ($0.notifications(of: "carol").first?.id ?? 0).previous }
-            blog.index.change { $0.notify("carol", Notification(id: id, kind: .poll, from: "carol", post: nil)) }
+            let id = blog.index.read { ($0.notificationFeed.notifications(of: "carol").first?.id ?? 0).previous }
+            blog.index.change { $0.notifier.notify("carol", Notification(id: id, kind: .poll, from: "carol", post: nil)) }
             var now = await numbers(blog)
             let poll = now.removeValue(forKey: "carol")
             #expect(now == first && poll.map(first.values.contains) == false)
@@ -125,11 +125,11 @@ struct NotificationNumberTests {
             let post = try await blog.posts.post(.init(message: "@carol hello"), as: try await test.signIn("bob"))
             // Ids end in 16 bits that are mostly zero, so a double holds them. Those of polls do not.
             blog.index.change { state in
-                state.notify("carol", Notification(id: NotificationID(post + 9), kind: .follow, from: "bob", post: nil))
+                state.notifier.notify("carol", Notification(id: NotificationID(post + 9), kind: .follow, from: "bob", post: nil))
             }
             let rounded = TupleID(UInt64(Double(post.rawValue + 9)))
             #expect(rounded != post + 9)
-            func left() -> [TupleID] { blog.index.read { Array($0.notifications(of: "carol")) }.map(\.id.tuple) }
+            func left() -> [TupleID] { blog.index.read { Array($0.notificationFeed.notifications(of: "carol")) }.map(\.id.tuple) }
             try await blog.notifications.dismissNotification(NotificationID(rounded), of: carol)
             #expect(left() == [post])
             try await blog.notifications.dismissNotification(NotificationID(post), of: carol)

@@ -195,9 +195,9 @@ struct PollTests {
                 try await blog.notifications.notifications(of: alice, StatusPage()).map(\.notification.kind).contains(
                     .poll))
         }
-        var state = BlogIndex.State()
+        let state = BlogIndex.State()
         for time: UInt64 in 1...2_500 { state.polls.schedule(end: WallTime(milliseconds: time), of: TupleID(time), isPresent: true) }
-        state.endPolls(upTo: 2_499)
+        state.notifier.endPolls(upTo: 2_499)
         #expect(state.polls.ends.due(at: 9_999).map(\.time) == [2_500])
     }
 

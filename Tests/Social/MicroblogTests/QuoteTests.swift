@@ -126,8 +126,8 @@ struct QuoteTests {
             // Another server has not heard of the change yet.
             try await blog.posts.setQuotePolicy(.nobody, of: post, as: bob)
             let fact = Fact.quotePolicy(by: "bob", post: post, .nobody)
-            let tuple = try #require(blog.index.read { $0.claims(of: post)?.quoteTuples.policy })
-            blog.index.change { $0.change(fact, tuple, isPresent: false) }
+            let tuple = try #require(blog.index.read { $0.claims.all(of: post)?.quoteTuples.policy })
+            blog.index.change { $0.factIndexer.change(fact, tuple, isPresent: false) }
             await expectRefusal("does not let others", post)
             #expect(try await self.quote(quote, for: nil, blog)?.state == .accepted)
 

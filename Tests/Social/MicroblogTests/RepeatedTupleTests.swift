@@ -11,9 +11,9 @@ struct RepeatedTupleTests {
 
     /// An index with the posts alone. Bob wrote the last one, and ann the others.
     private var beginning: BlogIndex.State {
-        var state = BlogIndex.State()
+        let state = BlogIndex.State()
         for post in Self.posts {
-            state.add(Post(id: post, user: post == 4 ? "bob" : "ann", topic: "tea", message: "hi"))
+            state.postIndexer.add(Post(id: post, user: post == 4 ? "bob" : "ann", topic: "tea", message: "hi"))
         }
         return state
     }
@@ -40,14 +40,14 @@ struct RepeatedTupleTests {
 
     /// The index's data about a post, as text.
     private func view(_ post: TupleID, in state: BlogIndex.State) -> [String] {
-        let (claims, quotes, edits) = (state.claims(of: post), state.quotes[post], state.edits(of: post))
+        let (claims, quotes, edits) = (state.claims.all(of: post), state.quotes[post], state.claims.edits(of: post))
         var answers: [TupleID] = []
         state.marks.forEachAnswer(to: post, newestFirst: false) { answer in
             answers.append(answer)
             return true
         }
         let kinds: [MarkTable.Kind] = [.favourite, .boost, .withdrawal]
-        let marks = kinds.map { kind in Self.people.map { state.id(of: kind, by: $0, on: post) ?? 0 } }
+        let marks = kinds.map { kind in Self.people.map { state.reactions.id(of: kind, by: $0, on: post) ?? 0 } }
         return [
             "\(marks) \(answers) \(kinds.map { state.marks.count($0, on: post) })",
             "\(quotes?.count ?? 0) \(quotes?.newest ?? 0) \(edits.count) \(claims?.edited ?? 0)",
@@ -61,13 +61,13 @@ struct RepeatedTupleTests {
         var (random, old, left) = (SeededGenerator(state: seed), beginning, [TupleID: Fact]())
         for id in TupleID(100)..<500 {
             let fact = anyFact(&random)
-            old.change(fact, id, isPresent: true)
+            old.factIndexer.change(fact, id, isPresent: true)
             left[id] = fact
             let gone = TupleID.random(in: 100...id, using: &random)
-            if let fact = left.removeValue(forKey: gone) { old.change(fact, gone, isPresent: false) }
+            if let fact = left.removeValue(forKey: gone) { old.factIndexer.change(fact, gone, isPresent: false) }
         }
-        var new = beginning
-        for (id, fact) in left.sorted(by: { $0.key < $1.key }) { new.change(fact, id, isPresent: true) }
+        let new = beginning
+        for (id, fact) in left.sorted(by: { $0.key < $1.key }) { new.factIndexer.change(fact, id, isPresent: true) }
         for post in Self.posts { #expect(view(post, in: old) == view(post, in: new)) }
         func pictured(_ state: BlogIndex.State) -> [[TupleID]] {
             state.numbers.keys.sorted().map { name in
@@ -80,7 +80,7 @@ struct RepeatedTupleTests {
             }.filter { !$0.isEmpty }
         }
         #expect(pictured(old) == pictured(new) && old.allReplies.count == new.allReplies.count)
-        for (id, fact) in left { old.change(fact, id, isPresent: false) }
+        for (id, fact) in left { old.factIndexer.change(fact, id, isPresent: false) }
         #expect(old.marks.isEmpty && old.quotes.isEmpty && old.picturedPosts.isEmpty && old.allReplies.isEmpty)
     }
 }

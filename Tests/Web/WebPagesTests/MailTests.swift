@@ -73,7 +73,7 @@ struct MailTests {
             let running = Task { await reader.run() }
             defer { running.cancel() }
             try await eventually("the mention is known") {
-                reader.index.read { !$0.unread(of: .member("bob"), only: .init()).isEmpty }
+                reader.index.read { !$0.notificationFeed.unread(of: .member("bob"), only: .init()).isEmpty }
             }
             try await reader.mail.missed.announce(olderThan: .distantFuture)
             #expect(try await site.mails().isEmpty)

@@ -9,23 +9,10 @@ package struct AccountCounts: Equatable, Sendable {
     package var lastPost: TupleID?
 }
 
-extension BlogIndex.State {
-    func counts(of name: AccountName) -> AccountCounts {
-        let hidden = followers.hiddenCounts[name] ?? (0, 0)
-        var counts = AccountCounts(followers: (followers[name]?.count ?? 0) - hidden.followers)
-        guard let number = numbers[name] else { return counts }
-        // Do not copy the person out of the array: the record is large.
-        counts.posts = people[number].posts.count - people[number].closedPosts
-        counts.following = people[number].following.count - hidden.following
-        counts.lastPost = newestForAll(by: number)
-        return counts
-    }
-}
-
 extension AccountService {
     package func counts(of name: AccountName) -> AccountCounts {
         index.read { state in
-            var counts = state.counts(of: name)
+            var counts = state.statuses.counts(of: name)
             // A remote account's own instance knows more.
             if let totals = state.federation.people[name]?.account.remote?.survey?.totals, totals.count == 3 {
                 (counts.followers, counts.following) = (

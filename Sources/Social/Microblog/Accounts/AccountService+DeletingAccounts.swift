@@ -95,7 +95,7 @@ extension AccountService {
     func deletedAccounts(except finished: Set<TupleID>) -> [Account] {
         index.read { state in
             // Somebody may have followed the account just when it was deleted.
-            state.accounts.deleted.values.filter { !finished.contains($0.id) || state.isWanted($0.name) }
+            state.accounts.deleted.values.filter { !finished.contains($0.id) || state.follows.isWanted($0.name) }
         }
     }
 
@@ -116,7 +116,7 @@ extension AccountService {
         let isNamed = index.read { state in
             // Earlier programs delete the password, but leave records that they do not know.
             let records = state.person(account.name)?.records ?? [:]
-            return state.isWanted(account.name) || records.values.contains { !$0.isEmpty }
+            return state.follows.isWanted(account.name) || records.values.contains { !$0.isEmpty }
         }
         guard password.tuple != nil || isNamed || posts.count + reactions.count > 0 || account.profile != Profile()
         else { return }
@@ -194,7 +194,7 @@ extension AccountService {
 
     /// A vote does not name the poll's author, so the index must find it.
     private func removeVotes(inPollsBy name: AccountName) async throws {
-        for poll in index.read({ $0.polls(by: name) }) {
+        for poll in index.read({ $0.voteCounts.polls(by: name) }) {
             try await database.takeAll(Vote.template(post: poll), BlogSpaces.relations)
         }
     }

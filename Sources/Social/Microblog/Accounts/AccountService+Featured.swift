@@ -53,7 +53,7 @@ extension AccountService {
     /// Pinned posts that the reader may see, the last pinned first.
     package func pinned(by name: AccountName, for reader: Reader?) async throws -> [Status] {
         let ids = index.read { state in
-            let pins = state.seesProfile(of: name, reader) ? state.personal[name]?.pins : nil
+            let pins = state.listings.seesProfile(of: name, reader) ? state.personal[name]?.pins : nil
             return state.newestFirst(pins).filter { state.author(ofPost: $0) == name }
         }
         guard !ids.isEmpty else { return [] }
@@ -65,11 +65,11 @@ extension AccountService {
     /// Leaves out topics that the reader must not know of.
     package func featuredTopics(of name: AccountName, for reader: Reader?) -> [FeaturedTopic] {
         index.read { state in
-            guard state.seesProfile(of: name, reader) else { return [] }
+            guard state.listings.seesProfile(of: name, reader) else { return [] }
             let topics = (state.personal[name]?.featuredTopics ?? [:]).sorted { $0.value < $1.value }
             return topics.compactMap { key, id in
-                name == reader.name || state.isVisible(key, to: reader.name)
-                    ? state.featuredTopic(id, key, of: name) : nil
+                name == reader.name || state.topicRules.isVisible(key, to: reader.name)
+                    ? Self.featuredTopic(id, key, of: name, in: state) : nil
             }
         }
     }
@@ -80,7 +80,7 @@ extension AccountService {
     }
 
     package func feature(topic name: String, as user: SignedInUser) async throws -> FeaturedTopic {
-        let topic = index.read { $0.readName(ofTopic: name) }
+        let topic = index.read { $0.topicRules.readName(ofTopic: name) }
         guard PostRules.problem(topic: topic) == nil else {
             throw BlogError(.invalid, "Validation failed: Tag is invalid")
         }
@@ -93,7 +93,7 @@ extension AccountService {
             )
         }
         let id = try await database.add(PersonalRecord.featuredTopic(by: user.name, hashtag: .string(topic)), as: user)
-        return index.read { $0.featuredTopic(id, TopicTable.key(topic), of: user.name) }
+        return index.read { Self.featuredTopic(id, TopicTable.key(topic), of: user.name, in: $0) }
             ?? FeaturedTopic(id: id, name: topic)
     }
 
@@ -112,16 +112,16 @@ extension AccountService {
             state.person(name)?.posts.forEach(newestFirst: true) { id in
                 // Visitors see featured topics, so those of members-only posts are suggested only on a closed site.
                 if let header = state.posts[id], header.topic != .notPublic || state.members.access == .closed {
-                    for topic in Set(state.listedHashtags(of: id, at: header)) { counts[topic, default: 0] += 1 }
+                    for topic in Set(state.hashtags.listedHashtags(of: id, at: header)) { counts[topic, default: 0] += 1 }
                 }
                 rest -= 1
                 return rest > 0
             }
             let featured = state.personal[name]?.featuredTopics ?? [:]
             return counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
-                .map { state.topic($0.key) }
+                .map { state.topicLists.topic($0.key) }
                 .filter { featured[$0.key] == nil && $0.name != Post.noTopic }.prefix(limit)
-                .map { state.summary(of: $0, for: .member(name), now: now) }
+                .map { state.topicLists.summary(of: $0, for: .member(name), now: now) }
         }
     }
 
@@ -144,28 +144,26 @@ extension AccountService {
     package func accounts(
         endorsedBy name: AccountName, _ page: StatusPage, for reader: Reader?
     ) -> AccountList {
-        timelines.accounts(page, where: { $0.isSeen(by: reader) }) { state in
-            guard state.seesProfile(of: name, reader) else { return nil }
+        timelines.accounts(page, where: { $0.listings.isSeen(by: reader) }) { state in
+            guard state.listings.seesProfile(of: name, reader) else { return nil }
             let following = state.person(name)?.following ?? [:]
             return state.personal[name]?.endorsed.filter { following[$0.key] != nil }
         }
     }
-}
 
-extension BlogIndex.State {
     /// The topic in its owner's spelling, with the number of the owner's posts there that everybody may read.
-    fileprivate func featuredTopic(_ id: TupleID, _ key: String, of name: AccountName) -> FeaturedTopic? {
-        guard case .record(let record)? = facts[id], let word = record[.hashtag].text else { return nil }
+    private static func featuredTopic(_ id: TupleID, _ key: String, of name: AccountName, in state: BlogIndex.State) -> FeaturedTopic? {
+        guard case .record(let record)? = state.facts[id], let word = record[.hashtag].text else { return nil }
         var topic = FeaturedTopic(id: id, name: word)
-        guard let posts = person(name)?.posts else { return topic }
+        guard let posts = state.person(name)?.posts else { return topic }
         // Only members see the profiles of a closed site.
-        let everybody = everybody(amongMembers: members.access == .closed)
-        let lists = localLists(under: key, for: everybody.isMember ? name : nil)
+        let everybody = state.commonAccess(amongMembers: state.members.access == .closed)
+        let lists = state.topicLists.localLists(under: key, for: everybody.isMember ? name : nil)
         guard !lists.isEmpty else { return topic }
         // A program may have written any number of posts.
         var rest = 10_000
         posts.forEach(newestFirst: true) { post in
-            if lists.contains(where: { $0.contains(post) }), canRead(post, everybody) {
+            if lists.contains(where: { $0.contains(post) }), everybody.allows(post) {
                 topic.posts += 1
                 topic.lastPost = topic.lastPost ?? post
             }

@@ -9,7 +9,7 @@ extension AccountService {
     package func verifyLinks(of account: Account) {
         // Older servers could no longer change an account whose profile has a key that they do not know.
         guard !account.profile.verifiableLinks.isEmpty, database.offers(.verifiedLinks),
-            index.read({ $0.makesPreviews || $0.federation.isOn })
+            index.read({ $0.previewCards.makesPreviews || $0.federation.isOn })
         else { return }
         savedProfiles.add(account.name)
     }

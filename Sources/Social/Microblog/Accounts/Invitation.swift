@@ -65,7 +65,6 @@ package struct Invitation: Equatable, Sendable, Identifiable {
         end = entries["end"]?.time ?? .epoch
     }
 
-
     /// Finds invitations with this number of fields: 4, or 3 for those of earlier releases.
     static func template(_ arity: Int, digest: String? = nil, host: AccountName? = nil) -> Template {
         let (digest, host) = (digest.map(Value.string), host.map { Value.name($0) })

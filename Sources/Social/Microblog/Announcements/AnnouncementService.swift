@@ -23,20 +23,20 @@ package struct AnnouncementService: BlogService {
     package func current(for reader: Reader?) -> [ShownAnnouncement] {
         index.read { state in
             state.announcements.all.values.filter { $0.isCurrent(at: clock.now) }.sorted { $0.id < $1.id }
-                .map { state.shown($0, to: reader) }
+                .map { state.emoji.shown($0, to: reader) }
         }
     }
 
     package func find(_ id: TupleID) -> ShownAnnouncement? { current(for: nil).first { $0.announcement.id == id } }
 
     package func emoji(in announcement: Announcement) -> [CustomEmoji] {
-        index.read { $0.localEmoji(in: [announcement.text]) }
+        index.read { $0.emoji.local(in: [announcement.text]) }
     }
 
     /// The reaction that a record adds or removes, with its present count; nil if members do not see it.
     package func reaction(changedBy record: PersonalRecord) -> (announcement: TupleID, name: String, count: Int)? {
         guard let (id, name) = record.announcementReaction, let shown = find(id),
-            index.read({ $0.isEmoji(name) })
+            index.read({ $0.emoji.isEmoji(name) })
         else { return nil }
         return (id, name, shown.reactions.first { $0.name == name }?.count ?? 0)
     }
@@ -48,7 +48,7 @@ package struct AnnouncementService: BlogService {
 
     package func react(to id: TupleID, with name: String, _ isSet: Bool, as user: SignedInUser) async throws {
         let shown = try await existing(id)
-        guard index.read({ $0.isEmoji(name) }) else {
+        guard index.read({ $0.emoji.isEmoji(name) }) else {
             throw BlogError(.invalid, "A reaction is one emoji, or the code of one of this site’s emoji.")
         }
         guard !isSet || shown.reactions.count(where: { $0.name != name }) < BlogLimits.announcementReactions else {

@@ -46,14 +46,3 @@ struct ConfirmedRule: Sendable {
         return PersonalRecord.autoDeletion(by: name, map: map)
     }
 }
-
-extension BlogIndex.State {
-    var lastRestore: WallTime { settings.origin.value?.restored ?? .epoch }
-
-    mutating func change(autoDeletion record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
-        guard let rule = ConfirmedRule(record, id: id), isPresent || autoDeletions[record.by]?.id == rule.id else {
-            return
-        }
-        autoDeletions[record.by] = isPresent ? rule : nil
-    }
-}

@@ -105,7 +105,7 @@ package struct AutoDeletionService: BlogService {
                     if corrections.wallTime(of: id) < cutoff {
                         let limited = state.limited[id]
                         var verdict = Verdict.due
-                        if state.keeps(id, of: person, by: rule, at: now) {
+                        if Self.keeps(id, of: person, by: rule, at: now, in: state) {
                             verdict = .kept
                         } else if let limited, limited.isBackfilled {
                             verdict = limited.tuple > confirmed ? .held : .dueImport
@@ -120,16 +120,14 @@ package struct AutoDeletionService: BlogService {
             }
         }
     }
-}
 
-extension BlogIndex.State {
-    fileprivate func keeps(_ post: TupleID, of author: BlogIndex.Person, by rule: AutoDeletionRule, at now: WallTime)
+    private static func keeps(_ post: TupleID, of author: BlogIndex.Person, by rule: AutoDeletionRule, at now: WallTime, in state: BlogIndex.State)
         -> Bool
     {
-        if rule.keepsPinned, personal[author.name]?.pins[post] != nil { return true }
-        if rule.keepsBookmarked, hasBookmarked(post, author.name) { return true }
-        if rule.keepsDirect, limited.visibility(of: post) == .direct { return true }
+        if rule.keepsPinned, state.personal[author.name]?.pins[post] != nil { return true }
+        if rule.keepsBookmarked, state.hasBookmarked(post, author.name) { return true }
+        if rule.keepsDirect, state.limited.visibility(of: post) == .direct { return true }
         // People may still vote.
-        return details(of: post)?.poll?.end ?? .epoch > now
+        return state.details(of: post)?.poll?.end ?? .epoch > now
     }
 }

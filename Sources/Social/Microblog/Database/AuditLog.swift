@@ -18,7 +18,7 @@ package struct AuditLog: BlogService {
     /// The same, without entries about reports unless `user` handles reports about `name`.
     package func entries(about name: AccountName, for user: SignedInUser, limit: Int) async throws -> [AuditRecord] {
         let records = try await entries(about: name, limit: limit)
-        return index.read { $0.handlesReports(about: name, user.account) }
+        return index.read { $0.reportRules.handlesReports(about: name, user.account) }
             ? records : records.filter { !$0.isAboutReport }
     }
 

@@ -25,10 +25,10 @@ extension FederationService {
         index.read { state in
             let followers = state.followers[name] ?? [:]
             var moving = MovingState()
-            moving.aliases = state.aliases(of: name).map { alias in
+            moving.aliases = state.moves.aliases(of: name).map { alias in
                 .init(name: alias.name, arrived: followers.count { $0.value > alias.tuple && $0.key.isRemote })
             }
-            let successor = state.successorRecord(of: name)
+            let successor = state.moves.successorRecord(of: name)
             moving.successor = successor?[.handle].name
             moving.successorID = successor?[.actor].text
             return moving
@@ -38,14 +38,14 @@ extension FederationService {
     /// The id of the account to which a local user has moved. Each document of a person needs it, so this does not look
     /// at the followers.
     package func successorID(of name: AccountName) -> String? {
-        index.read { $0.successorRecord(of: name)?[.actor].text }
+        index.read { $0.moves.successorRecord(of: name)?[.actor].text }
     }
 
     /// Lets a remote account move here. Its owner then starts the move there.
     /// - Parameter text: the full name or URL of the old account, as people copy it.
     package func addAlias(_ text: String, as user: SignedInUser) async throws {
         let person = try await person(at: text, for: user)
-        let known = index.read { $0.aliases(of: user.name) }
+        let known = index.read { $0.moves.aliases(of: user.name) }
         guard known.count < BlogLimits.aliases || known.contains(where: { $0.account == person.id }) else {
             throw BlogError(.tooMany, "You already named \(BlogLimits.aliases) other accounts, the most you can.")
         }
@@ -165,19 +165,8 @@ extension FederationService {
         return AccountName(name.text.dropLast(host.count + 1))
     }
 
-}
-
-// MARK: - Remote actors who move
-
-extension BlogIndex.State {
-    fileprivate func successorRecord(of name: AccountName) -> PersonalRecord? {
-        numbers[name].flatMap { people[$0].records[.successor] }?.max { $0.key < $1.key }?.value
-    }
-
     /// Adds the steps by which a local user follows a new account instead of the old one.
-    func addSteps(
-        toMove follower: AccountName, from old: AccountName, to new: AccountName, _ transaction: inout BlogTransaction
-    ) {
+    static func addSteps(toMove follower: AccountName, from old: AccountName, to new: AccountName, _ transaction: inout BlogTransaction, in state: BlogIndex.State) {
         let former = Fact.follow(by: follower, old)
         let taken = transaction.add(.take(space: former.space, .init(former.template)))
         if old.isRemote {
@@ -186,8 +175,8 @@ extension BlogIndex.State {
             undo.to = [old.text]
             transaction.add(undo.step(object: taken.id))
         }
-        let isKnown = followers[new]?[follower] != nil || hasAsked(follower, toFollow: new)
-        guard follower != new, !isKnown, !blocks(follower, new) else { return }
+        let isKnown = state.followers[new]?[follower] != nil || state.follows.hasAsked(follower, toFollow: new)
+        guard follower != new, !isKnown, !state.blocks.separate(follower, new) else { return }
         let follow = Fact.follow(by: follower, new)
         let written = transaction.add(.write(follow.fields, to: follow.space))
         if new.isRemote {
@@ -195,7 +184,7 @@ extension BlogIndex.State {
             entry.to = [new.text]
             transaction.add(entry.step(object: written.id))
         }
-        guard let personal = personal[follower] else { return }
+        guard let personal = state.personal[follower] else { return }
         if let options = personal.followOptions[old]?.followOptions {
             let template = PersonalRecord.Kind.followOptions.template(by: follower, about: .name(new))
             transaction.add(.takeIfAny(space: BlogSpaces.own, .init(template)))

@@ -58,7 +58,7 @@ extension FederationService {
         if let known = known(at: address) {
             switch known {
             case .person(let name): Task { await refresh(name, for: user) }
-            case .post(let id) where !index.read({ $0.canRead(id, user.reader) }):
+            case .post(let id) where !index.read({ $0.access(for: user.reader).allows(id) }):
                 throw Self.nothing(at: address)
             default: break
             }
@@ -139,9 +139,9 @@ extension FederationService {
     package func completeThread(around post: TupleID, for user: SignedInUser) async {
         let posts = index.read { state -> [TupleID] in
             let id = state.boosts[post]?.post ?? post
-            guard state.canRead(id, user.reader), state.isPresent(id) else { return [] }
+            guard state.access(for: user.reader).allows(id), state.isPresent(id) else { return [] }
             // Further posts may be missing above the first one that is stored.
-            let first = state.ancestors(of: id, upTo: BlogIndex.State.threadLimit).first ?? id
+            let first = state.threads.ancestors(of: id, upTo: Threads.threadLimit).first ?? id
             return Set([first, id]).filter { state.federation.posts[$0] != nil }.sorted()
         }
         guard !posts.isEmpty else { return }

@@ -28,12 +28,12 @@ extension FederationService: KnownState {
                 return nil
             }
             guard let author = state.author(ofPost: id) else { return nil }
-            let isForAll = state.federation.posts[id] == nil ? state.isPublic(id) : state.isForAll(id)
+            let isForAll = state.federation.posts[id] == nil ? state.federatedPosts.isPublic(id) : state.audiences.isForAll(id)
             var known = KnownPost(id: id, author: author.text, isForAll: isForAll)
             known.isFetched = state.federation.posts[id] != nil && state.limited[id]?.isBackfilled ?? false
             known.isHidden =
                 !isForAll && state.federation.posts[id] != nil && state.limited.visibility(of: id)?.isClosed != true
-            known.isInLocalThread = isForAll && state.isInLocalThread(id)
+            known.isInLocalThread = isForAll && state.threads.isInLocalThread(id)
             return known
         }
     }
@@ -41,29 +41,29 @@ extension FederationService: KnownState {
     package func isBlocked(host: String) -> Bool { index.read { $0.federation.isBlocked(host) } }
 
     package func isBlocked(_ name: String, _ other: String) -> Bool {
-        index.read { $0.blocks(AccountName(name), AccountName(other)) }
+        index.read { $0.blocks.separate(AccountName(name), AccountName(other)) }
     }
 
     /// The first posts may arrive before the `Accept` of a follow, so actors who have not accepted yet count, too.
-    package func isFollowed(_ name: String) -> Bool { index.read { $0.isWanted(AccountName(name)) } }
+    package func isFollowed(_ name: String) -> Bool { index.read { $0.follows.isWanted(AccountName(name)) } }
 
     package func hasAsked(_ name: String, toFollow other: String) -> Bool {
         // A server that has just started does not know all follows. `accept` asks the cluster.
         guard index.isServing else { return isLocalUser(name) }
         let (name, other) = (AccountName(name), AccountName(other))
-        return index.read { $0.hasAsked(name, toFollow: other) || $0.followers[other]?[name] != nil }
+        return index.read { $0.follows.hasAsked(name, toFollow: other) || $0.followers[other]?[name] != nil }
     }
 
     package func follow(of other: String, by name: String) -> TupleID? {
-        index.read { $0.askedFollow(of: AccountName(other), by: AccountName(name)) }
+        index.read { $0.follows.askedFollow(of: AccountName(other), by: AccountName(name)) }
     }
 
     package func mayRead(_ post: TupleID, _ name: String) -> Bool {
-        index.read { $0.remoteUserMayRead(post, AccountName(name)) }
+        index.read { $0.federatedPosts.remoteUserMayRead(post, AccountName(name)) }
     }
 
     package func aliases(of name: String) -> [String] {
-        index.read { $0.aliases(of: AccountName(name)).map(\.account) }
+        index.read { $0.moves.aliases(of: AccountName(name)).map(\.account) }
     }
 
     /// Whether a follow links any actor of another instance to a local user.

@@ -14,6 +14,6 @@ extension FederationService {
 
     /// The account to which somebody has moved, if this server knows it.
     package func successor(of account: Account) -> Account? {
-        index.read { state in state.successor(of: account.name).flatMap(state.account) }
+        index.read { state in state.moves.successor(of: account.name).flatMap(state.account) }
     }
 }

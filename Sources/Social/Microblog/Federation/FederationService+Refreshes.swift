@@ -44,7 +44,7 @@ extension FederationService {
 
     /// The mark keeps other servers from sending the same.
     private func refresh(_ post: TupleID, marking digest: [UInt8], for lease: Timeout) async throws {
-        let steps = index.read { $0.steps(toRefresh: post) }
+        let steps = index.read { OutboxSteps(state: $0).steps(toRefresh: post) }
         guard !steps.isEmpty else { return }
         let mark: [Transaction.Step] = [
             .absent(space: FederationSpaces.marks, .init(FederationMark.template(digest))),

@@ -24,7 +24,7 @@ extension FederationService {
             var transaction = BlogTransaction(federating: .nothing)
             index.read { state in
                 for name in names where state.isLocal(name) {
-                    state.addSteps(toCopy: kind, by: name, of: old, to: new, &transaction)
+                    Self.addSteps(toCopy: kind, by: name, of: old, to: new, &transaction, in: state)
                 }
             }
             return transaction
@@ -51,24 +51,19 @@ extension FederationService {
         transaction.add(.write(rule.fields, to: FederationSpaces.rules))
         return rules[0]
     }
-}
 
-extension BlogIndex.State {
-    fileprivate func addSteps(
-        toCopy kind: FederationService.Restriction, by name: AccountName, of old: AccountName, to new: AccountName,
-        _ transaction: inout BlogTransaction
-    ) {
+    private static func addSteps(toCopy kind: FederationService.Restriction, by name: AccountName, of old: AccountName, to new: AccountName, _ transaction: inout BlogTransaction, in state: BlogIndex.State) {
         switch kind {
         case .note:
-            guard note(of: name, on: new).isEmpty else { return }
-            transaction.add(PersonalRecord.note(by: name, user: .name(new), text: .string(note(of: name, on: old))).written)
+            guard state.ownRecords.note(of: name, on: new).isEmpty else { return }
+            transaction.add(PersonalRecord.note(by: name, user: .name(new), text: .string(state.ownRecords.note(of: name, on: old))).written)
         case .mute:
             // A mute for a limited time is not copied.
-            guard person(name)?.muted[new] == nil, personal[name]?.followOptions[old]?.followOptions.mutedUntil == nil
+            guard state.person(name)?.muted[new] == nil, state.personal[name]?.followOptions[old]?.followOptions.mutedUntil == nil
             else { return }
             transaction.set(.mute(by: name, new))
         case .block:
-            guard person(name)?.blocked[new] == nil else { return }
+            guard state.person(name)?.blocked[new] == nil else { return }
             let written = transaction.block(new, by: name)
             guard new.isRemote else { return }
             var block = OutboxEntry(.block, by: name.text, isByServer: true)

@@ -7,7 +7,7 @@ extension FederationService {
     package func followers(of name: AccountName, at host: String) -> [String] {
         index.read { state in
             (state.federation.followerInboxes[name] ?? InboxTable()).groups(at: host).joined().compactMap {
-                state.beginning(ofFollowOf: name, by: $0) == nil ? nil : state.federation.people[$0]?.account.remote?.id
+                state.follows.beginning(ofFollowOf: name, by: $0) == nil ? nil : state.federation.people[$0]?.account.remote?.id
             }
         }
     }

@@ -52,11 +52,11 @@ package final class ExportService: BlogService {
         export.personal.decisions = try await database.decisions(about: user.name)
         index.read { state in
             guard let person = state.person(user.name) else { return }
-            let canRead = state.canRead(.member(user.name))
+            let access = state.access(for: .member(user.name))
             func posts(_ marks: StoredList) -> [AccountExport.Reference] {
                 var posts: [AccountExport.Reference] = []
                 marks.forEach(newestFirst: false) { mark in
-                    guard let post = state.facts[mark]?.markedPost, canRead(post),
+                    guard let post = state.facts[mark]?.markedPost, access.allows(post),
                         let author = state.author(ofPost: post)
                     else {
                         return true
@@ -80,13 +80,13 @@ package final class ExportService: BlogService {
             export.bookmarks = posts(person.bookmarks)
             export.likes = posts(person.favourites)
             export.boosts = posts(person.boosts)
-            export.votes = state.votes(by: user.name)
-            export.scheduled = state.scheduled(by: user.name).reversed().map { later in
+            export.votes = Self.votes(by: user.name, in: state)
+            export.scheduled = state.ownRecords.scheduled(by: user.name).reversed().map { later in
                 var post = AccountExport.Post(later)
                 if let answered = later.draft.answers {
                     // Apps may reply to a boost by the boost's own id.
                     let id = state.boosts[answered]?.post ?? answered
-                    if canRead(id) { post.answers = state.author(ofPost: id).map { .init(id: id.description, user: $0) } }
+                    if access.allows(id) { post.answers = state.author(ofPost: id).map { .init(id: id.description, user: $0) } }
                 }
                 return post
             }
@@ -149,13 +149,13 @@ package final class ExportService: BlogService {
     }
 
     private func exported(_ post: Post, _ state: BlogIndex.State) -> (AccountExport.Post, bytes: Int) {
-        let content = state.status(post, for: .member(post.user)).original.post
+        let content = state.statuses.status(post, for: .member(post.user)).original.post
         var exported = AccountExport.Post(post, content, at: clock.time(of: post.id))
         for (place, picture) in exported.pictures.enumerated() {
             exported.pictures[place].focus = picture.id.flatMap { state.media.records[$0]?.files?.focus }
         }
         // Another instance may show the topic to everybody.
-        if !state.isVisible(TopicTable.key(post.topic), to: nil) { exported.visibility = .direct }
+        if !state.topicRules.isVisible(TopicTable.key(post.topic), to: nil) { exported.visibility = .direct }
         return (exported, content.details.renderedBytes(with: post.message) + post.topic.utf8.count)
     }
 }
@@ -191,16 +191,16 @@ extension AccountExport.Post {
     }
 }
 
-extension BlogIndex.State {
+extension ExportService {
     /// The user's votes, the oldest first, without those in polls that no longer exist.
-    fileprivate func votes(by name: AccountName) -> [AccountExport.Vote] {
-        let records = (person(name)?.records[.vote] ?? [:]).sorted { $0.key < $1.key }
+    private static func votes(by name: AccountName, in state: BlogIndex.State) -> [AccountExport.Vote] {
+        let records = (state.person(name)?.records[.vote] ?? [:]).sorted { $0.key < $1.key }
         return records.compactMap { id, record in
-            guard let vote = Vote(record, id: id), let author = author(ofPost: vote.post),
-                canRead(.member(name))(vote.post),
-                let poll = details(of: vote.post)?.poll
+            guard let vote = Vote(record, id: id), let author = state.author(ofPost: vote.post),
+                state.access(for: .member(name)).allows(vote.post),
+                let poll = state.details(of: vote.post)?.poll
             else { return nil }
-            let own = results(of: poll, in: vote.post, for: name).ownChoices.map { poll.options[$0] }
+            let own = state.voteCounts.results(of: poll, in: vote.post, for: name).ownChoices.map { poll.options[$0] }
             return own.isEmpty ? nil : .init(post: .init(id: vote.post.description, user: author), options: own)
         }
     }

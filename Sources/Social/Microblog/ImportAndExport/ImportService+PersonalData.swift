@@ -78,7 +78,7 @@ extension ImportService {
             let members = state.personal[user.name]?.members[id] ?? [:]
             guard let person = state.person(user.name) else { return [AccountName]() }
             let people = Set(list.people.compactMap { state.account($0.plain)?.name })
-            return people.filter { members[$0] == nil && state.mayBeOnList($0, of: person) }
+            return people.filter { members[$0] == nil && state.listTimelines.mayBeOnList($0, of: person) }
         }
         if !people.isEmpty { try await relationships.add(people, toList: id, as: user) }
         return index.read { state in

@@ -272,7 +272,7 @@ package final class ImportService: BlogService {
         for post in export.bookmarks where !bookmarks.contains(post.id) {
             let id = TupleID(post.id)
             // A post that is hidden from the user counts as missing, so that the result does not reveal it.
-            let author = id.flatMap { id in index.read { $0.canRead(.member(name))(id) ? $0.author(ofPost: id) : nil } }
+            let author = id.flatMap { id in index.read { $0.access(for: .member(name)).allows(id) ? $0.author(ofPost: id) : nil } }
             guard let id, let author, ["", author].contains(post.user) else {
                 leftOut.add("Bookmarks of posts that are not here", id == nil ? post.id : nil)
                 continue

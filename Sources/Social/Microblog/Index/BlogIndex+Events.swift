@@ -2,29 +2,29 @@ import Federation
 import RecordCoding
 import TupleSpace
 
-/// Passes each event to the tables that it concerns.
+/// Passes each event to the tables and indexers that it concerns.
 extension BlogIndex.State {
     /// Applies events together with their `FanOut`.
     /// - Parameter changes: gets those that open pages and streams may show.
-    mutating func apply(_ events: ArraySlice<Event>, changes: inout [BlogChange]) {
-        gatherFanOut()
+    func apply(_ events: ArraySlice<Event>, changes: inout [BlogChange]) {
+        fanOut.gather()
         for event in events {
-            notified = []
+            newNotifications.begin()
             if let change = apply(event) { changes.append(change) }
-            for (name, notification) in notified ?? [] { changes.append(.notified(name, notification)) }
+            changes += newNotifications.finish()
         }
-        notified = []
-        finishFanOut()
-        for (name, notification) in notified.take() ?? [] { changes.append(.notified(name, notification)) }
+        newNotifications.begin()
+        fanOut.finish()
+        changes += newNotifications.finish()
     }
 
     /// - Returns: the change that open pages and streams may show, if there is one.
-    mutating func apply(_ event: Event) -> BlogChange? {
+    func apply(_ event: Event) -> BlogChange? {
         let (id, fields) = (event.tuple.id, event.tuple.tuple.fields)
         let isPresent = event.kind.makesVisible
         switch event.space {
         case BlogSpaces.posts, BlogSpaces.limited:
-            return change(Post(event.tuple, in: event.space), event, isPresent: isPresent)
+            return postIndexer.change(Post(event.tuple, in: event.space), event, isPresent: isPresent)
         case BlogSpaces.relations, BlogSpaces.own: return change(fact: event, isPresent: isPresent)
         case BlogSpaces.reports: return change(report: event.tuple, isPresent: isPresent)
         case BlogSpaces.media:
@@ -32,7 +32,7 @@ extension BlogIndex.State {
             return PreviewCard(fields).flatMap { change($0, id, isPresent: isPresent) }
         case BlogSpaces.accounts: change(account: event.tuple, isPresent: isPresent)
         case BlogSpaces.sessions: accounts.change(session: event.tuple, isPresent: isPresent)
-        case BlogSpaces.topics: changeRights(by: id, fields.compactMap(\.text), isPresent: isPresent)
+        case BlogSpaces.topics: postIndexer.changeRights(by: id, fields.compactMap(\.text), isPresent: isPresent)
         case BlogSpaces.settings:
             if let announcement = Announcement(event.tuple) {
                 announcements.change(announcement, isPresent: isPresent)
@@ -41,13 +41,13 @@ extension BlogIndex.State {
             change(setting: fields, id, isPresent: isPresent)
         case FederationSpaces.people, FederationSpaces.rules:
             change(remote: event, isPresent: isPresent)
-            recountHiddenFollows()
+            followIndexer.recountHiddenFollows()
         default: break
         }
         return nil
     }
 
-    mutating func change(account stored: StoredTuple, isPresent: Bool) {
+    func change(account stored: StoredTuple, isPresent: Bool) {
         let suspended = accounts.suspended.count
         guard let account = accounts.change(account: stored, isPresent: isPresent) else { return }
         if accounts.suspended.count != suspended { knownConversations.forgetAll() }
@@ -56,10 +56,10 @@ extension BlogIndex.State {
         }
         // Moderators also see the posts of users who block them.
         knownConversations.forget([account.name])
-        notifyOfOpenReports(account)
+        notifier.notifyOfOpenReports(account)
     }
 
-    private mutating func change(fact event: Event, isPresent: Bool) -> BlogChange? {
+    private func change(fact event: Event, isPresent: Bool) -> BlogChange? {
         let id = event.tuple.id
         var gone: BlogChange?
         let old = facts[id]
@@ -68,8 +68,8 @@ extension BlogIndex.State {
             switch old {
             case .boost(let name, let post, _):
                 let readers =
-                    isClosedBoost(of: post, by: name)
-                    ? PostReaders.only(Set((followers[name] ?? [:]).keys)) : readers(of: post)
+                    audiences.isClosedBoost(of: post, by: name)
+                    ? PostReaders.only(Set((followers[name] ?? [:]).keys)) : audiences.readers(of: post)
                 gone = .removed(event.tuple.id, by: name, readers: readers)
             // Apps must reload their filters after a deletion, too.
             case .record(let record) where record.kind == .filter: gone = .fact(old, id: event.tuple.id)
@@ -78,16 +78,16 @@ extension BlogIndex.State {
             case .withdrawnQuote: gone = .fact(old, id: event.tuple.id)
             default: break
             }
-            change(old, id, isPresent: false)
+            factIndexer.change(old, id, isPresent: false)
         }
-        guard isPresent, let fact = usableFact(in: event.tuple, of: event.space),
+        guard isPresent, let fact = factIndexer.usableFact(in: event.tuple, of: event.space),
             !requests.mustRenew(fact, insteadOf: old, event)
         else { return gone }
-        change(fact, id, isPresent: true)
+        factIndexer.change(fact, id, isPresent: true)
         return .fact(fact, id: event.tuple.id)
     }
 
-    private mutating func change(report stored: StoredTuple, isPresent: Bool) -> BlogChange? {
+    private func change(report stored: StoredTuple, isPresent: Bool) -> BlogChange? {
         if let copy = ReportedPost(stored) {
             media.set(copy, isPresent: isPresent)
             return nil
@@ -102,16 +102,16 @@ extension BlogIndex.State {
         {
             openReports[id] = (name, reporter)
             // The reporter's account was deleted, so nothing may name them any more. The report does not count as new.
-            if former != nil { retractFromModerators(ofReport: id) }
-            notifyModerators(ofReport: id, by: reporter)
-            if former != nil { notified?.removeAll { $0.notification.id.tuple == id } }
+            if former != nil { notifier.retractFromModerators(ofReport: id) }
+            notifier.notifyModerators(ofReport: id, by: reporter)
+            if former != nil { newNotifications.drop { $0.notification.id.tuple == id } }
         }
         return .reported
     }
 
-    private mutating func change(setting fields: [Value], _ id: TupleID, isPresent: Bool) {
+    private func change(setting fields: [Value], _ id: TupleID, isPresent: Bool) {
         if federation.change(setting: fields, id, isPresent: isPresent) {
-            noteFederation()
+            followIndexer.noteFederation()
         } else if let access = SiteAccess(fields) {
             members.set(access, id, isPresent: isPresent)
         } else if let choice = PreviewChoice(fields) {
@@ -124,11 +124,48 @@ extension BlogIndex.State {
     }
 
     /// Applies a tuple about remote users or instances.
-    private mutating func change(remote event: Event, isPresent: Bool) {
+    private func change(remote event: Event, isPresent: Bool) {
         let (id, fields) = (event.tuple.id, event.tuple.tuple.fields)
         let hidden = federation.suspensions.hidden.count
         federation.change(event.space, event.tuple, isPresent: isPresent, settings.secret)
         if federation.suspensions.hidden.count != hidden { knownConversations.forgetAll() }
-        if event.space == FederationSpaces.people { decide(byRemoteTuple: fields, id, isPresent: isPresent) }
+        if event.space == FederationSpaces.people { followIndexer.decide(byRemoteTuple: fields, id, isPresent: isPresent) }
+    }
+
+    func change(_ card: PreviewCard, _ id: TupleID, isPresent: Bool) -> BlogChange? {
+        let posts = previews.set(card, id, isPresent: isPresent)
+        let known = posts.compactMap { post in author(ofPost: post).map { (post: post, author: $0) } }
+        return known.isEmpty || !previewCards.makesPreviews ? nil : .previewed(known)
+    }
+
+    /// Fills the parts in memory that follow from the stored containers. It runs before any tuple is applied.
+    func reopen() {
+        for (index, name) in facts.names.reopen().enumerated() {
+            let number = PersonID(index: index)
+            people.append(personTables.person(name ?? "", numbered: number, isNew: name == nil))
+            if let name { numbers[name] = number }
+        }
+        reopenNotifications()
+        media.reopen()
+        previews.reopen()
+        polls.reopen()
+    }
+
+    /// Applies a decision or an applicant, and ignores other tuples.
+    func change(moderation stored: StoredTuple, isPresent: Bool) {
+        let id = stored.id
+        if let applicant = Applicant(stored) { moderation.applicants[id] = isPresent ? applicant : nil }
+        guard let decision = Decision(stored) else { return }
+        let (name, isNew) = (decision.name, moderation.decisions[id] == nil)
+        moderation.change(decision, id, isPresent: isPresent)
+        if !isPresent {
+            notifier.retract(name, id)
+        } else if isNew {
+            notifier.notify(name, .init(id: NotificationID(id), kind: .moderationWarning, from: name))
+        }
+        guard decision.kind == .limit else { return }
+        knownConversations.forgetAll()
+        // The inbox holds the follows of remote accounts, because their instances wait for an answer.
+        if !name.isRemote { followIndexer.holdFollows(by: name, above: moderation.limits[name]?.values.min()) }
     }
 }

@@ -26,7 +26,7 @@ package struct MissedMails: BlogService {
         selection.kinds = [.mention]
         let unread: [NotificationID] = index.read { state in
             guard state.accounts[mailbox.name.key]?.standing == .active else { return [] }
-            return state.unread(of: .member(mailbox.name), only: selection).map(\.id)
+            return state.notificationFeed.unread(of: .member(mailbox.name), only: selection).map(\.id)
         }
         guard let newest = unread.max() else { return }
         let marker = MailMarker.layout.template([.user: .name(mailbox.name), .kind: .string(Self.quota.kind)])

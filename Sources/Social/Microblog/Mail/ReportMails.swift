@@ -20,7 +20,7 @@ struct ReportMails: BlogService {
 
     private func announce(to account: Account, _ mailbox: Mailbox, _ queue: MailQueue) async throws {
         let reports = index.read { state in
-            state.openReports.compactMap { state.handlesReports(about: $0.value.about, account) ? $0.key : nil }
+            state.openReports.compactMap { state.reportRules.handlesReports(about: $0.value.about, account) ? $0.key : nil }
         }
         let marker = MailMarker.layout.template([.user: .name(account.name), .kind: .string("reports")])
         let announced =

@@ -13,8 +13,8 @@ extension ModerationService {
         guard user.role >= .moderator else { return ModerationQueue() }
         return index.read { state in
             ModerationQueue(
-                reports: state.openReports.values.count { state.handlesReports(about: $0.about, user.account) },
-                appeals: state.moderation.appeals.values.count { state.mayDecide(about: $0, user.account) },
+                reports: state.openReports.values.count { state.reportRules.handlesReports(about: $0.about, user.account) },
+                appeals: state.moderation.appeals.values.count { state.reportRules.mayDecide(about: $0, user.account) },
                 applicants: state.moderation.applicants.count)
         }
     }

@@ -49,17 +49,3 @@ extension FederationIndex {
         }
     }
 }
-
-extension BlogIndex.State {
-    /// Whether somebody at another instance may read a post or boost, so that its moderators may report it.
-    func isKnown(_ id: TupleID, at host: String) -> Bool {
-        let post = boosts[id]?.post ?? id
-        guard posts[post] != nil, let author = author(ofPost: post) else { return false }
-        if isForAll(post) { return true }
-        // Some posts never leave this site, whoever they mention. Another instance could only guess their ids.
-        guard mayBeFederated(post), let limited = limited[post] else { return false }
-        func isPresent(_ name: AccountName) -> Bool { federation.account(named: name)?.remote?.host == host }
-        return limited.audience.contains(where: isPresent)
-            || reachesRemoteFollowers(post) && (federation.followers[author] ?? [:]).keys.contains(where: isPresent)
-    }
-}

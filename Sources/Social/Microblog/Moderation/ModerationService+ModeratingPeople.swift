@@ -52,7 +52,7 @@ extension ModerationService {
         let account = try await lookAfter(name, by: user, noting: "delete posts")
         let page = StatusPage(limit: Self.postsAtOnce)
         return try await deleteAll(of: account.name, by: user, within: duration) {
-            $0.posts(by: account.name, without: [.boosts], for: .member(account.name), page).ids
+            $0.timelines.posts(by: account.name, without: [.boosts], for: .member(account.name), page).ids
         }
     }
 
@@ -63,10 +63,10 @@ extension ModerationService {
     ) async throws -> (count: Int, isAll: Bool) {
         let account = try await lookAfter(name, by: user, noting: "delete pictures")
         let result = try await deleteAll(of: account.name, by: user, within: duration) {
-            Array($0.picturedPosts(by: account.name, limit: Self.postsAtOnce))
+            Array($0.pictureAccess.picturedPosts(by: account.name, limit: Self.postsAtOnce))
         }
         guard result.isAll else { return result }
-        for picture in index.read({ $0.loosePictures(of: account.name) })
+        for picture in index.read({ $0.pictureAccess.loosePictures(of: account.name) })
         where try await pictures.claimRemoval(of: picture, by: account.name) {
             _ = try await server.take(picture, from: BlogSpaces.media)
         }

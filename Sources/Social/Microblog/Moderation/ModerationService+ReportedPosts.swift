@@ -7,7 +7,7 @@ import TupleSpace
 extension ModerationService {
     /// Copies posts for a new report, except those that the reporter has reported before. If the report is never made, `pruneReports` lets them go.
     func copy(_ ids: [TupleID], about name: AccountName, by reporter: AccountName) async throws {
-        let ids = index.read { $0.reportable(ids, of: name, by: reporter) }
+        let ids = index.read { $0.reportRules.reportable(ids, of: name, by: reporter) }
         guard !ids.isEmpty else { return }
         let known = try await copies(ReportedPost.template(by: reporter))
         // No reporter may keep more pictures than there is free space left for all others.
@@ -98,10 +98,10 @@ extension ModerationService {
         // An earlier release does not copy posts.
         var others: [TupleID] = []
         for id in index.read({ state in
-            reports.flatMap { state.reportable($0.posts, of: name, by: $0.reporter) }
+            reports.flatMap { state.reportRules.reportable($0.posts, of: name, by: $0.reporter) }
         }) where !others.contains(id) && !copies.contains(where: { $0.id == id }) { others.append(id) }
         let there = try await posts.timelines.statuses(others, for: .member(name))
-        return index.read { state in versions.map(state.status) } + there.map { ReportedStatus(status: $0) }
+        return index.read { state in versions.map(state.statuses.status) } + there.map { ReportedStatus(status: $0) }
     }
 
     /// Brings copies and reports together, because any server may crash between the two. Writes nothing if they belong together.

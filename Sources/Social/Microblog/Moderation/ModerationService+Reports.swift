@@ -22,7 +22,7 @@ extension ModerationService {
         }
         // Moderators see the reported posts, so the reporter must be allowed to see them, too. Posts of other people are not part of the report: not
         // every moderator handles reports about those.
-        let posts = index.read { $0.reportable(posts, of: name, by: user.name) }
+        let posts = index.read { $0.reportRules.reportable(posts, of: name, by: user.name) }
         var transaction = try BlogTransaction(for: user, atLeast: .user)
         if isForwarded { try await addSteps(toForward: posts, by: name, comment, &transaction) }
         var new = Report(name: name, reporter: user.name, category: category, comment: comment, posts: posts)
@@ -101,7 +101,7 @@ extension ModerationService {
     /// - Throws: `notFound` if the user may not read the post.
     package func author(ofReported id: TupleID, by user: SignedInUser) throws -> Account {
         let author = index.read { state -> Account? in
-            state.mayReport(id, user.name) ? state.publisher(of: id).map(state.author) : nil
+            state.reportRules.mayReport(id, user.name) ? state.publisher(of: id).map(state.author) : nil
         }
         guard let author else { throw BlogError.noPost }
         return author
@@ -115,7 +115,7 @@ extension ModerationService {
 
     /// Whether an account may read and resolve reports about a person.
     package func handlesReports(about name: AccountName, _ account: Account) -> Bool {
-        index.read { $0.handlesReports(about: name, account) }
+        index.read { $0.reportRules.handlesReports(about: name, account) }
     }
 
     /// - Throws: `notAllowed`, which names who may.

@@ -88,23 +88,3 @@ package struct ReportedStatus: Sendable {
     /// The later change of the post, if any.
     package var change: Change?
 }
-
-extension BlogIndex.State {
-    func status(_ copy: ReportedPost) -> ReportedStatus {
-        var status = status(copy.post, for: nil)
-        if case .post(var content) = status.content {
-            content.pictures = content.details.images.map {
-                $0.proxied(in: copy.tuple, of: copy.post.user, settings.secret)
-                    ?? shown($0, inReportedPostOf: copy.post.user)
-            }
-            status.content = .post(content)
-        }
-        let id = copy.post.id
-        let isEdited = claims(of: id)?.edited.map { $0 > copy.tuple } ?? false
-        let change: ReportedStatus.Change? = posts[id] == nil ? .deleted : isEdited ? .edited : nil
-        if copy.id != copy.post.id {
-            status = Status(id: copy.id, account: author(copy.about), content: .boost(status))
-        }
-        return ReportedStatus(status: status, change: change)
-    }
-}

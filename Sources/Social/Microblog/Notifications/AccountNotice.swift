@@ -65,16 +65,3 @@ package enum AccountNotice: Equatable, Sendable {
         }
     }
 }
-
-extension BlogIndex.State {
-    mutating func change(_ notice: AccountNotice, _ id: TupleID, for name: AccountName, isPresent: Bool) {
-        guard isPresent else { return retract(name, id) }
-        switch notice {
-        case .event: notify(name, .init(id: NotificationID(id), kind: .accountNotice, from: name))
-        case .severed: notify(name, .init(id: NotificationID(id), kind: .severed, from: name))
-        case .undelivered(_, let post): notify(name, .init(id: NotificationID(id), kind: .undelivered, from: name, post: post))
-        // Apps and pages show only the notice's sentence, so it needs no kind of its own.
-        case .overQuota: notify(name, .init(id: NotificationID(id), kind: .undelivered, from: name))
-        }
-    }
-}

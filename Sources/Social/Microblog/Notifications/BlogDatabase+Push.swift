@@ -1,15 +1,5 @@
 import TupleSpace
 
-extension BlogIndex.State {
-    /// See `PushSubscription.former`.
-    func formerPush(of name: AccountName, _ isEnding: (TupleID, PushSubscription) -> Bool) -> [TupleID] {
-        let all = (person(name)?.records[.push] ?? [:]).compactMap { id, record in
-            PushSubscription(record).map { (id: id, subscription: $0) }
-        }
-        return PushSubscription.former(among: all, isEnding)
-    }
-}
-
 extension BlogDatabase {
     /// Ends the push subscription of a session.
     func endPush(of session: TokenDigest, by name: AccountName) async throws {
@@ -20,7 +10,7 @@ extension BlogDatabase {
 
     /// Operators' commands end sessions, too, and they have no index.
     private func formerPush(of session: TokenDigest, by name: AccountName) async throws -> [TupleID] {
-        if index.isServing { return index.read { $0.formerPush(of: name) { $1.session == session } } }
+        if index.isServing { return index.read { $0.ownRecords.formerPush(of: name) { $1.session == session } } }
         let stored = try await readAll(PersonalRecord.Kind.push.template(by: name), from: BlogSpaces.own)
         let all = stored.compactMap { one in
             PersonalRecord(one.tuple.fields).flatMap { PushSubscription($0) }.map { (id: one.id, subscription: $0) }

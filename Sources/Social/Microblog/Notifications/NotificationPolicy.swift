@@ -83,37 +83,3 @@ struct PolicyHistory: Sendable {
         return PersonalRecord.notificationPolicy(by: name, map: value)
     }
 }
-
-extension BlogIndex.State {
-    private static let newFollower = TimeSpan.days(3)
-    private static let newAccount = TimeSpan.days(30)
-
-    /// Applies the reader's policy to a notification. It compares the times at which the tuples were written, so that the result stays the same.
-    func action(on notification: BlogNotification, for person: BlogIndex.Person) -> NotificationPolicy.Action {
-        let policy = person.attention.policies.policy(for: notification.id)
-        let isLimited = person.following[notification.from] == nil && self.isLimited(notification.from)
-        guard !policy.actions.isEmpty || isLimited,
-            notification.kind.traits.contains(.obeysPolicy),
-            person.attention.accepted[notification.from] == nil
-        else { return .accept }
-        let from = author(notification.from)
-        // Moderators and admins can always write to people.
-        if notification.kind == .mention, from.role > .user { return .accept }
-        let time = clock.time(of: notification.id.tuple)
-        var about: [NotificationPolicy.People] = []
-        let follow = followers[person.name]?[from.name].map { clock.time(of: $0) }
-        if follow.map({ time < $0 + Self.newFollower }) ?? true { about.append(.notFollowers) }
-        if person.following[from.name] == nil {
-            about.append(.notFollowing)
-            let created = from.remote == nil ? clock.time(of: from.id) : from.remote?.created.map(WallTime.init(milliseconds:))
-            if let created, time < created + Self.newAccount { about.append(.newAccounts) }
-            if let post = notification.post, notification.kind == .mention, limited[post]?.visibility == .direct,
-                claims(of: post)?.parent?.author != person.name
-            {
-                about.append(.privateMentions)
-            }
-        }
-        if isLimited { about.append(.limitedAccounts) }
-        return about.map { policy[$0] }.max() ?? .accept
-    }
-}

@@ -10,7 +10,7 @@ extension NotificationService {
         guard case .notified(let name, let notification) = change else { return [] }
         // If the user was mentioned by an edit, the notification has the edit's id.
         let mention = notification.kind == .mention ? notification.post : nil
-        let id = mention.flatMap { post in index.read { $0.mention(of: name, in: post) } }.map(NotificationID.init(_:)) ?? notification.id
+        let id = mention.flatMap { post in index.read { $0.notifier.mention(of: name, in: post) } }.map(NotificationID.init(_:)) ?? notification.id
         let found = await log.attempt(to: "read a new notification") {
             try await self.notice(id, for: .addressee(name))
         }
@@ -20,7 +20,7 @@ extension NotificationService {
 
     /// Whether one of two people blocks the other.
     package func isBlocked(_ name: AccountName, _ reader: Reader) -> Bool {
-        index.read { $0.isBlocked(name, reader) }
+        index.read { $0.blocks.isBlocked(name, reader) }
     }
 
     /// Whether a post looks different to this reader than to others: they wrote it, marked it, voted in its poll, have
@@ -29,18 +29,18 @@ extension NotificationService {
     package func hasOwnView(of id: TupleID, _ reader: Reader) -> Bool {
         index.read { state in
             let post = state.boosts[id]?.post ?? id
-            for parent in [state.parent(of: post), state.addressee(of: post)].compactMap({ $0?.post }) {
+            for parent in [state.parent(of: post), state.threads.addressee(of: post)].compactMap({ $0?.post }) {
                 // No visitor gets a members-only reply, so the members who can see its parent share a view.
-                let isUsuallyKnown = state.limited.isMembersOnly(post) || state.isKnown(parent: parent, to: nil)
-                if state.isKnown(parent: parent, to: reader) != isUsuallyKnown { return true }
+                let isUsuallyKnown = state.limited.isMembersOnly(post) || state.audiences.isKnown(parent: parent, to: nil)
+                if state.audiences.isKnown(parent: parent, to: reader) != isUsuallyKnown { return true }
             }
             // Each reader may see another part of the quoted post.
-            if state.claims(of: post)?.quoted != nil { return true }
+            if state.claims.all(of: post)?.quoted != nil { return true }
             guard let person = state.person(reader.name) else { return false }
             return state.author(ofPost: post) == reader.name || state.hasBookmarked(post, reader.name)
                 || state.polls.votes[post]?[reader.name] != nil
                 || !(person.records[.filter] ?? [:]).isEmpty || !(person.records[.mutedThread] ?? [:]).isEmpty
-                || state.isMarked(post, .favourite, by: reader.name) || state.isMarked(post, .boost, by: reader.name)
+                || state.reactions.isMarked(post, .favourite, by: reader.name) || state.reactions.isMarked(post, .boost, by: reader.name)
         }
     }
 

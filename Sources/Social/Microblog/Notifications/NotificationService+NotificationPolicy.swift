@@ -30,7 +30,7 @@ extension NotificationService {
     /// The people whose notifications were held back, newest accounts first. The id of a request is that of the account.
     package func notificationRequests(of user: SignedInUser) async throws -> [NotificationRequest] {
         var requests = index.read { state in
-            Dictionary(grouping: state.filteredNotifications(of: user.name), by: \.from).map { name, notifications in
+            Dictionary(grouping: state.notificationFeed.filteredNotifications(of: user.name), by: \.from).map { name, notifications in
                 NotificationRequest(account: state.author(name), notifications: notifications.reversed())
             }
         }.sorted { $0.account.id > $1.account.id }
@@ -52,20 +52,6 @@ extension NotificationService {
                 ? PersonalRecord.acceptedNotifications(by: user.name, user: name)
                 : PersonalRecord.refusedNotifications(by: user.name, user: name, notification: .id(last.tuple))
             try await database.keep(record, inPlaceOf: record.template(ignoring: .notification), as: user)
-        }
-    }
-}
-
-extension BlogIndex.State {
-    /// The oldest first.
-    fileprivate func filteredNotifications(of name: AccountName) -> [BlogNotification] {
-        guard let person = person(name), !person.attention.policies.isDefault || hasLimits else {
-            return []
-        }
-        var selection = NotificationSelection()
-        selection.includingFiltered = true
-        return notifications(of: .member(name), only: selection).filter {
-            action(on: $0, for: person) == .filter && $0.id > person.attention.refused[$0.from] ?? .zero
         }
     }
 }

@@ -12,7 +12,7 @@ extension NotificationService {
         var (page, notices) = (page, [ShownNotification]())
         let limit = page.limit
         while true {
-            let found = index.read { $0.notifications(of: reader, only: selection, page) }
+            let found = index.read { $0.notificationFeed.notifications(of: reader, only: selection, page) }
             let shown = try await self.notices(found, for: reader.name)
             notices = page.minID == nil ? notices + shown : shown + notices
             // Filters may have hidden some, so read on until the page is full.
@@ -84,13 +84,13 @@ extension NotificationService {
     ) async throws -> (groups: [ShownNotificationGroup], oldest: NotificationID?, newest: NotificationID?) {
         let (groups, counts) = index.read { state in
             let (above, below) = page.notificationBounds
-            let wanted = state.notifications(of: user.reader, only: selection, above: above, below: below)
+            let wanted = state.notificationFeed.notifications(of: user.reader, only: selection, above: above, below: below)
             let groups =
                 page.minID != nil
                 ? NotificationGroup.page(wanted, limit: page.limit, together: kinds)
                 : NotificationGroup.page(wanted.reversed(), limit: page.limit, together: kinds)
             var counts: [String: Int] = [:]
-            for notification in state.notifications(of: user.reader, only: selection) {
+            for notification in state.notificationFeed.notifications(of: user.reader, only: selection) {
                 counts[notification.groupKey(together: kinds), default: 0] += 1
             }
             return (groups, counts)
@@ -117,14 +117,14 @@ extension NotificationService {
     /// The people in a group, the latest first, without duplicates.
     package func accounts(ofGroup key: String, of user: SignedInUser) -> [Account] {
         let members = members(of: key, of: user)
-        return index.read { $0.accounts(who: members) }
+        return index.read { Self.accounts(who: members, in: $0) }
     }
 
     private func members(of key: String, of user: SignedInUser) -> [BlogNotification] {
         var selection = NotificationSelection()
         selection.includingFiltered = true
         return index.read { state in
-            state.notifications(of: user.reader, only: selection).filter {
+            state.notificationFeed.notifications(of: user.reader, only: selection).filter {
                 $0.groupKey() == key || "ungrouped-\($0.id)" == key
             }.reversed()
         }
@@ -140,7 +140,7 @@ extension NotificationService {
                 guard let notice = Self.notice(group.members[0], posts, reports, state) else { return nil }
                 return ShownNotificationGroup(
                     group: group, count: counts[group.key] ?? group.members.count,
-                    accounts: Array(state.accounts(who: group.members).prefix(Self.namedPerGroup)),
+                    accounts: Array(Self.accounts(who: group.members, in: state).prefix(Self.namedPerGroup)),
                     status: notice.status, report: notice.report)
             }
         }
@@ -160,7 +160,7 @@ extension NotificationService {
 
     /// The newest notification, even if a filter hides it.
     package func newestNotification(of user: SignedInUser) -> NotificationID? {
-        index.read { $0.notifications(of: user.reader).last?.id }
+        index.read { $0.notificationFeed.notifications(of: user.reader).last?.id }
     }
 
     /// The number of notifications since the user last looked on any device, up to a limit. It includes those that filters hide.
@@ -170,7 +170,7 @@ extension NotificationService {
         together kinds: Set<NotificationKind>? = nil, upTo limit: Int
     ) -> Int {
         index.read { state in
-            let unread = state.unread(of: user.reader, only: selection)
+            let unread = state.notificationFeed.unread(of: user.reader, only: selection)
             guard let kinds else { return unread.prefix(limit).count }
             return min(Set(unread.map { $0.groupKey(together: kinds) }).count, limit)
         }
@@ -186,7 +186,7 @@ extension NotificationService {
                 $0.action == .hide && $0.places.contains(.notifications)
             })
         else { return unreadNotifications(of: user, only: selection, together: kinds, upTo: limit) }
-        let unread = index.read { Array($0.unread(of: user.reader, only: selection)) }
+        let unread = index.read { Array($0.notificationFeed.unread(of: user.reader, only: selection)) }
         let shown = try await notices(unread, for: user.name).map(\.notification)
         return min(kinds.map { kinds in Set(shown.map { $0.groupKey(together: kinds) }).count } ?? shown.count, limit)
     }
@@ -218,24 +218,11 @@ extension NotificationService {
         }
         try await database.set(.dismissed(by: user.name, known ?? id), true, as: user)
     }
-}
-
-extension BlogIndex.State {
-    /// The notifications since the user last looked, without mentions that the user has read in their conversation.
-    func unread(
-        of reader: Reader, only selection: NotificationSelection
-    ) -> some BidirectionalCollection<BlogNotification> {
-        let last = NotificationID(person(reader.name)?.attention.markers[.notifications]?.lastRead ?? .zero)
-        let read = unreadState(for: reader.name).read
-        return notifications(of: reader, only: selection, above: last).lazy.filter { notification in
-            notification.kind != .mention || !(notification.post.map(read.contains) ?? false)
-        }
-    }
 
     /// The people who caused the notifications, in the same order, without duplicates.
-    fileprivate func accounts(who notifications: [BlogNotification]) -> [Account] {
+    private static func accounts(who notifications: [BlogNotification], in state: BlogIndex.State) -> [Account] {
         var names: Set<AccountName> = []
-        return notifications.filter { names.insert($0.from).inserted }.map { author($0.from) }
+        return notifications.filter { names.insert($0.from).inserted }.map { state.author($0.from) }
     }
 }
 

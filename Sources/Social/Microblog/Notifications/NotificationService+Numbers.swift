@@ -47,22 +47,22 @@ extension BlogIndex.Person {
     }
 }
 
-extension BlogIndex.State {
-    private func numberBatches(of name: AccountName) -> [NumberBatch] {
-        (person(name)?.records[.notificationNumbers] ?? [:]).values.compactMap(NumberBatch.init)
+extension NotificationService {
+    private static func numberBatches(of name: AccountName, in state: BlogIndex.State) -> [NumberBatch] {
+        (state.person(name)?.records[.notificationNumbers] ?? [:]).values.compactMap(NumberBatch.init)
     }
 
     /// The number of the latest batch; 0 if there is none.
-    fileprivate func lastNumberBatch(of name: AccountName) -> UInt64 {
-        numberBatches(of: name).map(\.number).max() ?? 0
+    private static func lastNumberBatch(of name: AccountName, in state: BlogIndex.State) -> UInt64 {
+        numberBatches(of: name, in: state).map(\.number).max() ?? 0
     }
 
     /// Batches without any notification that still exists. The newest numbers are kept for a while, because apps may know them.
-    fileprivate func oldNumberBatches(of name: AccountName) -> [PersonalRecord] {
-        let existing = Set((person(name)?.notifications ?? .init()).map(\.id))
+    private static func oldNumberBatches(of name: AccountName, in state: BlogIndex.State) -> [PersonalRecord] {
+        let existing = Set((state.person(name)?.notifications ?? .init()).map(\.id))
         let newest = existing.max()?.rawValue ?? 0
         let recent = newest - min(newest, 60_000 << 16)
-        return numberBatches(of: name).filter { batch in
+        return numberBatches(of: name, in: state).filter { batch in
             batch.entries.allSatisfy { $0.id.rawValue < recent && !existing.contains($0.id) }
         }.map { $0.record(by: name) }
     }
@@ -95,7 +95,7 @@ extension NotificationService {
     }
 
     private func store(_ new: [NotificationNumbers.Entry], of name: AccountName) async throws {
-        let (last, old) = index.read { ($0.lastNumberBatch(of: name), $0.oldNumberBatches(of: name)) }
+        let (last, old) = index.read { (Self.lastNumberBatch(of: name, in: $0), Self.oldNumberBatches(of: name, in: $0)) }
         let (space, batch) = (BlogSpaces.own, NumberBatch(last &+ 1, new))
         let record = batch.record(by: name)
         let cleaning = old.prefix(Limits.fewSteps - 2).map {

@@ -66,7 +66,7 @@ extension NotificationService {
 
     /// Ends a subscription after the push service has reported that the device is gone.
     package func endPush(_ id: TupleID, of name: AccountName) async throws {
-        let former = index.read { $0.formerPush(of: name) { other, _ in other == id } }
+        let former = index.read { $0.ownRecords.formerPush(of: name) { other, _ in other == id } }
         for id in [id] + former { _ = try await server.take(id, from: BlogSpaces.own) }
     }
 
@@ -82,7 +82,7 @@ extension NotificationService {
         return index.read { state in
             state.people.lazy.filter { !($0.records[.push] ?? [:]).isEmpty }.flatMap { person in
                 person.notifications[person.notifications.position(of: NotificationID(earliest).next)...].map {
-                    (person.name, state.notification($0))
+                    (person.name, state.notificationFeed.notification($0))
                 }
             }
         }
@@ -137,7 +137,7 @@ extension NotificationService {
     package func notification(_ sharedID: NotificationID, of name: AccountName) -> BlogNotification? {
         index.read { state in
             let all = state.person(name)?.notifications
-            return all?.lazy.map(state.notification).last { $0.sharedID == sharedID }
+            return all?.lazy.map(state.notificationFeed.notification).last { $0.sharedID == sharedID }
         }
     }
 }

@@ -46,9 +46,9 @@ extension PictureService {
         guard try await server.count(mark, in: BlogSpaces.own, consistency: .local).count == 0 else { throw inUse }
         try await database.confirmView()
         let isShown = index.read { state in
-            state.isPosted(picture: id, of: user.name)
-                || state.isShown(picture: id, of: user.name, to: nil)
-                || state.isScheduled(picture: id, by: user.name)
+            state.pictureAccess.isPosted(picture: id, of: user.name)
+                || state.pictureAccess.isShown(picture: id, of: user.name, to: nil)
+                || state.ownRecords.isScheduled(picture: id, by: user.name)
         }
         guard !isShown, try await claimRemoval(of: id, by: user.name) else { throw inUse }
         _ = try await server.take(id, from: BlogSpaces.media)
@@ -68,7 +68,7 @@ extension PictureService {
                 if [profile?.avatar, profile?.header].contains(image) { return false }
                 let posts = state.picturedPosts.posts(showing: image, by: author)
                 return !posts.contains { $0 != post && state.author(ofPost: $0) == author }
-                    && !state.isScheduled(picture: image, by: author)
+                    && !state.ownRecords.isScheduled(picture: image, by: author)
             }
         }
     }

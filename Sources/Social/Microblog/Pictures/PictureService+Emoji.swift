@@ -20,7 +20,7 @@ extension PictureService {
         guard account.remote == nil else { return account.remoteEmoji }
         let profile = account.shownProfile
         return index.read {
-            $0.localEmoji(in: [profile.displayName, profile.note] + profile.fields.flatMap { [$0.name, $0.value] })
+            $0.emoji.local(in: [profile.displayName, profile.note] + profile.fields.flatMap { [$0.name, $0.value] })
         }
     }
 
@@ -67,34 +67,5 @@ extension PictureService {
 
     private static func template(ofEmoji code: String) -> Transaction.TemplateExpression {
         .init(PictureRecord.layout.template([.owner: .name(PictureRecord.emojiOwner), .description: .string(code)]))
-    }
-}
-
-extension CustomEmoji {
-    fileprivate init(_ code: String, picture: TupleID) { self.init(code, url: "/media/\(picture)") }
-}
-
-extension BlogIndex.State {
-    func localEmoji(in texts: [String]) -> [CustomEmoji] {
-        guard !media.emoji.isEmpty else { return [] }
-        let codes = Set(
-            texts.filter { $0.utf8.count <= 2 * PostRules.messageBytes }.flatMap(CustomEmoji.codes).map(String.init))
-        return codes.compactMap { code in media.emoji[code].map { CustomEmoji(code, picture: $0) } }.sorted {
-            $0.code < $1.code
-        }
-    }
-
-    /// The emoji of a post, and those in the name of a local author.
-    func emoji(in post: Post, _ details: PostDetails) -> [CustomEmoji] {
-        guard post.limited?.remote != nil else {
-            if media.emoji.isEmpty { return [] }
-            return localEmoji(in: [post.message, details.warning, author(post.user).displayName ?? ""])
-        }
-        guard let emoji = details.remote?.tags.emoji, !emoji.isEmpty, let secret = settings.secret,
-            !federation.refusesPictures(of: post.user)
-        else { return [] }
-        return emoji.map { [id = post.id] in
-            CustomEmoji($0.code, url: ProxiedPicture($0.url, of: id).path(secret: secret))
-        }
     }
 }

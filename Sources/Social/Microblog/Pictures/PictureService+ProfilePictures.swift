@@ -14,7 +14,7 @@ extension PictureService {
 
     /// - Parameter done: pictures that were tried before. Those that cannot be read stay as they are.
     func resizeProfilePictures(except done: inout Set<TupleID>, _: JobPermit) async {
-        let large = index.read { $0.largeProfilePictures() }.filter { !done.contains($0.id) }
+        let large = index.read { Self.largeProfilePictures(in: $0) }.filter { !done.contains($0.id) }
         let claim = claim
         guard !large.isEmpty, await log.attempt(to: "take a claim", { try await claim.take(for: Self.lease) }) == true
         else { return }
@@ -65,16 +65,14 @@ extension PictureService {
         record.height = made.full.height
         try await replace(old, by: record)
     }
-}
 
-extension BlogIndex.State {
     /// Avatars and headers that are larger than apps need, or have another shape. A picture that a post shows, too, stays as it is.
-    fileprivate func largeProfilePictures() -> [(id: TupleID, use: PictureRequest.Use)] {
-        accounts.values.flatMap { account -> [(TupleID, PictureRequest.Use)] in
+    private static func largeProfilePictures(in state: BlogIndex.State) -> [(id: TupleID, use: PictureRequest.Use)] {
+        state.accounts.values.flatMap { account -> [(TupleID, PictureRequest.Use)] in
             let pictures = [(account.profile.avatar, PictureRequest.Use.avatar), (account.profile.header, .header)]
             return pictures.compactMap { picture, use in
-                guard let id = picture, let record = media.records[id], record.owner == account.name,
-                    let files = record.files, files.recording == nil, !isPosted(picture: id, of: account.name),
+                guard let id = picture, let record = state.media.records[id], record.owner == account.name,
+                    let files = record.files, files.recording == nil, !state.pictureAccess.isPosted(picture: id, of: account.name),
                     !use.fits(width: record.width, height: record.height, hasSmall: files.small != nil)
                 else { return nil }
                 return (id, use)

@@ -38,13 +38,13 @@ extension PictureService {
     ) -> ShownPicture {
         index.read { state in
             post.flatMap { image.proxied(in: $0, of: owner, state.settings.secret) }
-                ?? state.shown(image, of: owner, for: reader)
+                ?? state.pictureAccess.shown(image, of: owner, for: reader)
         }
     }
 
     /// An upload as its owner sees it. The record may be newer than that in the index.
     package func shown(upload id: TupleID, _ record: PictureRecord) -> ShownPicture {
-        index.read { $0.shown(AttachedPicture(id, record), record, of: record.owner, for: record.owner) }
+        index.read { $0.pictureAccess.shown(AttachedPicture(id, record), record, of: record.owner, for: record.owner) }
     }
 
     /// The address of an avatar or header for apps, which send no token when they load pictures.
@@ -53,7 +53,7 @@ extension PictureService {
             guard state.members.access == .closed, let secret = state.settings.currentSecret else {
                 return "/media/\(id)"
             }
-            return "/media/\(id)?key=\(BlogIndex.State.key(ofPicture: id, of: owner, for: .readers, secret))"
+            return "/media/\(id)?key=\(PictureAccess.key(ofPicture: id, of: owner, for: .readers, secret))"
         }
     }
 
@@ -93,21 +93,21 @@ extension PictureService {
     /// - Returns: nil if there is no such picture or the reader may not see it. The two look the same, so that guesses reveal nothing.
     package func findPicture(_ id: TupleID, key: String?, for reader: Reader?) async throws -> FoundPicture? {
         guard index.isServing else { throw BlogError.reading }
-        if let key, let record = index.read({ $0.reportedPicture(id, key: key) }) {
+        if let key, let record = index.read({ $0.pictureAccess.reportedPicture(id, key: key) }) {
             return record.isReady ? FoundPicture(record: record, content: .null, isForAll: false) : nil
         }
         guard let (record, content) = try await current(id), record.isReady else { return nil }
         let owner = record.owner
         let (isOnProfile, isForAll, isTheirs, rightKeys) = index.read { state in
             (
-                state.isOnProfile(picture: id, of: owner),
-                state.isPublic(picture: id, of: owner),
-                reader.map { $0.name == owner || state.isShown(picture: id, of: owner, to: $0) } ?? false,
+                state.pictureAccess.isOnProfile(picture: id, of: owner),
+                state.pictureAccess.isPublic(picture: id, of: owner),
+                reader.map { $0.name == owner || state.pictureAccess.isShown(picture: id, of: owner, to: $0) } ?? false,
                 // After all posts with the picture are deleted, only its owner's key is valid.
-                state.signedReaders(ofPicture: id, of: owner).compactMap {
-                    (readers: BlogIndex.State.PictureReaders) in
+                state.pictureAccess.signedReaders(ofPicture: id, of: owner).compactMap {
+                    (readers: PictureAccess.PictureReaders) in
                     state.settings.currentSecret.map {
-                        BlogIndex.State.key(ofPicture: id, of: owner, for: readers, $0)
+                        PictureAccess.key(ofPicture: id, of: owner, for: readers, $0)
                     }
                 }
             )

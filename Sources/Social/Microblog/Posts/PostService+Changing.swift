@@ -29,7 +29,7 @@ extension PostService {
         let length = PostRules.length(
             of: old.ownText(of: post.message, quoting: index.read { $0.quoted(by: id) }))
         let limit = max(index.read { $0.settings.site.postLength }, min(length, Site.postLengths.upperBound))
-        let quoted = index.read { $0.claims(of: id)?.quoted }
+        let quoted = index.read { $0.claims.all(of: id)?.quoted }
         let former = quoted.map { QuotedAddress.split(old.ownText(of: post.message), quoting: $0) }
         let words = Self.ownText(message, details, quoting: quoted)
         new.message = details.message(former?.address?.added(to: words) ?? words)
@@ -87,7 +87,7 @@ extension PostService {
         let key = TopicTable.key(post.topic)
         guard former.map(TopicTable.key) == key else { return post.topic }
         return index.read { state in
-            let new = state.ownName(ofTopic: word ?? Post.noTopic)
+            let new = state.topicRules.ownName(ofTopic: word ?? Post.noTopic)
             let isOpen = [key, TopicTable.key(new)].allSatisfy { state.topicRights[$0] == nil }
             return isOpen && TopicTable.key(new) != key ? new : post.topic
         }
@@ -103,7 +103,7 @@ extension PostService {
             content.details.describe(id, description)
             try await edit(status.id, content.message, content.details, as: user)
         }
-        let later = index.read { $0.scheduled(by: user.name) }
+        let later = index.read { $0.ownRecords.scheduled(by: user.name) }
         for post in later where post.draft.details.images.contains(where: { $0.id == id }) {
             _ = try await database.change(post.id, as: user) { (post: inout ScheduledPost) in
                 post.draft.details.describe(id, description)

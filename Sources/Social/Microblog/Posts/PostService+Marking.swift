@@ -20,7 +20,7 @@ extension PostService {
             let post = state.boosts[id]?.post ?? id
             return (
                 post,
-                state.canRead(post, user.reader) ? nil : state.author(ofPost: post).map { state.author($0) }
+                state.access(for: user.reader).allows(post) ? nil : state.author(ofPost: post).map { state.author($0) }
             )
         }
         guard let author else { return nil }

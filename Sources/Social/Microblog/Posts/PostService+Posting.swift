@@ -33,7 +33,7 @@ extension PostService {
             let others = images.filter { image in !shown.contains { $0.id == image } }
             await pictures.leave(others, of: post.id, by: user.name)
         }
-        let status = index.read { $0.status(post, for: user.reader) }
+        let status = index.read { $0.statuses.status(post, for: user.reader) }
         return try await timelines.withQuotes([status], for: user.reader).first ?? status
     }
 
@@ -56,7 +56,7 @@ extension PostService {
         let message = draft.details.message(draft.quoted?.added(to: words) ?? words)
         var post = Post(id: .zero, user: user.name, topic: topic, message: message)
         post.limited = try await limits(of: draft, message, answering: parent)
-        if post.limited == nil, index.read({ $0.isOnlyForStaff(topic, user) }) {
+        if post.limited == nil, index.read({ $0.topicRules.isOnlyForStaff(topic, user) }) {
             // The policies know posters by their names, and would refuse this admin. So the server writes the post, which still belongs to the admin.
             try await database.openLimited()
             post.limited = LimitedPost(tuple: .zero, details: draft.details)
@@ -64,13 +64,13 @@ extension PostService {
         if post.visibility == .private, !post.isBackfilled, !post.isMembersOnly, index.read(\.federation.isOn) {
             let isKnown = try await database.hasAnnouncedFollowersOnly()
             let addressees = index.read { state in
-                (isKnown || state.requests.approves(user.name)) && !state.isPrivate(topic: TopicTable.key(topic))
-                    ? state.remoteAddressees(ofPostBy: user.name) : nil
+                (isKnown || state.requests.approves(user.name)) && !state.topicRules.isPrivate(topic: TopicTable.key(topic))
+                    ? state.federatedPosts.remoteAddressees(ofPostBy: user.name) : nil
             }
             post.limited?.isShared = addressees != nil
             post.limited?.addressees = addressees ?? []
         }
-        if draft.details.needsQuoteApproval, !index.read({ $0.federation.isOn && $0.mayLeave(post) }) {
+        if draft.details.needsQuoteApproval, !index.read({ $0.federation.isOn && $0.federatedPosts.mayLeave(post) }) {
             throw BlogError(
                 .invalid, "This post stays on this site, so the quoted author cannot be asked. Use a link instead.")
         }
@@ -81,12 +81,12 @@ extension PostService {
 
     private func checkReply(in draft: inout Draft, to parent: TupleID, as user: SignedInUser) async throws {
         guard draft.visibility != .direct, index.read({ $0.details(of: parent)?.replyRule != nil }) else { return }
-        switch index.read({ $0.permission(toReplyTo: parent, for: user.name) }) {
+        switch index.read({ $0.replyRules.permission(toReplyTo: parent, for: user.name) }) {
         case .refused: throw BlogError(.notAllowed, "The author has limited who can reply to this post.")
         case .needsApproval: try database.require(.remoteConsent)
         case .given:
             _ = try await database.clusterSecret()
-            draft.details.replySeal = index.read { $0.seal(ofReplyTo: parent, by: user.name) }
+            draft.details.replySeal = index.read { $0.replyRules.seal(ofReplyTo: parent, by: user.name) }
         }
     }
 
@@ -130,7 +130,7 @@ extension PostService {
         of draft: Draft, _ message: String, answering parent: Post?, by user: SignedInUser
     ) throws(BlogError) -> String {
         let isPrivate =
-            parent.map { parent in index.read { !$0.isVisible(TopicTable.key(parent.topic), to: nil) } } ?? false
+            parent.map { parent in index.read { !$0.topicRules.isVisible(TopicTable.key(parent.topic), to: nil) } } ?? false
         let word =
             isPrivate || draft.topic != nil ? nil : try topic(among: draft.details.hashtags(in: message), by: user)
         return index.read { state in
@@ -144,7 +144,7 @@ extension PostService {
             // reply may have other readers.
             let inherited = isPrivate || parent?.visibility.isClosed != true ? parent?.topic : nil
             // Topic names ignore case, because phones capitalize words. `News` has the same access rights as `news`.
-            return state.ownName(ofTopic: draft.topic ?? word ?? inherited ?? Post.noTopic)
+            return state.topicRules.ownName(ofTopic: draft.topic ?? word ?? inherited ?? Post.noTopic)
         }
     }
 
@@ -154,11 +154,11 @@ extension PostService {
         guard !hashtags.isEmpty else { return nil }
         let (open, closed) = index.read { state -> (String?, [String]) in
             func rights(_ word: String) -> TopicRights? {
-                state.topicRights[TopicTable.key(state.ownName(ofTopic: word))]
+                state.topicRights[TopicTable.key(state.topicRules.ownName(ofTopic: word))]
             }
             guard !state.topicRights.isEmpty else { return (hashtags.first, []) }
             let closed = hashtags.filter { rights($0).map { $0.isPrivate && $0.mayPost(user) } ?? false }
-            return (hashtags.first { rights($0)?.isPrivate != true }, Set(closed.map(state.ownName(ofTopic:))).sorted())
+            return (hashtags.first { rights($0)?.isPrivate != true }, Set(closed.map(state.topicRules.ownName(ofTopic:))).sorted())
         }
         guard closed.count < 2 else {
             throw BlogError(
@@ -230,7 +230,7 @@ extension PostService {
         }
         let key = key.map { IdempotencyKey(key: "\(user.name)/\($0.key)", digest: $0.digest) }
         let rights = try index.read { state in
-            Result { () throws(Failure) in try state.stepsToAsk(whether: user, mayPostTo: post.topic) }
+            Result { () throws(Failure) in try state.topicRules.stepsToAsk(whether: user, mayPostTo: post.topic) }
         }.get()
         if let time = draft.written {
             return try await write(post, of: draft, from: time, answering: parent, rights, showing, as: user)

@@ -8,14 +8,14 @@ extension PostService {
     /// - Throws: `notFound`, as Mastodon does, with the reason why the user may not quote it.
     package func quotable(_ id: TupleID, by user: SignedInUser) async throws -> Status {
         guard let status = try await timelines.statuses([id], for: user.reader).first else {
-            throw index.read { $0.reason(whyNobodyShows: id, to: user.name) }
+            throw index.read { Self.reason(whyNobodyShows: id, to: user.name, in: $0) }
         }
         let (post, author, content) = status.original
         if content.mayQuote { return status }
         if content.visibility == .direct {
             throw BlogError(.notFound, "Nobody can quote a post for mentioned people only.")
         }
-        guard index.read({ $0.isForAllMembers(post) }) else {
+        guard index.read({ $0.audiences.isForAllMembers(post) }) else {
             throw BlogError(.notFound, "Not everybody can read this post, so only its author can quote it.")
         }
         throw Self.refusal(by: author.name, content.quotePolicy)
@@ -50,7 +50,7 @@ extension PostService {
     /// still withdraw the post.
     func confirmQuote(of post: TupleID, by user: SignedInUser) async throws {
         let (author, policy) = index.read { state in
-            (state.author(ofPost: post), state.claims(of: post)?.quotePolicy ?? .everybody)
+            (state.author(ofPost: post), state.claims.all(of: post)?.quotePolicy ?? .everybody)
         }
         guard let author, author != user.name else { return }
         func template(_ fact: Fact) -> Transaction.TemplateExpression { .init(fact.template) }
@@ -81,7 +81,7 @@ extension PostService {
     package func setQuotePolicy(_ policy: QuotePolicy, of id: TupleID, as user: SignedInUser) async throws {
         guard let post = try await timelines.posts([id], for: user.reader).first ?? nil else { throw BlogError.noPost }
         guard post.user == user.name else { throw BlogError(.notAllowed, "Only the author can change a post.") }
-        let former = index.read { $0.claims(of: id)?.quotePolicy } ?? .everybody
+        let former = index.read { $0.claims.all(of: id)?.quotePolicy } ?? .everybody
         guard policy != former, !post.visibility.isClosed else { return }
         let fact = Fact.quotePolicy(by: user.name, post: id, policy)
         let taken = Transaction.Step.takeIfAny(space: fact.space, .init(Self.policyTemplate(of: id, by: user.name)))
@@ -96,13 +96,13 @@ extension PostService {
         from quote: TupleID, _ isWithdrawn: Bool = true, quoted: TupleID? = nil, as user: SignedInUser
     ) async throws {
         let (known, author) = index.read { state in
-            let known = state.claims(of: quote)?.quoted
+            let known = state.claims.all(of: quote)?.quoted
             return (known, known.flatMap(state.author(ofPost:)))
         }
         guard let known, quoted.map({ $0 == known }) ?? true else { throw BlogError.noRecord }
         guard author == user.name else {
             // A user who may not read the quote must not learn that it exists.
-            guard index.read({ $0.canRead(user.reader)(quote) }) else { throw BlogError.noRecord }
+            guard index.read({ $0.access(for: user.reader).allows(quote) }) else { throw BlogError.noRecord }
             throw BlogError(.notAllowed, "Only the author of the quoted post can withdraw it.")
         }
         let fact = Fact.withdrawnQuote(by: user.name, post: quote, of: known)
@@ -117,41 +117,39 @@ extension PostService {
         let uri = try await database.addresses(ofRemotePosts: [quote]).first
         transaction.add(
             contentsOf: index.read {
-                $0.steps(toApprove: !isWithdrawn, quote, at: uri ?? site.post(quote))
+                Self.steps(toApprove: !isWithdrawn, quote, at: uri ?? site.post(quote), in: $0)
             })
         try await database.commit(transaction)
     }
 
     /// Whether a user may quote a post that they can read.
     package func mayQuote(_ id: TupleID, _ reader: AccountName) -> Bool {
-        index.read { $0.mayQuote($0.boosts[id]?.post ?? id, reader) }
+        index.read { $0.quoteRules.mayQuote($0.boosts[id]?.post ?? id, reader) }
     }
-}
 
-extension BlogIndex.State {
     /// The steps that tell other instances that a local author has withdrawn a post from a quote, or shows it there again.
-    fileprivate func steps(toApprove isApproved: Bool, _ quote: TupleID, at uri: String) -> [Transaction.Step] {
-        guard let quoted = quoted(by: quote), let author = author(ofPost: quoted),
-            let quoter = self.author(ofPost: quote)
+    private static func steps(toApprove isApproved: Bool, _ quote: TupleID, at uri: String, in state: BlogIndex.State) -> [Transaction.Step] {
+        guard let quoted = state.quoted(by: quote), let author = state.author(ofPost: quoted),
+            let quoter = state.author(ofPost: quote)
         else { return [] }
         var entry = OutboxEntry(
             isApproved ? .acceptQuote : .revokeQuote, by: author.text, isByServer: true, object: quoted)
         entry.subject = uri
         entry.post = quote
         guard quoter.isRemote else {
-            return steps(toRefresh: quote) + (isApproved || !isPublic(quote) ? [] : [entry.step()])
+            return OutboxSteps(state: state).steps(toRefresh: quote) + (isApproved || !state.federatedPosts.isPublic(quote) ? [] : [entry.step()])
         }
         // The id of the request is not stored, so the response names the quote as its instrument.
-        entry.to = isApproved || !isForAll(quote) ? [quoter.text] : []
+        entry.to = isApproved || !state.audiences.isForAll(quote) ? [quoter.text] : []
         entry.uri = "\(uri)#quote-request"
         return GrantedApproval.steps(isApproved, .quote, uri, about: quoted, by: author) + [entry.step()]
     }
 
     /// Says why a user who wants to quote a post does not find it.
-    fileprivate func reason(whyNobodyShows id: TupleID, to reader: AccountName) -> BlogError {
-        let post = boosts[id]?.post ?? id
-        if let author = author(ofPost: post), isBlocked(author, .member(reader)),
-            canRead(.member(reader), despiteBlocks: true)(post)
+    private static func reason(whyNobodyShows id: TupleID, to reader: AccountName, in state: BlogIndex.State) -> BlogError {
+        let post = state.boosts[id]?.post ?? id
+        if let author = state.author(ofPost: post), state.blocks.isBlocked(author, .member(reader)),
+            state.access(for: .member(reader)).ignoringBlocks.allows(post)
         {
             return BlogError(.notFound, "You cannot quote @\(author), because one of you blocks the other.")
         }

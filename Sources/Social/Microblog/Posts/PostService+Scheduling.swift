@@ -38,11 +38,11 @@ extension PostService {
 
     /// The newest first.
     package func scheduledPosts(_ page: StatusPage, of user: SignedInUser) -> [ScheduledPost] {
-        page.part(of: index.read { $0.scheduled(by: user.name) }, \.id)
+        page.part(of: index.read { $0.ownRecords.scheduled(by: user.name) }, \.id)
     }
 
     package func scheduledPost(_ id: TupleID, of user: SignedInUser) throws -> ScheduledPost {
-        guard let post = index.read({ $0.scheduled(id) }), post.by == user.name else { throw Self.noScheduled }
+        guard let post = index.read({ $0.ownRecords.scheduled(id) }), post.by == user.name else { throw Self.noScheduled }
         return post
     }
 
@@ -93,7 +93,7 @@ extension PostService {
             guard await !post(scheduled: id, at: now) else {
                 // A post may fail for long, for example while its author's share is full. No others may wait behind it.
                 index.write { state in
-                    guard state.scheduled(id)?.time ?? .distantFuture <= time else { return }
+                    guard state.ownRecords.scheduled(id)?.time ?? .distantFuture <= time else { return }
                     state.scheduledPosts.remove(id, at: time)
                     state.scheduledPosts.add(id, at: now)
                 }
@@ -107,7 +107,7 @@ extension PostService {
     /// - Returns: false if the post must not be tried again for this time.
     private func post(scheduled id: TupleID, at now: WallTime) async -> Bool {
         do {
-            guard let later = index.read({ $0.scheduled(id) }), later.time <= now, !later.isHeld else {
+            guard let later = index.read({ $0.ownRecords.scheduled(id) }), later.time <= now, !later.isHeld else {
                 return false
             }
             // Do not publish a scheduled post that is more than a day overdue. It stays in its author's list, too.
@@ -149,7 +149,7 @@ extension PostService {
                 return false
             }
             guard let reason = Self.reason(ofLasting: error) else { return true }
-            if let later = index.read({ $0.scheduled(id) }) {
+            if let later = index.read({ $0.ownRecords.scheduled(id) }) {
                 await log.attempt(to: "hold a scheduled post") { try await hold(later) }
                 await tellAuthor(of: later, reason)
             }
@@ -206,7 +206,7 @@ extension ScheduledPost: ChangeableRecord {
     static let kind = PersonalRecord.Kind.scheduled
 
     func check(by name: AccountName, in index: BlogIndex) throws(BlogError) {
-        let times = index.read { $0.scheduled(by: name) }.filter { $0.id != id }.map(\.time)
+        let times = index.read { $0.ownRecords.scheduled(by: name) }.filter { $0.id != id }.map(\.time)
         guard times.count < BlogLimits.scheduledPosts else {
             throw BlogError(
                 .invalid, "You already have \(BlogLimits.scheduledPosts) scheduled posts, the most you can.")

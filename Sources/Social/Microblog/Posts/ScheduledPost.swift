@@ -14,7 +14,7 @@ package struct ScheduledPost: Equatable, Sendable, Identifiable {
     }
     package var draft: Draft
     /// Whether an attachment is being converted. The index knows this; it is not stored.
-    package fileprivate(set) var awaitsConversion = false
+    package var awaitsConversion = false
     /// Whether the post could not be published at its time. The post then waits until the author publishes or moves it.
     var isHeld = false
     /// A random number that tells apart posts with the same content, because transactions find tuples by their content.
@@ -79,39 +79,5 @@ extension ScheduledPost {
             "quote-policy": draft.quotePolicy == .everybody ? nil : .string(draft.quotePolicy.rawValue),
         ])
         return PersonalRecord.scheduled(by: name, time: .time(time), map: post)
-    }
-}
-
-extension BlogIndex.State {
-    mutating func schedule(_ later: ScheduledPost, isPresent: Bool) {
-        let id = later.id
-        guard isPresent else { return scheduledPosts.remove(id, at: later.time) }
-        guard !later.isHeld else { return }
-        // Any program may write any number of such records.
-        let count = person(later.by)?.records[.scheduled]?.count ?? 0
-        if count <= BlogLimits.scheduledPosts { scheduledPosts.add(id, at: later.time) }
-    }
-
-    func scheduled(_ id: TupleID) -> ScheduledPost? {
-        guard case .record(let record)? = facts[id] else { return nil }
-        return scheduled(id, record)
-    }
-
-    private func scheduled(_ id: TupleID, _ record: PersonalRecord) -> ScheduledPost? {
-        guard var later = ScheduledPost(record, id: id) else { return nil }
-        later.awaitsConversion = later.draft.details.images.contains { media.pending[$0.id] != nil }
-        return later
-    }
-
-    /// The user's scheduled posts, last written first. Their times may be in another order.
-    func scheduled(by name: AccountName) -> [ScheduledPost] {
-        (person(name)?.records[.scheduled] ?? [:]).compactMap { scheduled($0, $1) }.sorted {
-            $0.id > $1.id
-        }
-    }
-
-    /// Whether a scheduled post of this user shows the image.
-    func isScheduled(picture image: TupleID, by name: AccountName) -> Bool {
-        scheduled(by: name).contains { $0.draft.details.images.contains { $0.id == image } }
     }
 }

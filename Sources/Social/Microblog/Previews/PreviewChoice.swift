@@ -29,12 +29,6 @@ package enum PreviewChoice: String, Sendable {
     }
 }
 
-extension BlogIndex.State {
-    var makesPreviews: Bool {
-        PreviewChoice.makesPreviews(previews.choice.value, at: settings.addresses.values.lazy.map(\.address))
-    }
-}
-
 extension PreviewChoice {
     /// - Parameter addresses: the site's public addresses.
     static func makesPreviews(_ choice: PreviewChoice?, at addresses: some Sequence<String>) -> Bool {

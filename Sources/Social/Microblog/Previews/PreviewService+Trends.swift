@@ -18,13 +18,13 @@ extension PreviewService {
     /// The pages to which most people linked, in posts that the reader may see.
     package func trending(limit: Int, offset: Int, for reader: Reader?) -> [TrendingPage] {
         index.read { state in
-            guard state.makesPreviews else { return [] }
-            let sorted = state.linkedPages(for: reader).map { page in
+            guard state.previewCards.makesPreviews else { return [] }
+            let sorted = Self.linkedPages(for: reader, in: state).map { page in
                 (page, count: page.days.reduce(Set()) { $0.union($1.people) }.count)
             }.sorted { ($1.count, $0.0.card.page) < ($0.count, $1.0.card.page) }
             return sorted.dropFirst(offset).prefix(limit).map { page, _ in
                 var page = page
-                if let id = state.previews.id(of: page.card) { page.card = state.shown(page.card, id) }
+                if let id = state.previews.id(of: page.card) { page.card = state.previewCards.shown(page.card, id) }
                 return page
             }
         }
@@ -39,18 +39,16 @@ extension PreviewService {
         conditions.links = Set(cards.keys)
         return conditions
     }
-}
 
-extension BlogIndex.State {
-    fileprivate func linkedPages(for reader: Reader?) -> [TrendingPage] {
-        let today = clock.now.dayNumber
+    private static func linkedPages(for reader: Reader?, in state: BlogIndex.State) -> [TrendingPage] {
+        let today = state.clock.now.dayNumber
         var pages: [String: TrendingPage] = [:]
-        let isListed = isListed(for: reader)
-        for id in newestLocal(StatusPage.lookedAt, for: reader.name) {
-            let day = min(clock.time(of: id).dayNumber, today)
+        let isListed = state.listings.isListed(for: reader)
+        for id in state.topicLists.newestLocal(StatusPage.lookedAt, for: reader.name) {
+            let day = min(state.clock.time(of: id).dayNumber, today)
             guard day + 7 > today else { break }
-            guard let card = previews.links[id].flatMap({ previews.cards[$0]?.card }), !card.title.isEmpty,
-                !isQuote(id), isListed(id), let author = author(ofPost: id), preferences(of: author).isDiscoverable
+            guard let card = state.previews.links[id].flatMap({ state.previews.cards[$0]?.card }), !card.title.isEmpty,
+                !state.previewCards.isQuote(id), isListed(id), let author = state.author(ofPost: id), state.preferences(of: author).isDiscoverable
             else { continue }
             var page =
                 pages[card.page]

@@ -29,13 +29,13 @@ package struct PreviewService: BlogService {
         index.read { state in
             guard state.previews.links[post] != nil,
                 let link = state.previews.latestLink(of: post),
-                state.lacksPreview(post, link)
+                state.previewCards.lacksPreview(post, link)
             else { return nil }
             return state.author(ofPost: post).map { (link, $0) }
         }
     }
 
-    package func isMissing(_ link: PreviewedLink) -> Bool { index.read { $0.lacksPreview(link) } }
+    package func isMissing(_ link: PreviewedLink) -> Bool { index.read { $0.previewCards.lacksPreview(link) } }
 
     /// The latest posts with links. A server that starts looks at those of the last minutes.
     package var latestPosts: [TupleID] {
@@ -58,7 +58,7 @@ package struct PreviewService: BlogService {
     package func keep(_ card: PreviewCard, picture: [UInt8]?, after claim: Claim) async throws -> Bool {
         let card = card.plain()
         // A page may be gone for a while, or for good. Its former preview is better than none.
-        if card.title.isEmpty, index.read({ $0.hasCard(of: card.link) }) {
+        if card.title.isEmpty, index.read({ $0.previewCards.hasCard(of: card.link) }) {
             return try await claim.finish(rememberedFor: Self.memory)
         }
         var record: PictureRecord?
@@ -106,7 +106,7 @@ package struct PreviewService: BlogService {
     /// Deletes previews that no post shows.
     func prune(_ permit: JobPermit) async throws {
         let now = permit.time
-        let (cards, isOn) = index.read { ($0.previews.cards, $0.makesPreviews) }
+        let (cards, isOn) = index.read { ($0.previews.cards, $0.previewCards.makesPreviews) }
         guard isOn else {
             if !cards.isEmpty { try await database.takeAll(PreviewCard.all, BlogSpaces.media) }
             return
@@ -123,7 +123,7 @@ package struct PreviewService: BlogService {
 
 extension PreviewService {
     /// Whether the servers make previews.
-    package var isOn: Bool { index.read { $0.makesPreviews } }
+    package var isOn: Bool { index.read { $0.previewCards.makesPreviews } }
 
     /// The same, for programs without an index.
     package func readIsOn() async throws -> Bool {

@@ -8,7 +8,7 @@ extension RelationshipService {
         index.read { state in
             let known = (state.personal[name]?.collections ?? [:]).values.sorted { $0.id > $1.id }
             return known.filter { $0.isDiscoverable || name == reader.name }.compactMap {
-                state.shown($0, of: name, to: reader)
+                state.collections.shown($0, of: name, to: reader)
             }
         }
     }
@@ -18,7 +18,7 @@ extension RelationshipService {
         index.read { state in
             state.personal.flatMap { owner, personal in
                 personal.collections.values.filter { personal.collected[$0.id]?[user.name] != nil }
-                    .compactMap { state.shown($0, of: owner, to: user.reader) }
+                    .compactMap { state.collections.shown($0, of: owner, to: user.reader) }
             }.sorted { $0.collection.id > $1.collection.id }
         }
     }
@@ -29,7 +29,7 @@ extension RelationshipService {
             guard case .record(let record)? = state.facts[id],
                 let collection = state.personal[record.by]?.collections[id]
             else { return nil }
-            return state.shown(collection, of: record.by, to: reader)
+            return state.collections.shown(collection, of: record.by, to: reader)
         }
         guard let found else { throw BlogError.noRecord }
         return found
@@ -39,8 +39,8 @@ extension RelationshipService {
     package func collection(of notification: BlogNotification, for reader: Reader?) -> ShownCollection? {
         guard notification.kind == .addedToCollection, let reader else { return nil }
         return index.read { state in
-            state.collection(of: notification, for: reader.name).flatMap {
-                state.shown($0, of: notification.from, to: reader)
+            state.collections.collection(of: notification, for: reader.name).flatMap {
+                state.collections.shown($0, of: notification.from, to: reader)
             }
         }
     }
@@ -92,7 +92,7 @@ extension RelationshipService {
     package func add(_ name: AccountName, toCollection id: TupleID, as user: SignedInUser) async throws -> TupleID {
         try checkCanCollect(name, for: user)
         let (known, shown) = index.read { state in
-            (state.personal[user.name]?.collected[id] ?? [:], state.people(in: id, of: user.name))
+            (state.personal[user.name]?.collected[id] ?? [:], state.collections.people(in: id, of: user.name))
         }
         if let there = known[name] { return there }
         guard shown.count < BlogLimits.collectedPeople else { throw Self.isFull }
@@ -131,43 +131,9 @@ extension RelationshipService {
     }
 
     private func checkCanCollect(_ name: AccountName, for user: SignedInUser) throws(BlogError) {
-        guard index.read({ $0.canCollect(name, by: user.name) }) else {
+        guard index.read({ $0.collections.canCollect(name, by: user.name) }) else {
             throw BlogError(.invalid, "\(name) does not want to be in collections.")
         }
-    }
-}
-
-extension BlogIndex.State {
-    /// Nil if the collection no longer shows the user.
-    func collection(of notification: BlogNotification, for name: AccountName) -> PeopleCollection? {
-        guard case .record(let record)? = facts[notification.id.tuple], let id = record[.collection].tupleID,
-            let personal = personal[notification.from], personal.collected[id]?[name] == notification.id.tuple,
-            canCollect(name, by: notification.from)
-        else { return nil }
-        return personal.collections[id]
-    }
-
-    /// Whether a user can recommend somebody. People who do not want to be found are not recommended, nor are those who block the user.
-    fileprivate func canCollect(_ name: AccountName, by owner: AccountName) -> Bool {
-        guard let account = accounts[name.key], account.name == name, account.standing == .active else { return false }
-        return name == owner || preferences(of: name).isDiscoverable && !areApart(name, owner)
-    }
-
-    /// The people whom a collection shows, each with the id of the tuple that adds them. Some may have changed their minds since they were added.
-    fileprivate func people(in collection: TupleID, of owner: AccountName) -> [AccountName: TupleID] {
-        (personal[owner]?.collected[collection] ?? [:]).filter { canCollect($0.key, by: owner) }
-    }
-
-    /// Returns nil if the owner's account is not active, or the owner and the reader do not see each other.
-    fileprivate func shown(
-        _ collection: PeopleCollection, of owner: AccountName, to reader: Reader?
-    ) -> ShownCollection? {
-        let isSeen = isSeen(by: reader)
-        guard let account = accounts[owner.key], account.standing == .active, isSeen(owner) else { return nil }
-        let people = people(in: collection.id, of: owner).sorted { $0.value < $1.value }
-        return ShownCollection(
-            collection: collection, owner: account,
-            people: people.compactMap { name, id in isSeen(name) ? (id, author(name)) : nil })
     }
 }
 

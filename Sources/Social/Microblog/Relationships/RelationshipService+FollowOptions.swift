@@ -92,7 +92,7 @@ extension RelationshipService {
     // MARK: - Notes
 
     package func note(of name: AccountName, on other: AccountName) -> String {
-        index.read { $0.note(of: name, on: other) }
+        index.read { $0.ownRecords.note(of: name, on: other) }
     }
 
     /// - Parameter text: empty to delete the note.
@@ -122,7 +122,7 @@ extension RelationshipService {
         }
         let post = try await timelines.status(id, for: user.reader).original.id
         let (first, muted) = index.read { state in
-            (state.beginning(ofThreadWith: post), state.personal[user.name]?.mutedThreads ?? [:])
+            (state.threads.beginning(ofThreadWith: post), state.personal[user.name]?.mutedThreads ?? [:])
         }
         guard !isSet || muted.count < BlogLimits.mutedThreads || muted[first] != nil else {
             throw BlogError(.tooMany, "You already mute \(BlogLimits.mutedThreads) conversations, the most you can.")
@@ -136,12 +136,5 @@ extension RelationshipService {
     package func mutedConversations(of name: AccountName, _ page: StatusPage) -> [(first: TupleID, id: TupleID)] {
         let muted = index.read { $0.personal[name]?.mutedThreads ?? [:] }.sorted { $0.value > $1.value }
         return page.part(of: muted) { $0.value }.map { ($0.key, $0.value) }
-    }
-}
-
-extension BlogIndex.State {
-    func note(of name: AccountName, on other: AccountName) -> String {
-        guard let id = personal[name]?.notes[other], case .record(let record)? = facts[id] else { return "" }
-        return record[.text].text.map { $0.clipped(to: BlogLimits.noteLength) } ?? ""
     }
 }

@@ -10,7 +10,7 @@ extension RelationshipService {
             guard let personal = state.personal[name], let person = state.person(name) else { return [] }
             let lists = personal.lists.values.sorted { $0.id < $1.id }
             guard let member else { return lists }
-            guard state.mayBeOnList(member, of: person) else { return [] }
+            guard state.listTimelines.mayBeOnList(member, of: person) else { return [] }
             return lists.filter { personal.members[$0.id]?[member] != nil }
         }
     }
@@ -49,7 +49,7 @@ extension RelationshipService {
         _ = try list(id, of: name)
         return timelines.accounts(page) { state in
             guard let person = state.person(name) else { return nil }
-            return state.personal[name]?.members[id]?.filter { state.mayBeOnList($0.key, of: person) }
+            return state.personal[name]?.members[id]?.filter { state.listTimelines.mayBeOnList($0.key, of: person) }
         }
     }
 
@@ -59,7 +59,7 @@ extension RelationshipService {
         let (known, count, stranger) = index.read { state in
             let members = state.personal[user.name]?.members ?? [:]
             let person = state.person(user.name)
-            let stranger = names.first { name in !(person.map { state.mayBeOnList(name, of: $0) } ?? false) }
+            let stranger = names.first { name in !(person.map { state.listTimelines.mayBeOnList(name, of: $0) } ?? false) }
             return (members[id] ?? [:], members.values.reduce(0) { $0 + $1.count }, stranger)
         }
         if let stranger {
@@ -93,7 +93,7 @@ extension RelationshipService {
     /// Whether a new post or boost belongs on a list. Streams ask this.
     /// - Parameter publisher: the author of the post, or the person who boosted it.
     package func isOnList(_ id: TupleID, by publisher: AccountName, list: TupleID, of name: AccountName) -> Bool {
-        index.read { $0.isOnList(id, by: publisher, list: list, of: name) }
+        index.read { $0.listTimelines.isOnList(id, by: publisher, list: list, of: name) }
     }
 }
 

@@ -43,7 +43,7 @@ extension RelationshipService {
             return (
                 state.federation.isCutOff(name) || state.person(name)?.blocked[user.name] != nil
                     || own?.blocked[name] != nil || own?.blockedHosts.contain(name, state.federation) ?? false,
-                state.successor(of: name)
+                state.moves.successor(of: name)
             )
         }
         if isBlocked { throw BlogError(.notAllowed, "You cannot follow \(name).") }
@@ -117,7 +117,7 @@ extension RelationshipService {
     }
 
     package func follow(topic: String, _ isSet: Bool, as user: SignedInUser) async throws {
-        let topic = index.read { $0.readName(ofTopic: topic) }
+        let topic = index.read { $0.topicRules.readName(ofTopic: topic) }
         if let problem = PostRules.problem(topic: topic) { throw problem }
         // The user may follow the topic under another spelling.
         let (count, known) = index.read { state in
@@ -136,12 +136,12 @@ extension RelationshipService {
             let (isFollowing, personal) = (own?.following[other] != nil, state.personal[name])
             return Relationship(
                 isFollowing: isFollowing, isFollowedBy: state.followers[name]?[other] != nil,
-                hasAsked: state.hasAsked(name, toFollow: other), isAsked: state.hasAsked(other, toFollow: name),
+                hasAsked: state.follows.hasAsked(name, toFollow: other), isAsked: state.follows.hasAsked(other, toFollow: name),
                 isBlockingHost: own?.blockedHosts.contain(other, state.federation) ?? false,
                 isMuting: own?.muted[other] != nil, isBlocking: own?.blocked[other] != nil,
                 isBlockedBy: theirs?.blocked[name] != nil, isEndorsed: isFollowing && personal?.endorsed[other] != nil,
                 followOptions: personal?.followOptions[other]?.followOptions ?? FollowOptions(),
-                note: state.note(of: name, on: other))
+                note: state.ownRecords.note(of: name, on: other))
         }
     }
 }

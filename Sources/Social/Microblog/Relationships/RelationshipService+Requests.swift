@@ -7,20 +7,20 @@ import TupleSpace
 extension RelationshipService {
     /// The people who wait for a user's approval, newest first.
     package func requests(to name: AccountName, _ page: StatusPage) -> AccountList {
-        timelines.accounts(page, where: { $0.isSeen(by: .member(name)) }) { $0.requests.waiting[name] }
+        timelines.accounts(page, where: { $0.listings.isSeen(by: .member(name)) }) { $0.requests.waiting[name] }
     }
 
     package func requestCount(to name: AccountName) -> Int {
         index.read { state in
             guard let waiting = state.requests.waiting[name] else { return 0 }
-            return waiting.keys.count(where: state.isSeen(by: .member(name)))
+            return waiting.keys.count(where: state.listings.isSeen(by: .member(name)))
         }
     }
 
     /// - Throws: `notFound` if this person does not wait for the user.
     package func answer(requestBy name: AccountName, isAccepted: Bool, as user: SignedInUser) async throws {
         // Another server may have shown the request already.
-        func hasAsked() -> Bool { index.read { $0.hasAsked(name, toFollow: user.name) } }
+        func hasAsked() -> Bool { index.read { $0.follows.hasAsked(name, toFollow: user.name) } }
         if !hasAsked() { try await database.catchUp(.linearizable) }
         guard hasAsked() else { throw BlogError.noRecord }
         guard isAccepted else { return try await removeFollower(name, as: user) }

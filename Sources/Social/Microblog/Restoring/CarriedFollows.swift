@@ -31,23 +31,21 @@ struct CarriedFollows: Equatable, Sendable {
         }
         return true
     }
-}
 
-extension BlogIndex.State {
     /// Nil if the site has never federated.
-    var carriedFollows: CarriedFollows? {
-        guard federation.setting != nil else { return nil }
+    static func current(in state: BlogIndex.State) -> CarriedFollows? {
+        guard state.federation.setting != nil else { return nil }
         var (carried, linked) = (CarriedFollows(), Set<AccountName>())
-        for (name, follows) in federation.followers {
+        for (name, follows) in state.federation.followers {
             for (follower, follow) in follows {
                 let record = RemoteFollow(of: name.text, by: follower.text, id: follow.id)
-                carried.incoming[record] = followers[name]?[follower] != nil
+                carried.incoming[record] = state.followers[name]?[follower] != nil
                 linked.insert(follower)
             }
         }
-        for (name, known) in federation.people {
+        for (name, known) in state.federation.people {
             guard let person = known.account.remote else { continue }
-            let locals = [followers[name], requests.waiting[name]].compactMap { $0?.keys }.joined().filter(isLocal)
+            let locals = [state.followers[name], state.requests.waiting[name]].compactMap { $0?.keys }.joined().filter(state.isLocal)
             carried.outgoing.formUnion(locals.map { RemoteFollow(of: name.text, by: $0.text, id: "") })
             guard person.isSuspended || !locals.isEmpty || linked.contains(name) else { continue }
             var actor = RemotePerson(id: person.id, name: person.name, inbox: person.inbox)

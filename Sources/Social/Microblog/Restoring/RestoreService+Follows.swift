@@ -6,7 +6,7 @@ extension RestoreService {
     /// Call this after the follows that have ended are removed. It is safe to repeat.
     func repeatFollows(of later: LatestState, _ writer: RestoreWriter) async throws {
         try await database.catchUp(.local)
-        guard let carried = later.follows, let present = index.read(\.carriedFollows) else { return }
+        guard let carried = later.follows, let present = index.read({ CarriedFollows.current(in: $0) }) else { return }
         try await dropActivities(contradicting: carried)
         try await repeatActors(carried.actors, writer)
         for (follow, isAccepted) in carried.incoming where present.incoming[follow] != isAccepted {
@@ -76,7 +76,7 @@ extension RestoreService {
     private func restore(incoming follow: RemoteFollow, isAccepted: Bool) async throws {
         let (follower, followed) = (AccountName(follow.follower), AccountName(follow.followed))
         guard index.read({ $0.isLocal(followed) && $0.federation.people[follower] != nil }),
-            index.read({ !$0.areApart(follower, followed) })
+            index.read({ !$0.blocks.areApart(follower, followed) })
         else { return }
         var transaction = BlogTransaction(federating: .nothing)
         transaction.endFollow(of: followed, by: follower)

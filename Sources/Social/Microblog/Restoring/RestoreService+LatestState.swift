@@ -120,7 +120,7 @@ extension RestoreService {
         // Release 0.2.0 could not read the state, and a server may still go back to it.
         if database.offers(.rightsInLatestState) {
             latest.rights = try await carriedRights(isLarge: index.read(\.localPosts.ids.count) > limit ?? .max)
-            latest.follows = index.read(\.carriedFollows)
+            latest.follows = index.read({ CarriedFollows.current(in: $0) })
         }
         latest.reasons = try await auditLog.suspensionReasons()
         latest.tokens = Set(try await admin.allTokens(consistency: .local).map(\.digest))

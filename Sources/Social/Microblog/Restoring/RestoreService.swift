@@ -99,7 +99,7 @@ package struct RestoreService: BlogService {
         var later = latest
         later.dropCredentials(exceptOf: keys)
         let renewed = try await passwordsSince(min(restored, later.time + .milliseconds(1)))
-        var actions = index.read { $0.undone(since: later, now, tokens, clock) }.filter { action in
+        var actions = index.read { UndoneActions(state: $0).all(since: later, now, tokens, clock) }.filter { action in
             action.kind != .password || !renewed.contains(action.name.key)
         }
         actions += newcomers.map { UndoneAction(.lostAccount, $0) }

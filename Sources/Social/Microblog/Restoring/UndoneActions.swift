@@ -1,6 +1,9 @@
 import TupleSpace
 
-extension BlogIndex.State {
+/// Compares a restored site with its latest state, to find the actions that the restore has undone.
+struct UndoneActions {
+    let state: BlogIndex.State
+
     /// Up to this number of deleted posts of one author are listed one by one.
     private static let postsOneByOne = 10
 
@@ -8,14 +11,14 @@ extension BlogIndex.State {
     /// - Parameters:
     ///   - now: the state as it was restored.
     ///   - tokens: those of the backup.
-    func undone(
+    func all(
         since later: LatestState, _ now: LatestState, _ tokens: [TokenRecord], _ clock: BlogClock
     ) -> [UndoneAction] {
         var actions: [UndoneAction] = []
         // People who are deleted or suspended are signed out, too. Posts go only with a deleted account.
         var gone: Set<AccountName> = []
         var deleted: Set<AccountName> = []
-        for (key, account) in accounts.byKey.sorted(by: { $0.key < $1.key }) {
+        for (key, account) in state.accounts.byKey.sorted(by: { $0.key < $1.key }) {
             guard clock.time(of: account.id) <= later.time else { continue }
             guard let new = later.accounts[key], new.standing != .deleted else {
                 gone.insert(account.name)
@@ -35,7 +38,7 @@ extension BlogIndex.State {
             }
         }
         // Some browsers may have been away for so long that their sessions expired. To end those again does no harm.
-        for session in accounts.sessions.values.sorted(by: { $0.id < $1.id })
+        for session in state.accounts.sessions.values.sorted(by: { $0.id < $1.id })
         where later.sessions[session.digest] == nil {
             guard clock.time(of: session.id) <= later.time, !gone.contains(session.name) else { continue }
             var action = UndoneAction(.signOut, session.name, detail: session.application)
@@ -60,10 +63,10 @@ extension BlogIndex.State {
     private func editedPosts(since later: LatestState, _ now: LatestState) -> [UndoneAction] {
         var edited: [AccountName: [TupleID]] = [:]
         // The edits of a deleted post stay while the deletion can be undone.
-        let deleted = Set(now.posts(deletedIn: later, clock))
+        let deleted = Set(now.posts(deletedIn: later, state.clock))
         for (post, edit) in later.rights?.edits ?? [:]
         where edit > now.rights?.edits[post] ?? .zero && !deleted.contains(post) {
-            if let author = author(ofPost: post), !author.isRemote { edited[author, default: []].append(post) }
+            if let author = state.author(ofPost: post), !author.isRemote { edited[author, default: []].append(post) }
         }
         return edited.sorted { $0.key < $1.key }.map { name, ids in
             var action = UndoneAction(.editedPosts, name)
@@ -77,7 +80,7 @@ extension BlogIndex.State {
     ) -> [UndoneAction] {
         var deleted: [AccountName: [TupleID]] = [:]
         for id in now.posts(deletedIn: later, clock) {
-            if let author = author(ofPost: id) { deleted[author, default: []].append(id) }
+            if let author = state.author(ofPost: id) { deleted[author, default: []].append(id) }
         }
         return deleted.sorted { $0.key < $1.key }.flatMap { name, ids -> [UndoneAction] in
             let atOnce = ids.count <= Self.postsOneByOne ? 1 : BlogLimits.undonePosts

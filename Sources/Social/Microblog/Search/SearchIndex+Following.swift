@@ -120,7 +120,7 @@ extension SearchIndex {
     private func sources(
         of ids: [TupleID], _ store: any SharedTupleStore, _ index: BlogIndex, bytes: inout Int
     ) async throws -> [Source] {
-        let facts = index.read { ids.map($0.searchFacts) }
+        let facts = index.read { state in ids.map { SearchRow.facts(of: $0, in: state) } }
         for case let details? in facts.map({ $0?.details }) {
             bytes += details.images.reduce(details.warning.utf8.count) { $0 + $1.description.utf8.count }
             bytes += details.language?.utf8.count ?? 0

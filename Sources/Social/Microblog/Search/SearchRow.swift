@@ -46,16 +46,14 @@ extension SearchRow {
             traits: traits.compactMap { $0 }.joined(separator: " "),
             claimed: claimed.compactMap { $0 }.joined(separator: " "))
     }
-}
 
-extension BlogIndex.State {
     /// Nil if there is no such post.
-    func searchFacts(of id: TupleID) -> SearchRow.Facts? {
-        guard posts[id] != nil else { return nil }
-        let tuple = limited[id]?.tuple
+    static func facts(of id: TupleID, in state: BlogIndex.State) -> SearchRow.Facts? {
+        guard state.posts[id] != nil else { return nil }
+        let tuple = state.limited[id]?.tuple
         return SearchRow.Facts(
-            limitedTuple: tuple, details: tuple == nil ? details(of: id) : nil, parentAuthor: parent(of: id)?.author,
-            isQuote: quoted(by: id) != nil)
+            limitedTuple: tuple, details: tuple == nil ? state.details(of: id) : nil, parentAuthor: state.parent(of: id)?.author,
+            isQuote: state.quoted(by: id) != nil)
     }
 }
 

@@ -28,9 +28,9 @@ extension SiteService {
     /// The topic's rights; nil if everybody may post and read there, or the reader may not know of it.
     package func rights(of topic: String, for reader: AccountName?) -> TopicRights? {
         index.read { state in
-            let key = TopicTable.key(state.readName(ofTopic: topic))
+            let key = TopicTable.key(state.topicRules.readName(ofTopic: topic))
             guard let rights = state.topicRights[key], rights.isRestricted || rights.isPrivate else { return nil }
-            return state.isVisible(key, to: reader) ? rights : nil
+            return state.topicRules.isVisible(key, to: reader) ? rights : nil
         }
     }
 

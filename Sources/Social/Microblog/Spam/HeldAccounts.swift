@@ -12,7 +12,7 @@ extension InboxService {
         default: return
         }
         let (person, name) = (activity.person, AccountName(activity.person.name))
-        guard index.read({ $0.mustHold(person) }) else { return }
+        guard index.read({ Self.mustHold(person, in: $0) }) else { return }
         guard index.read({ $0.federation.suspensions.hasRoom(toHoldFrom: person.host) }) else {
             throw Failure(
                 .busy,
@@ -24,18 +24,16 @@ extension InboxService {
         }
         transaction.add(.write(AccountReview.held.fields(of: name), to: FederationSpaces.rules))
     }
-}
 
-extension BlogIndex.State {
-    fileprivate func mustHold(_ person: RemotePerson) -> Bool {
-        guard let rules = settings.spam?.rules, rules.hold != .off else { return false }
+    private static func mustHold(_ person: RemotePerson, in state: BlogIndex.State) -> Bool {
+        guard let rules = state.settings.spam?.rules, rules.hold != .off else { return false }
         let name = AccountName(person.name)
-        guard federation.suspensions.reviews[name] == nil, !federation.isLinked(name),
-            !federation.rules.allows(person.host),
-            federation.people[name].map({ clock.time(of: $0.tuple) >= rules.holdsSince }) ?? true
+        guard state.federation.suspensions.reviews[name] == nil, !state.federation.isLinked(name),
+            !state.federation.rules.allows(person.host),
+            state.federation.people[name].map({ state.clock.time(of: $0.tuple) >= rules.holdsSince }) ?? true
         else { return false }
         return rules.hold == .all
-            || person.created.map { WallTime(milliseconds: $0) > clock.time(daysAgo: BlogLimits.youngAccountDays) } ?? true
+            || person.created.map { WallTime(milliseconds: $0) > state.clock.time(daysAgo: BlogLimits.youngAccountDays) } ?? true
     }
 }
 
@@ -65,7 +63,7 @@ extension SpamService {
 extension FederationMaintenance {
     /// Releases the held accounts that a local user has chosen to follow.
     func releaseFollowed() async throws {
-        for name in index.read({ state in state.federation.suspensions.waiting.filter { state.isWanted($0) } }) {
+        for name in index.read({ state in state.federation.suspensions.waiting.filter { state.follows.isWanted($0) } }) {
             try await database.commitUnlessChanged(BlogTransaction(AccountReview.steps(toRelease: name)))
         }
     }

@@ -31,7 +31,7 @@ extension TimelineService {
         // Each edit has the version that it ended, and is the beginning of the next one.
         let starts = index.read { state in
             var starts = [id]
-            state.edits(of: id).forEach(newestFirst: false) { edit in
+            state.claims.edits(of: id).forEach(newestFirst: false) { edit in
                 starts.append(edit)
                 return true
             }

@@ -4,15 +4,15 @@ extension TimelineService {
     /// The topics and authors of the newest posts, most recent first.
     package func activity(inNewest count: Int, for reader: Reader?) -> Activity {
         index.read { state in
-            let isListed = state.isListed(for: reader)
+            let isListed = state.listings.isListed(for: reader)
             var (topics, people) = (Tally<ListedTopic>(), Tally<PersonID>())
-            for id in state.newestLocal(count, for: reader.name) {
+            for id in state.topicLists.newestLocal(count, for: reader.name) {
                 guard isListed(id), let place = state.posts[id] else { continue }
-                topics.add(place.topic == .notPublic ? state.listedTopics(of: id, at: place)[0] : .public(place.topic))
+                topics.add(place.topic == .notPublic ? state.topicLists.listedTopics(of: id, at: place)[0] : .public(place.topic))
                 people.add(place.author)
             }
             return Activity(
-                topics: topics.counts.map { .init(name: state.topic($0.number).name, posts: $0.posts) },
+                topics: topics.counts.map { .init(name: state.topicLists.topic($0.number).name, posts: $0.posts) },
                 users: people.counts.map { .init(name: state.people[$0.number].name.text, posts: $0.posts) })
         }
     }

@@ -9,7 +9,7 @@ extension TimelineService {
         return try await conversations(index.conversations(of: user.name, page), for: user.name)
     }
 
-    private func conversations(_ talks: [BlogIndex.State.Talk], for name: AccountName) async throws -> [Conversation] {
+    private func conversations(_ talks: [Conversations.Talk], for name: AccountName) async throws -> [Conversation] {
         let posts = try await statuses(talks.map { $0.last }, for: .member(name))
         let byID = Dictionary(posts.map { ($0.id, $0) }) { first, _ in first }
         return index.read { state in
@@ -57,7 +57,7 @@ extension TimelineService {
 
     /// The number of conversations with unread posts.
     package func unreadConversations(of user: SignedInUser) -> Int {
-        index.read { $0.unreadState(for: user.name).unread }
+        index.read { $0.conversations.unreadState(for: user.name).unread }
     }
 
     /// The newest direct post that the user wrote or received, even if a conversation is not on the user's list.
@@ -68,7 +68,7 @@ extension TimelineService {
     /// The number of direct posts after this one that the user sees.
     /// - Parameter id: the conversation that has them; nil: any.
     package func countDirects(newerThan newest: TupleID, in id: UInt64?, for name: AccountName) -> Int {
-        index.read { $0.countDirects(newerThan: newest, in: id, for: name) }
+        index.read { $0.conversations.countDirects(newerThan: newest, in: id, for: name) }
     }
 
     /// Whether only the author and the mentioned people may read a post.
@@ -80,7 +80,7 @@ extension TimelineService {
 
     private static let noConversation = BlogError(.notFound, "There is no such conversation.")
 
-    private func talk(_ id: UInt64, of user: SignedInUser) throws -> BlogIndex.State.Talk {
+    private func talk(_ id: UInt64, of user: SignedInUser) throws -> Conversations.Talk {
         guard let talk = index.conversations(of: user.name, StatusPage(limit: 1), only: id).first else {
             throw Self.noConversation
         }
@@ -138,7 +138,7 @@ extension TimelineService {
     private func steps(
         toMark id: UInt64, by name: AccountName, _ body: (inout ConversationMark) -> Void
     ) -> [Transaction.Step] {
-        var mark = index.read { $0.conversationMark(id, of: name) }
+        var mark = index.read { $0.conversations.conversationMark(id, of: name) }
         body(&mark)
         let record = mark.record(by: name)
         return [.takeIfAny(space: record.kind.space, .init(record.template(ignoring: .lastRead, .lastRemoved))), record.written]

@@ -14,7 +14,7 @@ extension TimelineService {
 
     /// The number of replies below a post, in the whole thread, that others wrote after `newest`, up to one page.
     package func countAnswers(to post: TupleID, newerThan newest: TupleID, for reader: Reader?) async throws -> Int {
-        let ids = index.read { $0.newAnswers(below: post, after: newest, for: reader) }
+        let ids = index.read { $0.threads.newReplies(below: post, after: newest, for: reader) }
         return ids.isEmpty || !hasFilters(reader.name) ? ids.count : try await inThread(ids, for: reader).count
     }
 

@@ -12,10 +12,10 @@ extension TimelineService {
             case .everyone: return timeline
             case .user(let name): return .user(state.readName(ofUser: name))
             case .topic(let given):
-                let name = state.readName(ofTopic: given)
+                let name = state.topicRules.readName(ofTopic: given)
                 let key = TopicTable.key(name)
                 // To readers who may not see the topic, it must look as if it did not exist.
-                guard state.isVisible(key, to: reader) else { return .topic(PostRules.plain(topic: given)) }
+                guard state.topicRules.isVisible(key, to: reader) else { return .topic(PostRules.plain(topic: given)) }
                 return .topic(state.topicRights.names[key] ?? name)
             }
         }
@@ -61,13 +61,13 @@ extension TimelineService {
             }
             guard boosts[place] != nil else { return status }
             // A rebuild may have given people other numbers since the boost was read.
-            guard let boost = state.boosts[ids[place]], state.canRead(ids[place], reader) else {
+            guard let boost = state.boosts[ids[place]], state.access(for: reader).allows(ids[place]) else {
                 return nil
             }
             let booster = state.people[boost.by].name
             return Status(
                 id: ids[place], account: state.author(booster), content: .boost(status),
-                isBoostForFollowers: state.isClosedBoost(of: boost.post, by: booster))
+                isBoostForFollowers: state.audiences.isClosedBoost(of: boost.post, by: booster))
         }.compactMap { $0 }
         return filtered(try await withQuotes(found, for: reader), for: reader.name)
     }
@@ -84,7 +84,7 @@ extension TimelineService {
         if isLong {
             post.message.shorten(toBytes: isInList ? ResponseLimits.excerptBytes : ResponseLimits.messageBytes)
         }
-        let status = post.user.text.utf8.count > ResponseLimits.nameBytes ? nil : state.status(post, for: reader)
+        let status = post.user.text.utf8.count > ResponseLimits.nameBytes ? nil : state.statuses.status(post, for: reader)
         if case .post(let content)? = status?.content, !content.details.hasOversizedField, !isLong,
             post.topic.utf8.count <= ResponseLimits.nameBytes
         {
@@ -140,12 +140,12 @@ extension TimelineService {
     ) -> AccountList {
         let kind = mark == .boost ? MarkTable.Kind.boost : .favourite
         return accounts(
-            page, where: { $0.isSeen(by: reader) },
+            page, where: { $0.listings.isSeen(by: reader) },
             in: { state -> [(key: AccountName, value: TupleID)]? in
                 state.marks.all(kind, on: id).map { (key: state.people[$0.person].name, value: $0.id) }
                     .filter {
                         !state.isSuspended($0.key)
-                            && (kind != .boost || !state.isClosedBoost(of: id, by: $0.key))
+                            && (kind != .boost || !state.audiences.isClosedBoost(of: id, by: $0.key))
                     }
             })
     }
@@ -154,16 +154,16 @@ extension TimelineService {
     package func accounts(
         followedBy name: AccountName, _ page: StatusPage, for reader: Reader?
     ) -> AccountList {
-        accounts(page, where: { $0.isSeen(by: reader) }) { state in
-            state.seesFollows(of: name, reader) ? state.person(name)?.following : nil
+        accounts(page, where: { $0.listings.isSeen(by: reader) }) { state in
+            state.listings.seesFollows(of: name, reader) ? state.person(name)?.following : nil
         }
     }
 
     package func accounts(
         following name: AccountName, _ page: StatusPage, for reader: Reader?
     ) -> AccountList {
-        accounts(page, where: { $0.isSeen(by: reader) }) { state in
-            state.seesFollows(of: name, reader) ? state.followers[name] : nil
+        accounts(page, where: { $0.listings.isSeen(by: reader) }) { state in
+            state.listings.seesFollows(of: name, reader) ? state.followers[name] : nil
         }
     }
 
@@ -232,15 +232,15 @@ extension TimelineService {
     ) -> [TopicSummary] {
         let wanted = TopicTable.key(PostRules.plain(topic: text))
         return index.read { state in
-            let isKnown = state.isKnown(to: reader)
-            let found = state.topicsBeginning(with: wanted, for: reader.name)
+            let isKnown = state.topicLists.isKnown(to: reader)
+            let found = state.topicLists.topicsBeginning(with: wanted, for: reader.name)
             // The test reads a topic's posts, perhaps from the disk. So it runs only until the page is full.
             var known: [TopicTable.Topic] = []
             for topic in found.sorted(by: { ($1.posts.count, $0.name) < ($0.posts.count, $1.name) })
             where known.count - limit < offset && isKnown(topic) {
                 known.append(topic)
             }
-            return known.dropFirst(offset).map { state.summary(of: $0, for: reader, now: now) }
+            return known.dropFirst(offset).map { state.topicLists.summary(of: $0, for: reader, now: now) }
         }
     }
 
@@ -248,10 +248,10 @@ extension TimelineService {
         summary: TopicSummary, isFollowed: Bool
     ) {
         index.read { state in
-            let name = state.readName(ofTopic: name)
-            let topic = state.topic(named: name, for: reader).flatMap { state.isKnown(to: reader)($0) ? $0 : nil }
+            let name = state.topicRules.readName(ofTopic: name)
+            let topic = state.topicLists.topic(named: name, for: reader).flatMap { state.topicLists.isKnown(to: reader)($0) ? $0 : nil }
             return (
-                topic.map { state.summary(of: $0, for: reader, now: now) } ?? TopicSummary(name: name),
+                topic.map { state.topicLists.summary(of: $0, for: reader, now: now) } ?? TopicSummary(name: name),
                 reader.name.flatMap { state.person($0)?.topics[TopicTable.key(name)] } != nil
             )
         }
@@ -259,7 +259,7 @@ extension TimelineService {
 
     /// The use of a hashtag on each of the last seven days, today first.
     package func history(ofHashtag name: String, for reader: Reader?) -> [(uses: Int, people: Int)] {
-        index.read { $0.history(of: TopicTable.key(name), for: reader, now: clock.now) }
+        index.read { $0.hashtags.history(of: TopicTable.key(name), for: reader, now: clock.now) }
     }
 
     package func topics(followedBy name: AccountName, now: WallTime) -> [TopicSummary] {
@@ -296,12 +296,12 @@ extension TimelineService {
         try await database.catchUpWithFoundTuples()
         let session = RequestScope.current.flatMap { $0.hasWritten ? nil : $0.session }
         let (readable, hasMoved, isSignedOut) = index.read { state -> ([Post?], Bool, Bool) in
-            let isPresent = state.isPresent(for: reader)
+            let access = state.access(for: reader)
             let hasMoved = ids.indices.contains {
                 posts[$0] == nil && state.limited.tuple(of: ids[$0]) != limited[$0]
             }
             let isSignedOut = session.map { state.accounts.sessions[$0] == nil } ?? false
-            return (posts.map { post in post.flatMap { isPresent($0) ? $0 : nil } }, hasMoved, isSignedOut)
+            return (posts.map { post in post.flatMap { access.allows(fetched: $0) ? $0 : nil } }, hasMoved, isSignedOut)
         }
         if isSignedOut { throw BlogError.signedOut }
         // An edit can give a post another tuple, and the post must not seem deleted meanwhile.
@@ -319,107 +319,6 @@ package struct AccountList: Sendable {
     package var hasOlder = false
 }
 
-extension BlogIndex.State {
-    func status(_ post: Post, for reader: Reader?) -> Status {
-        var view = PostContent(topic: post.topic, message: post.message, visibility: post.visibility)
-        let claims = numbers[post.user].flatMap { self.claims(of: post.id, by: $0) }
-        if let details = post.limited?.details ?? claims?.details {
-            view.details = details
-            view.details.isMembersOnly = post.isMembersOnly
-            view.pictures =
-                federation.refusesPictures(of: post.user)
-                ? []
-                : details.images.map {
-                    $0.proxied(in: post.id, of: post.user, settings.secret)
-                        ?? shown($0, of: post.user, for: reader.name)
-                }
-        }
-        view.remote = post.limited?.remote
-        view.written = post.limited?.remote?.written
-        // A remote reply has the address of its parent, for the case that the parent is not stored.
-        if let parent = claims?.parent, posts[parent.post] != nil { view.remote?.answers = nil }
-        view.poll = view.details.poll.map { results(of: $0, in: post.id, for: reader.name) }
-        addPermissions(of: post.id, below: claims?.parent, for: reader, to: &view)
-        if let quote = claims?.quoted.map({ self.quote(of: $0, in: post.id, for: reader) }) {
-            view.quote = quote
-            // The address of a hidden post is of no use.
-            if !quote.isReadable {
-                view.message = view.details.message(view.details.ownText(of: post.message, quoting: quote.post))
-            }
-        }
-        view.card = card(of: post.id)
-        view.awaitsCard = awaitsCard(post.id)
-        if let parent = claims?.parent {
-            let account = author(parent.author)
-            // A post that is hidden from the reader does not reveal its author.
-            let other = parent.author == post.user ? addressee(of: post.id) : nil
-            let addressee = other.flatMap { isKnown(parent: $0.post, to: reader) ? author($0.author).id : nil }
-            view.parent = .init(post: parent.post, account: account, addressee: addressee ?? account.id)
-            view.inheritsTopic = inherits(TopicTable.key(post.topic), from: parent.post)
-        }
-        view.isParentGone = claims?.parent.map { !isKnown(parent: $0.post, to: reader) } ?? false
-        view.edited = claims?.edited
-        view.quotes = quoteCount(of: post.id, for: reader.name)
-        if marks.contains(post.id) {
-            view.replies = answerCount(of: post.id, for: reader.name)
-            view.boosts = max(
-                0, shownCount(.boost, on: post.id) - (federation.closedBoosts[post.id]?.count ?? 0))
-            view.favourites = shownCount(.favourite, on: post.id)
-            view.isFavourite = reader.name.map { isMarked(post.id, .favourite, by: $0) } ?? false
-            view.isBoosted = reader.name.map { isMarked(post.id, .boost, by: $0) } ?? false
-        }
-        if let reader, let person = numbers[reader.name] {
-            view.isBookmarked = hasBookmarked(post.id, person: person)
-            view.isAuthorMuted = people[person].muted[post.user] != nil
-            if let personal = personal[reader.name] {
-                view.isPinned = post.user == reader.name && personal.pins[post.id] != nil
-                view.isMuted =
-                    !personal.mutedThreads.isEmpty
-                    && personal.mutedThreads[beginning(ofThreadWith: post.id)] != nil
-            }
-        }
-        view.mentioned = mentionedAccounts(in: post, view.details)
-        view.isInPrivateTopic = !topicRights.isEmpty && isPrivate(topic: TopicTable.key(post.topic))
-        view.isNarrowerThanDefault = view.isInPrivateTopic || post.isMembersOnly && members.access == .open
-        view.emoji = emoji(in: post, view.details)
-        if let origin = post.limited?.remote { addCounts(of: origin, post.id, to: &view) }
-        return Status(id: post.id, account: author(post.user), content: .post(view))
-    }
-
-    private func addPermissions(
-        of id: TupleID, below parent: (post: TupleID, author: AccountName)?, for reader: Reader?,
-        to view: inout PostContent
-    ) {
-        view.quotePolicy = quotePolicy(of: id)
-        if let rule = view.details.quoteRule, !view.visibility.isClosed {
-            view.manualQuotePolicy = rule.manual
-        }
-        if let parent, parent.author.isRemote {
-            view.awaitsApproval = permission(ofReply: id, to: parent.post) == .needsApproval
-        }
-        guard let reader else { return }
-        let quoting = permission(toQuote: id, for: reader.name, by: view.quotePolicy)
-        (view.mayQuote, view.mustAskToQuote) = (quoting != .refused, quoting == .needsApproval)
-        view.mayReply = view.details.replyRule == nil || permission(toReplyTo: id, for: reader.name) != .refused
-    }
-
-    /// The post's own instance knows of more reactions, but not of the local ones since it told its numbers.
-    private func addCounts(of origin: RemoteOrigin, _ id: TupleID, to view: inout PostContent) {
-        func total(_ kind: MarkTable.Kind, here: Int, there: Int) -> Int {
-            guard here > 0, there > 0 else { return max(here, there) }
-            let later = marks.all(kind, on: id).count {
-                !people[$0.person].name.isRemote && clock.time(of: $0.id) >= origin.reacted ?? .epoch
-            }
-            return max(here, there + min(here, later))
-        }
-        view.favourites = total(.favourite, here: view.favourites, there: origin.likes)
-        view.boosts = total(.boost, here: view.boosts, there: origin.boosts)
-        guard var results = view.poll else { return }
-        addTotals(of: origin, in: id, to: &results)
-        view.poll = results
-    }
-}
-
 // MARK: - For streams
 
 extension TimelineService {
@@ -428,17 +327,17 @@ extension TimelineService {
 
     package func hasHashtag(_ hashtag: String, _ id: TupleID) -> Bool {
         index.read { state in
-            state.spellings(of: TopicTable.key(state.readName(ofTopic: hashtag))).contains {
-                state.isUnder($0, id) && !state.onlyInherits($0, id)
+            state.hashtags.spellings(of: TopicTable.key(state.topicRules.readName(ofTopic: hashtag))).contains {
+                state.topicLists.isUnder($0, id) && !state.hashtags.onlyInherits($0, id)
             }
         }
     }
 
-    package func isReplyToOther(_ id: TupleID) -> Bool { index.read { $0.isReplyToOther(id) } }
+    package func isReplyToOther(_ id: TupleID) -> Bool { index.read { $0.threads.isReplyToOther(id) } }
 
     /// Whether a post mentions a user who wants to see it.
     package func mentions(_ name: AccountName, in id: TupleID) -> Bool {
-        index.read { $0.mentions(of: id).contains(name) && $0.isListed(for: .member(name))(id) }
+        index.read { $0.mentions.notifiedUsers(of: id).contains(name) && $0.listings.isListed(for: .member(name))(id) }
     }
 
     /// Whether a post may be on public timelines, as the reader sees it.
@@ -448,12 +347,12 @@ extension TimelineService {
             let isRemote =
                 origin != .local && reader != nil && state.federation.timeline.posts.contains(id)
             let isLocal = origin != .remote && (state.everything.contains(id) || state.members.posts.contains(id))
-            return (isRemote || isLocal) && state.isListed(for: reader)(id)
+            return (isRemote || isLocal) && state.listings.isListed(for: reader)(id)
         }
     }
 
     /// Whether a post would be on a user's home timeline.
     package func isAtHome(_ id: TupleID, by author: AccountName, for name: AccountName) -> Bool {
-        index.read { $0.isAtHome(id, by: author, of: name) }
+        index.read { $0.homeTimeline.contains(id, by: author, of: name) }
     }
 }

@@ -21,7 +21,7 @@ extension TimelineService {
         within bounds: (below: TupleID?, above: TupleID?) = (nil, nil), limit: Int, offset: Int = 0,
         for reader: Reader?
     ) async throws -> FoundPosts {
-        guard let query = index.read({ $0.resolved(query, for: reader.name) }),
+        guard let query = index.read({ SearchConditions(state: $0).resolved(query, for: reader.name) }),
             let expression = query.expression(by: author, completions: words.completions)
         else { return FoundPosts() }
         let (above, below) = query.bounds
@@ -37,7 +37,7 @@ extension TimelineService {
             let batch = wanted << min(round, 6)
             let ids = try words.search(expression, above: first, below: last, limit: batch)
             found += index.read { state in
-                let (isFound, meets) = (state.isFound(by: reader), state.meets(query, for: reader))
+                let (isFound, meets) = (state.listings.isFound(by: reader), SearchConditions(state: state).meets(query, for: reader))
                 return ids.filter { id in
                     isFound(id) && meets(id)
                         && author.map { state.author(ofPost: id) == $0 } ?? true
@@ -62,8 +62,8 @@ extension TimelineService {
                 return state.account(state.readName(ofUser: name)) == nil ? Phrase("There is no account \(name).") : nil
             case .library: return reader == nil ? BlogError.signedOut.phrase : nil
             case .topic(let name):
-                let topic = state.topic(named: state.readName(ofTopic: name), for: reader)
-                return topic.map(state.isKnown(to: reader)) ?? false ? nil : Phrase("No posts about “\(name)”")
+                let topic = state.topicLists.topic(named: state.topicRules.readName(ofTopic: name), for: reader)
+                return topic.map(state.topicLists.isKnown(to: reader)) ?? false ? nil : Phrase("No posts about “\(name)”")
             default: return nil
             }
         }
@@ -98,7 +98,7 @@ extension TimelineService {
         var found = index.read(\.accounts.byKey).values.filter(isLikeIt)
         found += friends.filter { $0.name != named?.name && isLikeIt($0) } + [named].compactMap { $0 }
         let shown = index.read { state in
-            let isSeen = state.isSeen(by: reader, withBlocked: withBlocked)
+            let isSeen = state.listings.isSeen(by: reader, withBlocked: withBlocked)
             let following = isFollowed ? reader.name.flatMap(state.person)?.following ?? [:] : nil
             return found.filter { isSeen($0.name) && following?.keys.contains($0.name) ?? true }
         }

@@ -22,12 +22,12 @@ extension TimelineService {
     /// The posts above and below a post, in the order in which apps draw them.
     /// - Parameter limit: the maximum number of posts above, and also of those below.
     package func context(
-        of id: TupleID, for reader: Reader?, upTo limit: Int = BlogIndex.State.threadLimit
+        of id: TupleID, for reader: Reader?, upTo limit: Int = Threads.threadLimit
     ) async throws -> (ancestors: [Status], descendants: [Status]) {
         let original = try await status(id, for: reader).original.id
         let (above, below) = index.read { state in
-            let (above, below) = state.context(of: original, upTo: limit)
-            let isListed = state.isListed(for: reader)
+            let (above, below) = state.threads.context(of: original, upTo: limit)
+            let isListed = state.listings.isListed(for: reader)
             return (above.filter(isListed), below.filter(isListed))
         }
         // The nearest ancestors come first, in case the thread is cut.
@@ -55,16 +55,16 @@ extension TimelineService {
         upTo limits: (above: Int, below: Int), for reader: Reader?
     ) async throws -> PostThread {
         let (above, first, answers, newest) = index.read { state in
-            let isListed = state.isListed(for: reader)
-            let ancestors = state.ancestors(of: id, upTo: BlogIndex.State.longestWalk)
-            var answers = state.answers(to: id, before: last, upTo: limits.below, for: reader)
+            let isListed = state.listings.isListed(for: reader)
+            let ancestors = state.threads.ancestors(of: id, upTo: Threads.longestWalk)
+            var answers = state.threads.replies(to: id, before: last, upTo: limits.below, for: reader)
             if let former {
-                state.addNewAnswers(to: &answers, below: id, after: former, for: reader)
+                state.threads.addNewReplies(to: &answers, below: id, after: former, for: reader)
             }
             return (
                 ancestors.suffix(limits.above).filter(isListed),
                 ancestors.dropLast(limits.above).first { state.isPresent($0) && isListed($0) },
-                answers, max(state.newestAnswer(for: reader) ?? .zero, answers.ids.last ?? .zero, id)
+                answers, max(state.threads.newestReply(for: reader) ?? .zero, answers.ids.last ?? .zero, id)
             )
         }
         return PostThread(

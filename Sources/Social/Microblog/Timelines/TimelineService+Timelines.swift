@@ -99,7 +99,7 @@ extension TimelineService {
         var found = PageIDs(isUpwards: page.minID != nil)
         var rest = page
         for _ in 0..<Self.searchRounds {
-            guard let part = index.read({ $0.ids(of: selection, rest, for: reader) }) else { throw BlogError.noRecord }
+            guard let part = index.read({ Self.ids(of: selection, rest, for: reader, in: $0) }) else { throw BlogError.noRecord }
             found.append(part)
             guard let end = part.end, found.ids.count < enough ?? page.limit else { break }
             rest.limit = page.limit - found.ids.count
@@ -119,29 +119,29 @@ extension PostSelection {
     }
 }
 
-extension BlogIndex.State {
+extension TimelineService {
     /// Returns nil if the reader has no such list.
-    fileprivate func ids(of selection: PostSelection, _ page: StatusPage, for reader: Reader?) -> PageIDs? {
+    private static func ids(of selection: PostSelection, _ page: StatusPage, for reader: Reader?, in state: BlogIndex.State) -> PageIDs? {
         switch selection {
-        case .home: return home(of: reader.name ?? "", withRepeats: true, page)
-        case .homeInApps: return home(of: reader.name ?? "", withRepeats: false, page)
-        case .everything: return everything(for: reader, page)
-        case .topic(let topic): return self.topic(topic, for: reader, page)
-        case .some(let conditions, let topic): return posts(under: topic, with: conditions, for: reader, page)
-        case .list(let list): return posts(onList: list, of: reader.name ?? "", page)
+        case .home: return state.homeTimeline.page(of: reader.name ?? "", withRepeats: true, page)
+        case .homeInApps: return state.homeTimeline.page(of: reader.name ?? "", withRepeats: false, page)
+        case .everything: return state.timelines.everything(for: reader, page)
+        case .topic(let topic): return state.timelines.topic(topic, for: reader, page)
+        case .some(let conditions, let topic): return state.timelines.posts(under: topic, with: conditions, for: reader, page)
+        case .list(let list): return state.listTimelines.posts(onList: list, of: reader.name ?? "", page)
         case .by(
             let author, let withoutReplies, let withoutBoosts, let onlyImages, let withoutSensitive, let withoutDirect,
             let topic):
-            var kinds: Set<Kind> = []
+            var kinds: Set<Timelines.Kind> = []
             if withoutReplies { kinds.insert(.replies) }
             if withoutBoosts { kinds.insert(.boosts) }
             if onlyImages { kinds.formUnion([.plain, .boosts]) }
             if withoutSensitive { kinds.insert(.sensitive) }
             if withoutDirect { kinds.insert(.direct) }
-            return posts(by: author, without: kinds, under: topic, for: reader, page)
-        case .quotes(let post): return quotes(of: post, for: reader, page)
-        case .favourites: return page.merge([person(reader.name ?? "")?.favourites ?? .empty])
-        case .bookmarks: return page.merge([person(reader.name ?? "")?.bookmarks ?? .empty])
+            return state.timelines.posts(by: author, without: kinds, under: topic, for: reader, page)
+        case .quotes(let post): return state.quoteRules.quotes(of: post, for: reader, page)
+        case .favourites: return page.merge([state.person(reader.name ?? "")?.favourites ?? .empty])
+        case .bookmarks: return page.merge([state.person(reader.name ?? "")?.bookmarks ?? .empty])
         }
     }
 }

@@ -12,7 +12,7 @@ struct PostReaderTests {
         let status = try await test.microblog.posts.publish(draft, as: try await test.signIn("bob"))
         let others: [AccountName] = ["alice", "carol", "mallory"]
         let readers = others.filter { name in
-            test.microblog.index.read { $0.canRead(status.id, .member(name)) }
+            test.microblog.index.read { $0.access(for: .member(name)).allows(status.id) }
         }
         return (readers, status.original.post)
     }

@@ -59,24 +59,25 @@ struct FederationLoadTests {
 
     // MARK: - The index
 
-    private func change(_ index: inout FederationIndex, _ fields: [Value], _ id: UInt64, isPresent: Bool) {
+    private func change(_ index: FederationIndex, _ fields: [Value], _ id: UInt64, isPresent: Bool) {
         let tuple = StoredTuple(id: TupleID(id), tuple: Tuple(fields))
         index.change(FederationSpaces.people, tuple, isPresent: isPresent, nil)
     }
 
     @Test("an instance is linked only while an actor there has a follow, in any tuple order", arguments: UInt64(1)...4)
     func links(seed: UInt64) {
-        var (random, index) = (SeededGenerator(state: seed), FederationIndex())
+        var random = SeededGenerator(state: seed)
+        let index = FederationIndex()
         let people = (0..<6).map { Site.person("p\($0)", at: "\($0 % 2).example") }
         for _ in 0..<500 {
             let (number, isPresent) = (Int.random(in: 0..<6, using: &random), Bool.random(using: &random))
             let name = people[number].name
             switch Int.random(in: 0..<3, using: &random) {
             case 0: _ = index.want(AccountName(name), isPresent)
-            case 1: change(&index, people[number].fields, UInt64(number) + 1, isPresent: isPresent)
+            case 1: change(index, people[number].fields, UInt64(number) + 1, isPresent: isPresent)
             default:
                 let follow = RemoteFollow(of: "ada", by: name, id: "1")
-                change(&index, follow.fields, UInt64(number) + 11, isPresent: isPresent)
+                change(index, follow.fields, UInt64(number) + 11, isPresent: isPresent)
             }
             for host in ["0.example", "1.example"] {
                 let isLinked = index.inboxes.groups(at: host).joined().contains { index.isLinked($0) }

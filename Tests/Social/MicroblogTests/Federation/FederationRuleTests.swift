@@ -39,7 +39,7 @@ struct FederationRuleTests {
             await site.receive(.post(try Site.note("hi @bob"), answers: post))
             let reply = try #require(site.federation.post(uri: "https://b.example/p/1"))
             func isShown(to name: AccountName?) -> Bool {
-                !blog.index.read { $0.answers(to: post.id, before: nil, upTo: 9, for: name.map(Reader.member)).ids }
+                !blog.index.read { $0.threads.replies(to: post.id, before: nil, upTo: 9, for: name.map(Reader.member)).ids }
                     .isEmpty
             }
             #expect(isShown(to: "bob") && isShown(to: nil))
@@ -49,7 +49,7 @@ struct FederationRuleTests {
             #expect(!isShown(to: "bob") && !isShown(to: nil))
             #expect(try await site.notifications(of: site.bob).isEmpty)
             // Her own page still has it, and bob can ask for what was held back.
-            #expect(blog.index.read { $0.canRead(reply.id, "bob") })
+            #expect(blog.index.read { $0.access(for: "bob").allows(reply.id) })
             let requests = try await blog.notifications.notificationRequests(of: site.bob)
             #expect(requests.map(\.account.name) == ["bea@b.example"])
             try await blog.notifications.answerRequests(

@@ -336,7 +336,7 @@ final class InboxSimulation {
             let stored = server.federation.post(uri: note.id)
             try expect(stored != nil, note.isStored, "\(note.id) is stored")
             guard let id = stored?.id else { continue }
-            let canRead: Bool = server.index.read { $0.canRead(id, .member(name)) }
+            let canRead: Bool = server.index.read { $0.access(for: .member(name)).allows(id) }
             try expect(canRead, !remote.isHidden && !remote.blockedBy.contains(name), "\(name) reads \(note.id)")
             if canRead { readable.append(id) }
         }

@@ -32,7 +32,7 @@ struct RemoteIdentityTests {
             let home = try await site.home(of: "bob")
             #expect(
                 home.count == 1
-                    && site.blog.index.read { state in !home.contains { state.canRead($0, "alice") } })
+                    && site.blog.index.read { state in !home.contains { state.access(for: "alice").allows($0) } })
             _ = try await site.post("hello")
             #expect(site.outbox.hosts(for: try #require(try await site.takeEntries().last)) == ["b.example"])
             #expect(try await site.blog.exports.export(of: site.bob).following == ["trixie@b.example"])

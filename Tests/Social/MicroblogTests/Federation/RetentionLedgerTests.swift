@@ -205,9 +205,9 @@ struct RetentionLedgerTests {
                     other.index.change { state in
                         let changed = state.ledger.changed.lowest(.max)
                         for post in changed { state.ledger.changed.set(post, isPresent: false) }
-                        for id in posts where state.retention(of: id)?.post != known[id] {
+                        for id in posts where state.retentionFacts.retention(of: id)?.post != known[id] {
                             #expect(changed.contains(id), "\(String(describing: known[id])) has changed")
-                            known[id] = state.retention(of: id)?.post
+                            known[id] = state.retentionFacts.retention(of: id)?.post
                             changeCount += 1
                         }
                     }

@@ -5,7 +5,7 @@ import TupleSpace
 
 /// An index that gets its events directly, so that no limit of the servers applies. Earlier releases had none.
 struct FedIndex {
-    var state = BlogIndex.State()
+    let state = BlogIndex.State()
     private var lastID: TupleID = 1_700_000_000_000 << 16
 
     init(_ names: [AccountName] = ["ann", "bob", "carol"]) {

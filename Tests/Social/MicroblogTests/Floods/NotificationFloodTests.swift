@@ -49,7 +49,7 @@ struct NotificationFloodTests {
         let message = fed.message(to: "ann", from: "carol")
         fed.write(.block(by: "ann", "bob"))
         for _ in 0..<10_001 { fed.message(to: "ann", from: "bob") }
-        #expect(fed.state.unreadState(for: "ann").unread == 1)
+        #expect(fed.state.conversations.unreadState(for: "ann").unread == 1)
         let index = BlogIndex()
         index.adopt(fed.state)
         #expect(index.conversations(of: "ann", StatusPage()).map(\.last) == [message])

@@ -104,7 +104,7 @@ extension BlogIndex.State {
         var sizes: [String: Int] = [:]
         func count(_ value: Any, at path: String) {
             let mirror = Mirror(reflecting: value)
-            guard mirror.displayStyle != .class else { return }
+            guard mirror.displayStyle != .class || value is any IndexTable else { return }
             let isCollection = [.collection, .set, .dictionary].contains(mirror.displayStyle)
             if isCollection, !mirror.children.isEmpty { sizes[path, default: 0] += mirror.children.count }
             for child in mirror.children {

@@ -47,7 +47,7 @@ struct SpamWaveTests {
 
     @Test("no instance fills the queue, and blocked accounts leave it")
     func bounded() {
-        var table = SuspensionTable()
+        let table = SuspensionTable()
         for number in 0..<BlogLimits.heldAccounts / 2 {
             let person = FederatedMicroblog.person("s\(number)")
             table.reviews[AccountName(person.name)] = .held

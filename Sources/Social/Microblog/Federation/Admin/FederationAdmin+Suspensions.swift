@@ -9,7 +9,7 @@ extension FederationAdmin {
         let names = index.read(\.federation.suspensions.unsettled).sorted()
 
         var losses: [Loss: (followers: Int, followed: Int)] = [:]
-        for batch in names.batches(of: 500) { index.read { $0.addLosses(of: batch, to: &losses) } }
+        for batch in names.batches(of: 500) { index.read { Self.addLosses(of: batch, to: &losses, in: $0) } }
         for (loss, count) in losses {
             try await database.tell(
                 loss.user,
@@ -18,11 +18,10 @@ extension FederationAdmin {
         // An actor who was blocked together with its instance is settled, but still follows when the instance's block ends.
         let follows = index.read { state in
             let suspensions = state.federation.suspensions
-            return state.followsToReject(
-                by: Array(
+            return Self.followsToReject(by: Array(
                     suspensions.blockedAlone.subtracting(suspensions.unsettled.subtracting(names)).filter {
                         state.federation.followed[$0] != nil
-                    })[...])
+                    })[...], in: state)
         }
         for batch in follows.batches(of: 100) { try await database.reject(batch) }
         try await Array(names).forEachConcurrently { [self] name in
@@ -75,30 +74,28 @@ private struct Loss: Hashable {
     var rule: TupleID
 }
 
-extension BlogIndex.State {
-    fileprivate func addLosses(
-        of names: ArraySlice<AccountName>, to losses: inout [Loss: (followers: Int, followed: Int)]
-    ) {
-        for name in names where federation.isLinked(name) {
-            guard let block = federation.people[name]?.account.remote.flatMap(federation.rules.block) else { continue }
+extension FederationAdmin {
+    private static func addLosses(of names: ArraySlice<AccountName>, to losses: inout [Loss: (followers: Int, followed: Int)], in state: BlogIndex.State) {
+        for name in names where state.federation.isLinked(name) {
+            guard let block = state.federation.people[name]?.account.remote.flatMap(state.federation.rules.block) else { continue }
             func loss(of user: AccountName) -> Loss {
                 Loss(user: user, target: block.rule.host, rule: block.id)
             }
-            for user in federation.followed[name] ?? [] where followers[user]?[name] != nil {
+            for user in state.federation.followed[name] ?? [] where state.followers[user]?[name] != nil {
                 losses[loss(of: user), default: (0, 0)].followers += 1
             }
-            for user in (followers[name] ?? [:]).keys { losses[loss(of: user), default: (0, 0)].followed += 1 }
+            for user in (state.followers[name] ?? [:]).keys { losses[loss(of: user), default: (0, 0)].followed += 1 }
         }
     }
 
     /// An instance that still gets posts for its other users would show them to a suspended follower, too.
-    fileprivate func followsToReject(by names: ArraySlice<AccountName>) -> [BlogDatabase.IncomingFollow] {
+    private static func followsToReject(by names: ArraySlice<AccountName>, in state: BlogIndex.State) -> [BlogDatabase.IncomingFollow] {
         names.flatMap { name -> [BlogDatabase.IncomingFollow] in
-            guard let person = federation.people[name]?.account.remote, federation.rules.blocks(person),
-                !federation.rules.blocks(person.host)
+            guard let person = state.federation.people[name]?.account.remote, state.federation.rules.blocks(person),
+                !state.federation.rules.blocks(person.host)
             else { return [] }
-            return (federation.followed[name] ?? []).compactMap { user in
-                federation.followers[user]?[name].map { (user, name, $0) }
+            return (state.federation.followed[name] ?? []).compactMap { user in
+                state.federation.followers[user]?[name].map { (user, name, $0) }
             }
         }
     }

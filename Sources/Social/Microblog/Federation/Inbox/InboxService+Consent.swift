@@ -8,11 +8,11 @@ extension InboxService {
     private func isAllowed(_ interaction: Interaction, _ uri: String, about post: TupleID, by name: AccountName) -> Bool
     {
         index.read { state in
-            guard state.remoteUserMayRead(post, name) else { return false }
-            guard interaction == .quote else { return state.permission(toReplyTo: post, for: name) == .given }
+            guard state.federatedPosts.remoteUserMayRead(post, name) else { return false }
+            guard interaction == .quote else { return state.replyRules.permission(toReplyTo: post, for: name) == .given }
             // The author may have withdrawn the post from this very quote.
-            return state.mayQuote(post, name)
-                && state.federation.post(uri: uri).flatMap(state.refusal(ofQuotesOf: post)) == nil
+            return state.quoteRules.mayQuote(post, name)
+                && state.federation.post(uri: uri).flatMap(state.quoteRules.refusal(ofQuotesOf: post)) == nil
         }
     }
 
@@ -95,7 +95,7 @@ extension InboxService {
         if let quoted = quotedPost(in: note, by: name) { return [link(quoted)] }
         // Older servers do not know the refusal, and would show the quoted post.
         guard let quoted = note.quote.flatMap(federation.post(uri:)), database.offers(.remoteConsent),
-            index.read({ $0.isPublic(quoted.id) })
+            index.read({ $0.federatedPosts.isPublic(quoted.id) })
         else { return [] }
         return [Approval.step(toRefuse: post, of: quoted), link(quoted)]
     }
@@ -143,7 +143,7 @@ extension InboxService {
         if former == nil {
             transaction.add(
                 contentsOf: index.read {
-                    $0.steps(toRefresh: key.post, asNew: $0.isHeld(key.post) && !approval.id.isEmpty)
+                    OutboxSteps(state: $0).steps(toRefresh: key.post, asNew: $0.federatedPosts.isHeld(key.post) && !approval.id.isEmpty)
                 })
             return true
         }

@@ -24,7 +24,7 @@ extension InboxService {
         var new = try await store(notes).compactMap { $0 }
         // Posts for followers cannot be fetched.
         let old = index.read { state in
-            (state.personal[name]?.pins ?? [:]).keys.filter { state.isForAll($0) || !state.isPresent($0) }
+            (state.personal[name]?.pins ?? [:]).keys.filter { state.audiences.isForAll($0) || !state.isPresent($0) }
         }
         // The list may come from a cache, and be older than an `Add` or `Remove`.
         for post in Set(old).symmetricDifference(new) {

@@ -1,6 +1,6 @@
-import RichText
 import ByteCoding
 import Federation
+import RichText
 import TupleSpace
 
 /// Converts the notes of other instances to posts.
@@ -49,7 +49,7 @@ extension InboxService {
         remote.answers = uri
         remote.count(note, at: clock.now)
         limited.remote = remote
-        let topic = index.read { $0.topic(ofAnswerTo: answered?.id) }
+        let topic = index.read { Self.topic(ofAnswerTo: answered?.id, in: $0) }
         var post = Post(id: .zero, user: name, topic: topic, message: "")
         post.limited = limited
         // The authors of the parent and of the quoted post are notified anyway.
@@ -70,22 +70,19 @@ extension InboxService {
                 remote: Array(
                     ids.compactMap { state.federation.person(id: $0).map { AccountName($0.name) } }
                         .filter { $0 != author }.sorted().prefix(Self.remoteReaderLimit)),
-                areFollowers: state.isWanted(author))
+                areFollowers: state.follows.isWanted(author))
         }
     }
 
-}
-
-extension BlogIndex.State {
     /// A remote reply has the topic of its parent, unless only some people may post there.
-    fileprivate func topic(ofAnswerTo post: TupleID?) -> String {
-        guard let post, let header = posts[post] else { return Post.noTopic }
+    private static func topic(ofAnswerTo post: TupleID?, in state: BlogIndex.State) -> String {
+        guard let post, let header = state.posts[post] else { return Post.noTopic }
         // The reply may have other readers.
-        if limited.visibility(of: post)?.isClosed ?? false { return Post.noTopic }
+        if state.limited.visibility(of: post)?.isClosed ?? false { return Post.noTopic }
         if header.topic != .notPublic {
-            let key = topics.key(of: header.topic)
-            return topicRights[key]?.isRestricted ?? false ? Post.noTopic : topics.name(of: header.topic)
+            let key = state.topics.key(of: header.topic)
+            return state.topicRights[key]?.isRestricted ?? false ? Post.noTopic : state.topics.name(of: header.topic)
         }
-        return limited[post].map { topics[$0.topic]?.name ?? $0.topic } ?? Post.noTopic
+        return state.limited[post].map { state.topics[$0.topic]?.name ?? $0.topic } ?? Post.noTopic
     }
 }

@@ -132,7 +132,7 @@ extension InboxService {
         guard let old = post.limited?.details.remote, let quoted = index.read({ $0.quoted(by: post.id) }),
             // A withdrawn quote keeps its place, so that readers learn why it is empty.
             note.quote != nil && old.quote != note.quote
-                || index.read({ $0.refusal(ofQuotesOf: quoted)(post.id) }) == nil,
+                || index.read({ $0.quoteRules.refusal(ofQuotesOf: quoted)(post.id) }) == nil,
             old.quote != note.quote
                 || old.quoteApproval != note.quoteApproval && index.read({ $0.federation.posts[quoted] != nil })
         else { return }

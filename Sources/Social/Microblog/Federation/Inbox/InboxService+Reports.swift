@@ -26,7 +26,7 @@ extension InboxService {
         let reporter = AccountName(sender.host)
         let comment = RemoteText.cut(String(report.comment.prefix(1_000)), toBytes: 4_000)
         for name in known.prefix(BlogLimits.peoplePerReport) {
-            let shown = index.read { $0.reportable(posts[name] ?? [], of: name, by: reporter) }
+            let shown = index.read { $0.reportRules.reportable(posts[name] ?? [], of: name, by: reporter) }
             let new = Report(name: name, reporter: reporter, category: "other", comment: comment, posts: shown)
             do {
                 let whole = try await moderation.file(new, in: &transaction).report

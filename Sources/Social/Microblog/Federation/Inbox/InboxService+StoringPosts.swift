@@ -216,7 +216,7 @@ extension InboxService {
         } else {
             transaction.add(.absent(space: FederationSpaces.marks, .init(template)))
         }
-        return index.read { $0.answersWithoutParent(to: uri) }
+        return index.read { $0.threads.repliesWithoutParent(to: uri) }
     }
 
     /// Announces a new reply to the server that will store its parent.

@@ -93,7 +93,7 @@ package struct InboxService: BlogService {
         case .request(let interaction, let post, let instrument, let note):
             try await respond(to: activity, interaction, about: post, instrument: instrument, note, &transaction)
         case .response(let interaction, let post, let approval):
-            guard let key = index.read({ $0.key(of: interaction, post.id, by: name) }),
+            guard let key = index.read({ $0.replyRules.key(of: interaction, post.id, by: name) }),
                 record(Approval(approval ?? "", key), &transaction)
             else { return nil }
         case .pin(let uri, let isSet): transaction.add(contentsOf: steps(toPin: uri, isSet, by: name))
@@ -207,7 +207,7 @@ package struct InboxService: BlogService {
     ) async throws -> Bool {
         guard isNew else {
             try await database.catchUp(.local)
-            return index.read { $0.hasAsked(follower, toFollow: followed) }
+            return index.read { $0.follows.hasAsked(follower, toFollow: followed) }
         }
         let record = PersonalRecord.heldFollower(by: followed, user: .name(follower))
         transaction.add(.takeIfAny(space: record.kind.space, .init(record.template)))

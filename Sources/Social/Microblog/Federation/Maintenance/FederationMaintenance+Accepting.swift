@@ -35,7 +35,7 @@ extension FederationMaintenance {
         for follow in follows {
             guard let follower = OwnedLayout.owner(of: follow), follower.isRemote,
                 // A limited actor still waits.
-                !index.read({ $0.hasAsked(follower, toFollow: record.by) })
+                !index.read({ $0.follows.hasAsked(follower, toFollow: record.by) })
             else { continue }
             let link = RemoteFollow.template(of: record.by.text, by: follower.text)
             let stored = try await server.read(

@@ -11,7 +11,7 @@ extension FederationMaintenance {
     func moveFollows() async throws {
         let moves = index.read { state in
             state.requests.successors.keys.compactMap { old -> (old: AccountName, new: AccountName)? in
-                guard state.isWanted(old), !state.federation.isSuspended(old), let new = state.successor(of: old) else {
+                guard state.follows.isWanted(old), !state.federation.isSuspended(old), let new = state.moves.successor(of: old) else {
                     return nil
                 }
                 return (old, new)
@@ -21,7 +21,7 @@ extension FederationMaintenance {
             let transaction = index.read { state in
                 func transaction(for followers: ArraySlice<AccountName>) -> BlogTransaction {
                     var transaction = BlogTransaction(federating: .nothing)
-                    for follower in followers { state.addSteps(toMove: follower, from: old, to: new, &transaction) }
+                    for follower in followers { FederationService.addSteps(toMove: follower, from: old, to: new, &transaction, in: state) }
                     return transaction
                 }
                 // Thousands of remote actors may still follow a user who has moved away. The first test is quick.

@@ -10,7 +10,7 @@ extension FederationMaintenance {
         var loose: [(known: FederationIndex.Known, hasReacted: Bool, seen: WallTime)] = []
         for batch in Array(index.read(\.federation.people).values).batches(of: 1_000) {
             index.read { state in
-                for known in batch where !named.contains(known.account.name) && !state.isNeeded(known.account) {
+                for known in batch where !named.contains(known.account.name) && !Self.isNeeded(known.account, in: state) {
                     let seen = max(clock.time(of: known.tuple), WallTime(milliseconds: known.account.remote?.fetched ?? 0))
                     loose.append((known, state.hasReacted(known.account.name), seen))
                 }
@@ -58,21 +58,14 @@ extension FederationMaintenance {
         }
         return names
     }
-}
 
-extension BlogIndex.State {
-    private func blocksAnybody(_ name: AccountName) -> Bool {
-        numbers[name].map { !people[$0].blocked.isEmpty } ?? false
+    private static func blocksAnybody(_ name: AccountName, in state: BlogIndex.State) -> Bool {
+        state.numbers[name].map { !state.people[$0].blocked.isEmpty } ?? false
     }
 
-    fileprivate func isNeeded(_ account: Account) -> Bool {
-        hasPosts(by: account.name) || federation.isLinked(account.name) || blocksAnybody(account.name)
-            || federation.relays.values.contains { $0.actor == account.remoteID }
-            || federation.rules.all[account.handle.text.lowercased()] != nil
-    }
-
-    /// Whether somebody has liked or boosted a post.
-    func hasReacted(_ name: AccountName) -> Bool {
-        numbers[name].map { !people[$0].favourites.isEmpty || !people[$0].boosts.isEmpty } ?? false
+    private static func isNeeded(_ account: Account, in state: BlogIndex.State) -> Bool {
+        state.hasPosts(by: account.name) || state.federation.isLinked(account.name) || blocksAnybody(account.name, in: state)
+            || state.federation.relays.values.contains { $0.actor == account.remoteID }
+            || state.federation.rules.all[account.handle.text.lowercased()] != nil
     }
 }

@@ -66,7 +66,7 @@ extension FederationMaintenance {
         try await database.confirmView()
         let readers = facts.filter { $0.space == BlogSpaces.own }.compactMap(\.owner)
         let post = index.read { state in
-            (state.retention(of: id, chosenBy: readers)?.post).flatMap {
+            (state.retentionFacts.retention(of: id, chosenBy: readers)?.post).flatMap {
                 state.ledger.fingerprint(of: $0) == fingerprint ? $0 : nil
             }
         }

@@ -10,19 +10,19 @@ extension OutboxService {
         let id = note.id
         note.replyApproval = index.read { state in
             guard let parent = state.parent(of: id), state.details(of: parent.post)?.replyRule != nil,
-                !state.isUnwelcome(id, below: parent.post)
+                !state.threads.isUnwelcome(id, below: parent.post)
             else { return nil }
             return parent.author.isRemote
-                ? state.approval(of: .reply, id, by: parent.author) : site.approval("r\(id)", about: parent.post)
+                ? state.replyRules.approval(of: .reply, id, by: parent.author) : site.approval("r\(id)", about: parent.post)
         }
         let quote = index.read { state -> (post: TupleID, approval: String?)? in
             guard let quoted = state.quoted(by: id), let author = state.author(ofPost: quoted),
-                [nil, .pending].contains(state.refusal(ofQuotesOf: quoted)(id))
+                [nil, .pending].contains(state.quoteRules.refusal(ofQuotesOf: quoted)(id))
             else { return nil }
             if author == state.author(ofPost: id) { return (quoted, nil) }
             return (
                 quoted,
-                author.isRemote ? state.approval(of: .quote, id, by: author) : site.approval(id.description, about: quoted)
+                author.isRemote ? state.replyRules.approval(of: .quote, id, by: author) : site.approval(id.description, about: quoted)
             )
         }
         guard let quote, let uri = try await uri(of: quote.post, at: site) else { return }
@@ -32,13 +32,13 @@ extension OutboxService {
 
     /// The document by which the author of a local post approves of a quote or reply; nil if the author does not, or no longer does.
     package func approval(_ token: String, about post: TupleID, at site: SiteAddress) async throws -> JSON? {
-        guard let author = index.read({ $0.isPublic(post) || $0.isSent(post) ? $0.author(ofPost: post) : nil }) else {
+        guard let author = index.read({ $0.federatedPosts.isPublic(post) || $0.federatedPosts.isSent(post) ? $0.author(ofPost: post) : nil }) else {
             return nil
         }
         if token.hasPrefix("r"), let reply = TupleID(token.dropFirst()) {
             guard
                 index.read({
-                    $0.parent(of: reply)?.post == post && $0.isSent(reply) && !$0.isUnwelcome(reply, below: post)
+                    $0.parent(of: reply)?.post == post && $0.federatedPosts.isSent(reply) && !$0.threads.isUnwelcome(reply, below: post)
                 })
             else { return nil }
             return Interaction.reply.approval(
@@ -47,7 +47,7 @@ extension OutboxService {
         }
         let uri: String
         if let quote = TupleID(token) {
-            guard index.read({ $0.quoted(by: quote) == post && $0.isSent(quote) }) else { return nil }
+            guard index.read({ $0.quoted(by: quote) == post && $0.federatedPosts.isSent(quote) }) else { return nil }
             uri = site.post(quote)
         } else {
             // Another server may have sent the `Accept` a moment ago.
@@ -59,7 +59,7 @@ extension OutboxService {
         }
         let interaction = Interaction.allCases.first { $0.token(for: uri) == token } ?? .quote
         if interaction == .quote, let quote = federation.post(uri: uri),
-            index.read({ $0.refusal(ofQuotesOf: post)(quote.id) }) != nil
+            index.read({ $0.quoteRules.refusal(ofQuotesOf: post)(quote.id) }) != nil
         {
             return nil
         }

@@ -10,7 +10,7 @@ extension OutboxService {
             let isRemote = state.federation.posts[post] != nil
             return (
                 isRemote ? state.limited[post]?.tuple : nil,
-                state.isPublic(post) || state.isSent(post)
+                state.federatedPosts.isPublic(post) || state.federatedPosts.isSent(post)
             )
         }
         guard let tuple else { return isKnown ? site.post(post) : nil }
@@ -25,7 +25,7 @@ extension OutboxService {
             let id = quote.post
             // The author of a post that is not for everybody reads it in place of a visitor.
             let isShown = quote.state == .unauthorized || quote.state == .pending || quote.isReadable
-            guard isShown, state.federation.posts[id] != nil, state.isForAll(id) else { return nil }
+            guard isShown, state.federation.posts[id] != nil, state.audiences.isForAll(id) else { return nil }
             return state.limited[id]?.tuple
         }
         guard let tuple else { return nil }
@@ -41,7 +41,7 @@ extension OutboxService {
         }
         let author = index.read { state -> AccountName? in
             guard let author = state.author(ofPost: id), state.isActiveLocal(author),
-                isSent ? state.isSent(id) : state.isPublic(id)
+                isSent ? state.federatedPosts.isSent(id) : state.federatedPosts.isPublic(id)
             else { return nil }
             return author
         }
@@ -59,7 +59,7 @@ extension OutboxService {
     package func closedPins(of name: AccountName, for host: String) -> [TupleID] {
         let pins = index.read { state in
             state.newestFirst(state.personal[name]?.pins).filter {
-                state.reachesRemoteFollowers($0) && state.isSent($0) && state.author(ofPost: $0) == name
+                state.federatedPosts.reachesRemoteFollowers($0) && state.federatedPosts.isSent($0) && state.author(ofPost: $0) == name
             }
         }
         return pins.isEmpty || federation.followers(of: name, at: host).isEmpty ? [] : pins

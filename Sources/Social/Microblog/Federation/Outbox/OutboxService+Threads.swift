@@ -10,11 +10,11 @@ extension OutboxService {
     /// - Returns: nil if other instances may not know the post.
     package func answers(to post: TupleID, upTo limit: Int, at site: SiteAddress) async throws -> [String]? {
         let answers = index.read { state -> [TupleID]? in
-            guard state.isPublic(post) else { return nil }
-            let isForAll = state.canRead(nil)
+            guard state.federatedPosts.isPublic(post) else { return nil }
+            let visitor = state.access(for: nil)
             var (answers, rest) = ([TupleID](), Self.examinedAnswers)
             state.marks.forEachAnswer(to: post, newestFirst: false) { answer in
-                if isForAll(answer), !state.isUnwelcome(answer, below: post) {
+                if visitor.allows(answer), !state.threads.isUnwelcome(answer, below: post) {
                     answers.append(answer)
                 }
                 rest -= 1

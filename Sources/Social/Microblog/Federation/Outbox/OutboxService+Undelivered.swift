@@ -6,13 +6,13 @@ import TupleSpace
 extension OutboxService {
     /// Notes that an instance has refused an activity, or is still waiting for it.
     package func noteUndelivered(_ entry: OutboxEntry, to host: String) async {
-        guard index.read({ $0.isMessage(entry, to: host) }) else { return }
+        guard index.read({ Self.isMessage(entry, to: host, in: $0) }) else { return }
         await tellAuthor(of: entry, about: host)
     }
 
     /// Withdraws the notice after a late delivery.
     package func noteDelivered(_ entry: OutboxEntry, to host: String) async {
-        guard index.read({ $0.isMessage(entry, to: host) }) else { return }
+        guard index.read({ Self.isMessage(entry, to: host, in: $0) }) else { return }
         let record = AccountNotice.undelivered(target: host, post: entry.object).record(
             for: AccountName(entry.person))
         await log.attempt(to: "withdraw the notice of an undelivered post") {
@@ -23,7 +23,7 @@ extension OutboxService {
 
     /// Notes the recipients whom the search for mentions has not found.
     package func noteUnreachedPeople(in entry: OutboxEntry) async {
-        guard index.read({ $0.isMessage(entry) }) else { return }
+        guard index.read({ Self.isMessage(entry, in: $0) }) else { return }
         for name in unreachedPeople(in: entry.object) { await tellAuthor(of: entry, about: "@\(name)") }
     }
 
@@ -38,7 +38,7 @@ extension OutboxService {
             OutboxEntry.layout.template([.action: .string(OutboxEntry.Action.post.rawValue)]),
             from: FederationSpaces.out)
         for stored in posts where clock.time(of: stored.id) + .milliseconds(FederationLimits.undeliveredMilliseconds) <= now {
-            guard let entry = OutboxEntry(stored), index.read({ $0.isMessage(entry) }) else { continue }
+            guard let entry = OutboxEntry(stored), index.read({ Self.isMessage(entry, in: $0) }) else { continue }
             let hosts =
                 silent.filter { $0.sent < entry.id }.map(\.host) + late.filter { $0.entry == entry.id }.map(\.host)
             for host in hosts { await noteUndelivered(entry, to: host) }
@@ -52,16 +52,14 @@ extension OutboxService {
             }
         }
     }
-}
 
-extension BlogIndex.State {
-    fileprivate func isMessage(_ entry: OutboxEntry) -> Bool {
-        entry.action == .post && limited.visibility(of: entry.object)?.isClosed == true
-            && author(ofPost: entry.object)?.text == entry.person
+    private static func isMessage(_ entry: OutboxEntry, in state: BlogIndex.State) -> Bool {
+        entry.action == .post && state.limited.visibility(of: entry.object)?.isClosed == true
+            && state.author(ofPost: entry.object)?.text == entry.person
     }
 
-    fileprivate func isMessage(_ entry: OutboxEntry, to host: String) -> Bool {
-        isMessage(entry)
-            && (limited.audiences[entry.object] ?? []).contains { federation.account(named: $0)?.remote?.host == host }
+    private static func isMessage(_ entry: OutboxEntry, to host: String, in state: BlogIndex.State) -> Bool {
+        isMessage(entry, in: state)
+            && (state.limited.audiences[entry.object] ?? []).contains { state.federation.account(named: $0)?.remote?.host == host }
     }
 }

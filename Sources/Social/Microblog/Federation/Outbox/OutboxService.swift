@@ -65,7 +65,7 @@ package struct OutboxService: BlogService {
     /// The entry in a tuple, without a seal that a user's program has made up.
     private func entry(in stored: StoredTuple) -> OutboxEntry? {
         guard var entry = OutboxEntry(stored) else { return nil }
-        if entry.seal != nil, entry.seal != index.read(\.outboxSeal) { entry.seal = nil }
+        if entry.seal != nil, entry.seal != index.read({ OutboxSteps(state: $0).seal }) { entry.seal = nil }
         return entry
     }
 
@@ -217,7 +217,7 @@ package struct OutboxService: BlogService {
     /// federated: users can write outbox entries about any post, and other instances must not learn whom it mentions.
     package func unknownPeople(in post: TupleID) -> [AccountName] {
         index.read { state in
-            guard state.isSent(post) else { return [] }
+            guard state.federatedPosts.isSent(post) else { return [] }
             let site = state.federation.site
             return (state.federation.mentions[post] ?? []).filter { name in
                 state.federation.account(named: name) == nil && !state.federation.isBlocked(name.text)

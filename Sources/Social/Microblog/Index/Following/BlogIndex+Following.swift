@@ -158,7 +158,7 @@ extension BlogIndex {
         _ = read(each: events.filter { $0.kind != .write }) { state, event in
             let id = event.tuple.id
             let post = state.facts.post(marked: id) ?? id
-            return state.claims(of: post) != nil || state.limited.tuple(of: post) != nil
+            return state.claims.all(of: post) != nil || state.limited.tuple(of: post) != nil
         }
     }
 

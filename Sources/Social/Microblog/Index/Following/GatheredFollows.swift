@@ -21,7 +21,7 @@ struct GatheredFollows {
     }
 
     /// Call this after all other tuples, because these say who approves followers.
-    mutating func move(to state: inout BlogIndex.State) {
+    mutating func move(to state: BlogIndex.State) {
         let special = state.requests.peopleWithRules.union(state.followers.hidden)
         let isPlain = state.people.map { !special.contains($0.name) }
         let isOpen = zip(isPlain, state.people).map { $0 && !$1.name.isRemote }
@@ -49,20 +49,20 @@ struct GatheredFollows {
             }
             state.people[person].following = following
         }
-        for (person, all) in zip(state.people.ids, followers) where !all.isEmpty { Self.add(all, of: person, to: &state) }
+        for (person, all) in zip(state.people.ids, followers) where !all.isEmpty { Self.add(all, of: person, to: state) }
         for (person, follow) in rest {
-            state.follow(state.facts.names[follow.other], follow.id, by: state.people[person].name, isPresent: true)
+            state.followIndexer.follow(state.facts.names[follow.other], follow.id, by: state.people[person].name, isPresent: true)
         }
         follows = []
     }
 
-    private static func add(_ followers: [Follow], of person: PersonID, to state: inout BlogIndex.State) {
+    private static func add(_ followers: [Follow], of person: PersonID, to state: BlogIndex.State) {
         let name = state.facts.names[person]
         state.followers.add(followers.map { (state.facts.names[$0.other], $0.id) }, of: name)
         let account = state.accounts[name.key]?.id ?? .max
         let news = followers.filter { $0.other != person && $0.id > account }.sorted { $0.id < $1.id }
         state.people[person].notifications.merge(
             news.suffix(BlogLimits.followNotifications).map { .init(id: NotificationID($0.id), kind: .follow, from: $0.other) })
-        state.shortenNotifications(of: person)
+        state.notifier.shortenNotifications(of: person)
     }
 }

@@ -32,7 +32,7 @@ struct GatheredMarks {
     mutating func withdraw(_ id: TupleID, from reader: PersonID) { replaced[id] = reader }
 
     /// Moves all marks to the lists of those who made them, and to the notifications of the posts' authors.
-    mutating func move(to state: inout BlogIndex.State) {
+    mutating func move(to state: BlogIndex.State) {
         sort(among: state.people.count) { $0.by }
         for mark in sorted {
             if mark.isBoost {
@@ -46,13 +46,13 @@ struct GatheredMarks {
             guard let notified = mark.notified, replaced.isEmpty || replaced.removeValue(forKey: mark.id) == nil else {
                 continue
             }
-            state.notify(
+            state.notifier.notify(
                 notified,
                 .init(
                     id: NotificationID(mark.id), kind: mark.isBoost ? .boost : .favourite, from: mark.by, post: mark.post, pollEnd: nil)
             )
         }
-        for (id, reader) in replaced { state.retract(state.people[reader].name, id) }
+        for (id, reader) in replaced { state.notifier.retract(state.people[reader].name, id) }
         replaced = [:]
         marks.removeAll(keepingCapacity: true)
     }

@@ -79,9 +79,9 @@ final class IndexBuild: @unchecked Sendable {
         feed.requestProgress(to: target)
         while position < target {
             guard let batch = try await feed.next() else { return false }
-            state.gatherFanOut()
+            state.fanOut.gather()
             for event in batch.events { _ = state.apply(event) }
-            state.finishFanOut()
+            state.fanOut.finish()
             position = batch.position
             state.store?.position = position.index
             guard state.store?.backlog ?? .small != .small else { continue }
@@ -91,7 +91,7 @@ final class IndexBuild: @unchecked Sendable {
         return true
     }
 
-    /// The caller gets the only copy, so that no array is copied at its first change, and the file ends with the index.
+    /// The caller gets the only reference, so that the file ends with the index.
     func takeState() -> BlogIndex.State { exchange(&state, with: BlogIndex.State()) }
 
     // MARK: - Loading
@@ -101,7 +101,7 @@ final class IndexBuild: @unchecked Sendable {
         state.store?.cache.isFrozen = isReopening
     }
 
-    private func endPolls() { if let now = index.clock.certainNow { state.endPolls(upTo: now) } }
+    private func endPolls() { if let now = index.clock.certainNow { state.notifier.endPolls(upTo: now) } }
 
     private static func milliseconds(since time: ContinuousClock.Instant) -> Int {
         Int((.now - time) / .milliseconds(1))
@@ -110,7 +110,7 @@ final class IndexBuild: @unchecked Sendable {
     /// - Returns: the number of tuples that were read.
     private func load(_ tuples: StateMachine) throws(Failure) -> Int {
         let (store, onlyResident) = (state.store, state.isReopening)
-        var loader = IndexLoader(takeState())
+        var loader = IndexLoader(state)
         var (count, reported) = (0, ContinuousClock.now)
         for (space, fields) in BlogIndex.spaces where !isCancelled.load(ordering: .relaxed) {
             try tuples.forEachTuple(in: space, fields: fields, as: IndexKeeper.reader, onlyResident: onlyResident) {

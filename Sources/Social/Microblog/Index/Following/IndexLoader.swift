@@ -10,7 +10,7 @@ struct IndexLoader {
     /// The most topics and details whose numbers are remembered. Further ones take the slower way.
     private static let remembered = 50_000
 
-    private var state: BlogIndex.State
+    private let state: BlogIndex.State
     private var follows = GatheredFollows()
     private var gathered = GatheredMarks()
     /// The numbers of people and topics in the index.
@@ -25,7 +25,7 @@ struct IndexLoader {
 
     init(_ state: BlogIndex.State) {
         self.state = state
-        self.state.gatherFanOut()
+        state.fanOut.gather()
     }
 
     // MARK: - Any tuple
@@ -41,12 +41,12 @@ struct IndexLoader {
         guard !isAdded, let tuple = fields.decoded else { return }
         let stored = StoredTuple(id: id, tuple: tuple)
         if [BlogSpaces.posts, BlogSpaces.limited].contains(space) {
-            if let post = Post(stored, in: space) { state.add(post) }
+            if let post = Post(stored, in: space) { state.postIndexer.add(post) }
             return
         }
         if [BlogSpaces.relations, BlogSpaces.own].contains(space) {
             // An event would first look for an earlier fact with this id, in all stored tables.
-            if let fact = state.usableFact(in: stored, of: space) { state.change(fact, id, isPresent: true) }
+            if let fact = state.factIndexer.usableFact(in: stored, of: space) { state.factIndexer.change(fact, id, isPresent: true) }
             return
         }
         let start = Position(index: 0, ordinal: 0)
@@ -54,9 +54,9 @@ struct IndexLoader {
     }
 
     mutating func finish() -> BlogIndex.State {
-        gathered.move(to: &state)
-        state.finishFanOut()
-        follows.move(to: &state)
+        gathered.move(to: state)
+        state.fanOut.finish()
+        follows.move(to: state)
         return state
     }
 
@@ -113,7 +113,7 @@ struct IndexLoader {
                 topicCount += 1
             }
         }
-        state.add(plainPost: id, by: person(author), at: number)
+        state.postIndexer.add(plainPost: id, by: person(author), at: number)
         return true
     }
 
@@ -167,7 +167,7 @@ struct IndexLoader {
         if let reader = notified, !isNotified(reader, of: id, by: person) { notified = nil }
         if let reader = notified, let former = change.former { gathered.withdraw(min(former, id), from: reader) }
         gathered.add(.init(id: id, post: post, by: person, notified: notified, isBoost: kind == .boost))
-        if gathered.isFull { gathered.move(to: &state) }
+        if gathered.isFull { gathered.move(to: state) }
         return true
     }
 
@@ -205,7 +205,7 @@ struct IndexLoader {
         state.replies.set(post, isPresent: true)
         let reader = state.posts[parent]?.author ?? author
         if isNotified(reader, of: post, by: person) {
-            state.notify(reader, .init(id: NotificationID(post), kind: .mention, from: person, post: post, pollEnd: nil))
+            state.notifier.notify(reader, .init(id: NotificationID(post), kind: .mention, from: person, post: post, pollEnd: nil))
         }
         return true
     }
@@ -228,7 +228,7 @@ struct IndexLoader {
         // The caller passes other tuples to the general decoder.
         guard let entries = try? Value(from: &reader).entries else { return false }
         let (new, author) = (PostDetails(entries), state.people[person(name)].name)
-        state.change(.details(by: author, post: post, new), id, isPresent: true)
+        state.factIndexer.change(.details(by: author, post: post, new), id, isPresent: true)
         if detailNumbers.count < Self.remembered, details[encoded] == nil,
             let number = state.facts.number(ofDetailsIn: id)
         {
@@ -236,18 +236,6 @@ struct IndexLoader {
             detailNumbers.append(number)
         }
         return true
-    }
-}
-
-extension BlogIndex.State {
-    /// Adds a public post that has only text, and is on the list of its topic already.
-    ///
-    /// While the index is being built, no topic is private yet, and nobody waits for posts: the tuples that say so come later.
-    fileprivate mutating func add(plainPost id: TupleID, by person: PersonID, at topic: TopicID) {
-        list(post: id, by: person, isPresent: true)
-        publicPosts.set(id, isPresent: true)
-        localPosts.add(id)
-        posts[id] = PostTable.Place(author: person, topic: topic)
     }
 }
 

@@ -1,15 +1,11 @@
 import ByteCoding
 import TupleSpace
 
-extension BlogIndex.State {
-    mutating func list(direct post: TupleID, for names: [AccountName], isPresent: Bool) {
-        for name in Set(names) {
-            let person = number(of: name)
-            guard people[person].directs.set(post, isPresent: isPresent) else { continue }
-            facts.names.use(person, isPresent: isPresent)
-        }
-        knownConversations.forget(names)
-    }
+/// Groups a user's direct posts into conversations. A conversation is not stored: it is the posts of one thread among
+/// the same people, and its id is a hash of both. Each search has a limit for each sender, so that one sender cannot
+/// push the others out.
+struct Conversations {
+    let state: BlogIndex.State
 
     /// A conversation with the id of its last post.
     struct Talk {
@@ -28,12 +24,13 @@ extension BlogIndex.State {
 
     /// The maximum number of direct posts that are examined for the news that every page shows.
     private static let recentDirects = 500
+
     /// If those are all from the last month, one sender may have flooded the list. Then the news also has the last posts of other senders.
     private static let behindFlood = (posts: 20_000, perSender: 20, period: TimeSpan.days(30))
 
     /// - Parameter id: nil for all conversations.
     func countDirects(newerThan newest: TupleID, in id: UInt64?, for name: AccountName) -> Int {
-        guard let person = person(name) else { return 0 }
+        guard let person = state.person(name) else { return 0 }
         var count = 0
         var roots: [TupleID: TupleID] = [:]
         forEachDirect(of: person, between: (newest, nil), upTo: Self.recentDirects, &roots) { direct in
@@ -44,8 +41,8 @@ extension BlogIndex.State {
     }
 
     func unreadState(for name: AccountName) -> UnreadConversations {
-        guard let person = person(name), !person.directs.isEmpty else { return UnreadConversations() }
-        return knownConversations.state(for: name) {
+        guard let person = state.person(name), !person.directs.isEmpty else { return UnreadConversations() }
+        return state.knownConversations.state(for: name) {
             let marks = conversationMarks(of: person)
             var (news, seen, roots) = (UnreadConversations(), Set<UInt64>(), [TupleID: TupleID]())
             var (counts, rest) = ([PersonID: Int](), 2 * Self.recentDirects)
@@ -66,8 +63,8 @@ extension BlogIndex.State {
             }
             let last = forEachDirect(
                 of: person, between: (nil, nil), upTo: Self.recentDirects, &roots, from: admits, note)
-            guard let last, let newest = person.directs.newest.map({ clock.time(of: $0) }) else { return news }
-            let first = clock.firstID(at: newest - Self.behindFlood.period)
+            guard let last, let newest = person.directs.newest.map({ state.clock.time(of: $0) }) else { return news }
+            let first = state.clock.firstID(at: newest - Self.behindFlood.period)
             forEachDirect(of: person, between: (first, last), upTo: Self.behindFlood.posts, &roots, from: admits, note)
             return news
         }
@@ -92,16 +89,16 @@ extension BlogIndex.State {
         of person: BlogIndex.Person, between bounds: (above: TupleID?, below: TupleID?), upTo limit: Int,
         _ roots: inout [TupleID: TupleID], from admits: (PersonID) -> Bool = { _ in true }, _ visit: (Direct) -> Bool
     ) -> TupleID? {
-        let isListed = isListed(for: .member(person.name))
+        let isListed = state.listings.isListed(for: .member(person.name))
         var (rest, last) = (limit, TupleID?.none)
         person.directs.forEach(above: bounds.above, below: bounds.below, newestFirst: true) { post in
             guard rest > 0 else { return false }
             rest = rest - 1
             last = post
-            guard let sender = posts[post]?.author, admits(sender), isListed(post) else { return true }
-            let author = people[sender].name
-            let others = (limited[post]?.audience ?? []).union([author]).subtracting([person.name]).sorted()
-            let conversation = Self.number(ofThread: root(of: post, &roots), among: others)
+            guard let sender = state.posts[post]?.author, admits(sender), isListed(post) else { return true }
+            let author = state.people[sender].name
+            let others = (state.limited[post]?.audience ?? []).union([author]).subtracting([person.name]).sorted()
+            let conversation = Self.number(ofThread: state.threads.root(of: post, &roots), among: others)
             if visit(Direct(post: post, author: author, others: others, conversation: conversation)) { return true }
             last = nil
             return false
@@ -110,7 +107,7 @@ extension BlogIndex.State {
     }
 
     func conversationMark(_ id: UInt64, of name: AccountName) -> ConversationMark {
-        person(name).map(conversationMarks)?[id] ?? ConversationMark(of: id)
+        state.person(name).map(conversationMarks)?[id] ?? ConversationMark(of: id)
     }
 
     fileprivate func conversationMarks(of person: BlogIndex.Person) -> [UInt64: ConversationMark] {
@@ -122,27 +119,6 @@ extension BlogIndex.State {
             // Any program may have written these numbers, so their sum may overflow.
             first.readUpTo.rawValue &+ first.removedUpTo.rawValue < second.readUpTo.rawValue &+ second.removedUpTo.rawValue ? second : first
         }
-    }
-
-    /// The maximum number of replies to follow in the search for the root of one post.
-    static let longestWalk = 20_000
-
-    /// The post that began a thread, as far as it is known. In a very long thread it is a post on the way, which stays
-    /// the same for some thousand replies.
-    /// - Parameter roots: the roots of posts that were examined before.
-    func root(of post: TupleID, _ roots: inout [TupleID: TupleID]) -> TupleID {
-        var (path, current) = ([post], post)
-        while roots[current] == nil, path.count < Self.longestWalk, let parent = parent(of: current)?.post,
-            parent < current
-        {
-            current = parent
-            path.append(current)
-            // Stop at one post in a thousand, chosen by the milliseconds in its id.
-            if path.count > Self.longestWalk / 2, current.milliseconds % 1_000 == 0 { break }
-        }
-        let root = roots[current] ?? current
-        for post in path { roots[post] = root }
-        return root
     }
 
     /// The conversation's id, which is the same at every server.
@@ -160,7 +136,7 @@ extension BlogIndex {
     /// The number that are examined in one go. Other requests get their turn in between.
     private static let directsAtOnce = 500
 
-    private func forEachDirect(of name: AccountName, above: TupleID? = nil, _ visit: (State.Direct) -> Bool) {
+    private func forEachDirect(of name: AccountName, above: TupleID? = nil, _ visit: (Conversations.Direct) -> Bool) {
         var (last, roots) = (TupleID?.none, [TupleID: TupleID]())
         var counts: [PersonID: Int] = [:]
         func admits(_ sender: PersonID) -> Bool {
@@ -170,7 +146,7 @@ extension BlogIndex {
         while true {
             last = read { state in
                 state.person(name).flatMap {
-                    state.forEachDirect(
+                    state.conversations.forEachDirect(
                         of: $0, between: (above, last), upTo: Self.directsAtOnce, &roots, from: admits, visit)
                 }
             }
@@ -180,28 +156,28 @@ extension BlogIndex {
 
     /// A page of the user's conversations, those with the newest posts first.
     /// - Parameter id: if set, only this conversation.
-    func conversations(of name: AccountName, _ page: StatusPage, only id: UInt64? = nil) -> [State.Talk] {
-        let marks = read { state in state.person(name).map(state.conversationMarks) ?? [:] }
-        var (talks, seen): ([State.Talk], Set<UInt64>) = ([], [])
+    func conversations(of name: AccountName, _ page: StatusPage, only id: UInt64? = nil) -> [Conversations.Talk] {
+        let marks = read { state in state.person(name).map(state.conversations.conversationMarks) ?? [:] }
+        var (talks, seen): ([Conversations.Talk], Set<UInt64>) = ([], [])
         // Streams call this for every new direct post. The lower bound keeps that fast.
         forEachDirect(of: name, above: page.minID ?? page.sinceID) { direct in
             guard seen.insert(direct.conversation).inserted, id == nil || id == direct.conversation else { return true }
             let mark = marks[direct.conversation] ?? ConversationMark(of: direct.conversation)
             guard direct.post > mark.removedUpTo, page.contains(direct.post) else { return true }
-            talks.append(State.Talk(direct, mark, of: name))
+            talks.append(Conversations.Talk(direct, mark, of: name))
             return page.minID != nil || talks.count < page.limit
         }
         return Array(page.minID == nil ? talks.prefix(page.limit) : talks.suffix(page.limit))
     }
 
     /// A conversation with all its posts, newest first. It may be one that the user has removed from the list.
-    func conversation(_ id: UInt64, of name: AccountName) -> (talk: State.Talk, posts: [TupleID])? {
-        let mark = read { $0.conversationMark(id, of: name) }
-        var (talk, posts): (State.Talk?, [TupleID]) = (nil, [])
+    func conversation(_ id: UInt64, of name: AccountName) -> (talk: Conversations.Talk, posts: [TupleID])? {
+        let mark = read { $0.conversations.conversationMark(id, of: name) }
+        var (talk, posts): (Conversations.Talk?, [TupleID]) = (nil, [])
         forEachDirect(of: name) { direct in
             guard direct.conversation == id else { return true }
             posts.append(direct.post)
-            talk = talk ?? State.Talk(direct, mark, of: name)
+            talk = talk ?? Conversations.Talk(direct, mark, of: name)
             return true
         }
         return talk.map { ($0, posts) }

@@ -1,15 +1,18 @@
 import TupleSpace
 
-/// Hashtags as apps and other instances know them: what an author wrote or chose. The topic that a reply inherits is none.
-extension BlogIndex.State {
+/// Hashtags as apps and other instances know them: the words that an author wrote or chose. The topic that a reply
+/// inherits is no hashtag.
+struct Hashtags {
+    let state: BlogIndex.State
+
     /// The keys that a search for a hashtag finds: the word with and without accents. Topics with limited access stand alone.
     func spellings(of key: String) -> [String] {
-        guard topicRights[key] == nil else { return [key] }
+        guard state.topicRights[key] == nil else { return [key] }
         let bare = Spelling.withoutAccents(key)
-        let accented = [topics, members.topics, federation.timeline.hashtags, hashtagsOutsideTimelines].flatMap {
+        let accented = [state.topics, state.members.topics, state.federation.timeline.hashtags, state.hashtagsOutsideTimelines].flatMap {
             $0.accentedKeys(of: bare)
         }
-        return Set([key, bare] + accented).filter { topicRights[$0] == nil }
+        return Set([key, bare] + accented).filter { state.topicRights[$0] == nil }
     }
 
     /// Whether a reply with this topic has it from its parent. If the parent is gone, that is assumed.
@@ -17,28 +20,28 @@ extension BlogIndex.State {
 
     /// Whether a local post is listed under a topic for no other reason than that its parent is.
     func onlyInherits(_ key: String, _ id: TupleID) -> Bool {
-        guard let parent = parent(of: id), federation.posts[id] == nil, topicKey(of: id) == key,
+        guard let parent = state.parent(of: id), state.federation.posts[id] == nil, topicKey(of: id) == key,
             inherits(key, from: parent.post)
         else { return false }
-        let written = topics.keys(ofWordsIn: id) + members.topics.keys(ofWordsIn: id).dropFirst()
+        let written = state.topics.keys(ofWordsIn: id) + state.members.topics.keys(ofWordsIn: id).dropFirst()
         return !written.contains(key)
     }
 
     /// Whether a post has a hashtag, whoever may read it.
     func hasHashtag(_ id: TupleID, _ key: String) -> Bool {
-        hasTopic(id, key) && !onlyInherits(key, id) || federation.timeline.hashtags.contains(id, under: key)
-            || hashtagsOutsideTimelines.contains(id, under: key)
+        state.topicLists.hasTopic(id, key) && !onlyInherits(key, id) || state.federation.timeline.hashtags.contains(id, under: key)
+            || state.hashtagsOutsideTimelines.contains(id, under: key)
     }
 
     /// The listed of a listed post's hashtags for `topic(numbered:)`.
-    func listedHashtags(of id: TupleID, at header: PostTable.Place) -> [ListedTopic] {
-        let listed = listedTopics(of: id, at: header)
-        guard let own = listed.first, onlyInherits(topic(own).key, id) else { return listed }
+    func listedHashtags(of id: TupleID, at header: PostHeader) -> [ListedTopic] {
+        let listed = state.topicLists.listedTopics(of: id, at: header)
+        guard let own = listed.first, onlyInherits(state.topicLists.topic(own).key, id) else { return listed }
         return Array(listed.dropFirst())
     }
 
     private func topicKey(of id: TupleID) -> String? {
-        limited[id]?.topic ?? posts[id].map { topics.key(of: $0.topic) }
+        state.limited[id]?.topic ?? state.posts[id].map { state.topics.key(of: $0.topic) }
     }
 
     /// The number of posts of each list that count for a hashtag's history.
@@ -46,14 +49,14 @@ extension BlogIndex.State {
 
     func history(of key: String, for reader: Reader?, now: WallTime) -> [(uses: Int, people: Int)] {
         var days = Array(repeating: (uses: 0, people: Set<PersonID>()), count: 7)
-        let (today, readerContext) = (now.dayNumber, readerContext(of: reader))
-        let start = clock.firstID(at: WallTime(dayNumber: today) - .days(6))
-        let remote = reader == nil ? nil : remotePosts(under: key)
-        for list in localLists(under: key, for: reader.name) + [remote].compactMap({ $0 }) {
+        let (today, access) = (now.dayNumber, state.access(for: reader))
+        let start = state.clock.firstID(at: WallTime(dayNumber: today) - .days(6))
+        let remote = reader == nil ? nil : state.topicLists.remotePosts(under: key)
+        for list in state.topicLists.localLists(under: key, for: reader.name) + [remote].compactMap({ $0 }) {
             var rest = Self.countedUses
             list.forEach(above: start, newestFirst: true) { id in
-                let age = Int(today - min(today, clock.time(of: id).dayNumber))
-                if age < days.count, canRead(id, readerContext), !onlyInherits(key, id), let post = posts[id] {
+                let age = Int(today - min(today, state.clock.time(of: id).dayNumber))
+                if age < days.count, access.allows(id), !onlyInherits(key, id), let post = state.posts[id] {
                     days[age].uses += 1
                     days[age].people.insert(post.author)
                 }

@@ -1,5 +1,6 @@
-import RichText
 import Federation
+import RichText
+import TupleSpace
 
 /// The people, hashtags and pages to which a post refers.
 struct PostReferences {
@@ -17,7 +18,10 @@ struct PostReferences {
     }
 }
 
-extension BlogIndex.State {
+/// Finds the people, hashtags and links to which a post refers.
+struct Mentions {
+    let state: BlogIndex.State
+
     /// Remote posts have their references as data, and local ones in their message.
     func references(in message: String, _ details: PostDetails?) -> PostReferences {
         var references = PostReferences()
@@ -44,27 +48,27 @@ extension BlogIndex.State {
     /// The accounts that a post mentions. A local post that is not public mentions its whole audience, so it shows all who may read it by name.
     ///
     /// A handle may have passed to another account since the post was written. Then only the account in the audience counts.
-    func mentionedAccounts(in post: Post, _ details: PostDetails) -> [Account] {
+    func accounts(in post: Post, _ details: PostDetails) -> [Account] {
         if let mentions = post.limited?.details.remote?.tags.mentions {
             return mentions.compactMap { mention in
-                guard mention.name.contains("@") else { return accounts[AccountName(mention.name).key] }
-                return federation.person(id: mention.id).flatMap { federation.account(of: AccountName($0.name)) }
+                guard mention.name.contains("@") else { return state.accounts[AccountName(mention.name).key] }
+                return state.federation.person(id: mention.id).flatMap { state.federation.account(of: AccountName($0.name)) }
             }
         }
         let isClosed = post.visibility.isClosed && post.limited?.remote == nil && !post.isBackfilled
         let hasNames = post.message.utf8.contains(UInt8(ascii: "@"))
         guard hasNames || isClosed else { return [] }
         let audience =
-            isClosed ? post.limited?.audience.compactMap { accounts[$0.key] ?? federation.account(named: $0) } : nil
+            isClosed ? post.limited?.audience.compactMap { state.accounts[$0.key] ?? state.federation.account(named: $0) } : nil
         var (keys, found) = (Set<String>(), [Account]())
         func add(_ account: Account?) {
             if let account, keys.insert(account.name.key).inserted { found.append(account) }
         }
         for part in hasNames ? details.parts(of: post.message) : [] {
             switch part {
-            case .mention(let name): add(account(AccountName(name)))
+            case .mention(let name): add(state.account(AccountName(name)))
             case .handle(let name, let host):
-                let account = federation.account(handle: AccountName("\(name)@\(host)"))
+                let account = state.federation.account(handle: AccountName("\(name)@\(host)"))
                 if audience?.contains(where: { $0.name == account?.name }) ?? true { add(account) }
             case .text, .hashtag, .link: continue
             }
@@ -72,4 +76,7 @@ extension BlogIndex.State {
         for account in audience ?? [] where account.name != post.user { add(account) }
         return found
     }
+
+    /// The users whom a post notified by naming them.
+    func notifiedUsers(of id: TupleID) -> [AccountName] { state.marks.all(.mention, on: id).map { state.people[$0.person].name } }
 }

@@ -2,28 +2,26 @@ import Base64Coding
 import Sodium
 import TupleSpace
 
-/// Decides who may see which image. An image that everybody may see has a plain address. Any other address ends with a signature, which the server
-/// gives only to readers of a post that shows the image. The image's id alone is no secret: it contains the time of the upload, and is easy to guess.
-extension BlogIndex.State {
-    /// Notes that a user claims to show an image in a post, or no longer does.
-    mutating func picture(_ image: TupleID, in post: TupleID, by name: AccountName, isPresent: Bool) {
-        picturedPosts.set(image, in: post, by: name, isPresent: isPresent)
-    }
+/// Decides who may see which image. An image that everybody may see has a plain address. Any other address ends with a
+/// signature, which the server gives only to readers of a post that shows the image. The image's id alone is no secret:
+/// it contains the time of the upload, and is easy to guess.
+struct PictureAccess {
+    let state: BlogIndex.State
 
     /// Whether a reader may see an image without a signature: it is on the owner's profile, or in a post by the owner that the reader may see.
     /// - Parameter reader: nil for a visitor who is not signed in.
     func isShown(picture image: TupleID, of owner: AccountName, to reader: Reader?) -> Bool {
         if owner == PictureRecord.emojiOwner || isOnProfile(picture: image, of: owner) { return true }
-        let readerContext = readerContext(of: reader)
+        let access = state.access(for: reader)
         // Readers of further posts get a signature.
-        return picturedPosts.hasPost(showing: image, by: owner, amongOldest: StatusPage.lookedAt) {
-            author(ofPost: $0) == owner && canRead($0, readerContext)
+        return state.picturedPosts.hasPost(showing: image, by: owner, amongOldest: StatusPage.lookedAt) {
+            state.author(ofPost: $0) == owner && access.allows($0)
         }
     }
 
     /// Whether visitors may see an image. A closed site hides its members' profile pictures, too.
     func isPublic(picture image: TupleID, of owner: AccountName) -> Bool {
-        members.access == .closed ? owner == PictureRecord.emojiOwner : isShown(picture: image, of: owner, to: nil)
+        state.members.access == .closed ? owner == PictureRecord.emojiOwner : isShown(picture: image, of: owner, to: nil)
     }
 
     /// The readers whose signatures for an image are valid now.
@@ -32,20 +30,20 @@ extension BlogIndex.State {
     }
 
     func isOnProfile(picture image: TupleID, of owner: AccountName) -> Bool {
-        guard let account = accounts[owner.key], account.name == owner else { return false }
+        guard let account = state.accounts[owner.key], account.name == owner else { return false }
         return [account.shownProfile.avatar, account.shownProfile.header].contains(image)
     }
 
     /// Whether any post by the owner shows the image, whoever may read that post.
     func isPosted(picture image: TupleID, of owner: AccountName) -> Bool {
-        picturedPosts.hasPost(showing: image, by: owner) { author(ofPost: $0) == owner }
+        state.picturedPosts.hasPost(showing: image, by: owner) { state.author(ofPost: $0) == owner }
     }
 
     /// Some of the user's posts that show pictures.
     func picturedPosts(by name: AccountName, limit: Int) -> Set<TupleID> {
         var posts: Set<TupleID> = []
-        picturedPosts.forEach(showing: TupleID.zero...TupleID.max, by: name) { post in
-            if author(ofPost: post) == name { posts.insert(post) }
+        state.picturedPosts.forEach(showing: TupleID.zero...TupleID.max, by: name) { post in
+            if state.author(ofPost: post) == name { posts.insert(post) }
             return posts.count < limit
         }
         return posts
@@ -54,13 +52,13 @@ extension BlogIndex.State {
     /// The owner's pictures that no profile, post or scheduled post shows.
     func loosePictures(of owner: AccountName) -> [TupleID] {
         var pictures: [TupleID] = []
-        media.pictures(of: owner).forEach(newestFirst: false) { picture in
+        state.media.pictures(of: owner).forEach(newestFirst: false) { picture in
             pictures.append(picture)
             return true
         }
         return pictures.filter { picture in
             !isPosted(picture: picture, of: owner) && !isShown(picture: picture, of: owner, to: nil)
-                && !isScheduled(picture: picture, by: owner)
+                && !state.ownRecords.isScheduled(picture: picture, by: owner)
         }
     }
 
@@ -71,14 +69,14 @@ extension BlogIndex.State {
         let id = image.id
         let isForAll = isPublic(picture: id, of: owner)
         return shown(
-            image, record ?? media.records[id], of: owner,
+            image, record ?? state.media.records[id], of: owner,
             signedFor: isForAll ? nil : reader == owner ? .owner : .readers)
     }
 
     /// An image of a reported post with its address, for a moderator. It works as long as the report is open, even if the post is deleted.
     func shown(_ image: AttachedPicture, inReportedPostOf owner: AccountName) -> ShownPicture {
         // A picture that was not kept can be seen until its post is deleted.
-        guard let record = media.reported[image.id]?.values.first else {
+        guard let record = state.media.reported[image.id]?.values.first else {
             return shown(image, of: owner, for: nil)
         }
         return shown(image, record, of: owner, signedFor: .moderators)
@@ -90,7 +88,7 @@ extension BlogIndex.State {
     ) -> ShownPicture {
         let id = image.id
         var signature = ""
-        if let secret = settings.currentSecret, let readers {
+        if let secret = state.settings.currentSecret, let readers {
             signature = "?key=\(Self.key(ofPicture: id, of: owner, for: readers, secret))"
         }
         var shown = ShownPicture(image: image, address: "/media/\(id)\(signature)")
@@ -121,7 +119,7 @@ extension BlogIndex.State {
 
     /// The image of a reported post, if the signature was made for moderators.
     func reportedPicture(_ image: TupleID, key: String) -> PictureRecord? {
-        guard let record = media.reported[image]?.values.first, let secret = settings.currentSecret else { return nil }
+        guard let record = state.media.reported[image]?.values.first, let secret = state.settings.currentSecret else { return nil }
         let right = Self.key(ofPicture: image, of: record.owner, for: .moderators, secret)
         return ConstantTime.areEqual(key.utf8, right.utf8) ? record : nil
     }

@@ -1,16 +1,18 @@
-import Sodium
 import Federation
+import Sodium
 import TupleSpace
 
-/// Decides who may reply to a post.
-extension BlogIndex.State {
+/// Decides who may reply to a post. Programs can write any reply, so the rules are checked again whenever one is read.
+struct ReplyRules {
+    let state: BlogIndex.State
+
     enum Permission {
         case given, needsApproval, refused
     }
 
     func permission(by rule: InteractionRule, of author: AccountName, for name: AccountName) -> Permission {
         func isIn(_ group: QuotePolicy) -> Bool {
-            group == .everybody || group == .followers && followers[author]?[name] != nil
+            group == .everybody || group == .followers && state.followers[author]?[name] != nil
         }
         return name == author || isIn(rule.automatic)
             ? .given : author.isRemote && isIn(rule.manual) ? .needsApproval : .refused
@@ -18,49 +20,40 @@ extension BlogIndex.State {
 
     /// The people whom a post mentions or replies to may always reply.
     func permission(toReplyTo post: TupleID, for name: AccountName) -> Permission {
-        guard let rule = details(of: post)?.replyRule, let author = author(ofPost: post) else { return .given }
-        let remote = (federation.mentions[post] ?? []).compactMap { federation.account(handle: $0)?.name }
+        guard let rule = state.details(of: post)?.replyRule, let author = state.author(ofPost: post) else { return .given }
+        let remote = (state.federation.mentions[post] ?? []).compactMap { state.federation.account(handle: $0)?.name }
         let isNamed =
-            (mentions(of: post) + remote).contains(name) || limited.audiences[post]?.contains(name) == true
-            || parent(of: post)?.author == name
+            (state.mentions.notifiedUsers(of: post) + remote).contains(name) || state.limited.audiences[post]?.contains(name) == true
+            || state.parent(of: post)?.author == name
         return isNamed ? .given : permission(by: rule, of: author, for: name)
     }
 
     /// Whether a stored reply may appear below its parent. Programs can write any reply, so the rule is checked again. A private message is always
     /// allowed, and the followers of a remote author are known only if they are local.
     func permission(ofReply reply: TupleID, to post: TupleID) -> Permission {
-        guard let rule = details(of: post)?.replyRule, let name = author(ofPost: reply),
-            let author = author(ofPost: post),
-            limited.visibility(of: reply) != .direct
+        guard let rule = state.details(of: post)?.replyRule, let name = state.author(ofPost: reply),
+            let author = state.author(ofPost: post),
+            state.limited.visibility(of: reply) != .direct
         else { return .given }
         if name.isRemote, !author.isRemote || rule != InteractionRule(automatic: .nobody) { return .given }
         if let approval = approval(of: .reply, reply, by: author) { return approval.isEmpty ? .refused : .given }
-        if let given = details(of: reply)?.replySeal, given == seal(ofReplyTo: post, by: name) { return .given }
+        if let given = state.details(of: reply)?.replySeal, given == seal(ofReplyTo: post, by: name) { return .given }
         return permission(toReplyTo: post, for: name)
     }
 
     /// See `Approval.id`; nil if the author has not responded.
     func approval(of interaction: Interaction, _ post: TupleID, by author: AccountName) -> String? {
-        key(of: interaction, post, by: author).flatMap { federation.approvals[$0] }
+        key(of: interaction, post, by: author).flatMap { state.federation.approvals[$0] }
     }
 
     /// Nil unless the post quotes or replies to this author.
     func key(of interaction: Interaction, _ post: TupleID, by author: AccountName) -> Approval.Key? {
-        guard let target = interaction == .quote ? quoted(by: post) : parent(of: post)?.post,
-            self.author(ofPost: target) == author
+        guard let target = interaction == .quote ? state.quoted(by: post) : state.parent(of: post)?.post,
+            state.author(ofPost: target) == author
         else { return nil }
         return .init(interaction: interaction, post: post, target: target, author: author)
     }
 
     /// See `PostDetails.replySeal`.
-    func seal(ofReplyTo post: TupleID, by name: AccountName) -> UInt64? { seal("reply \(post) \(name)") }
-
-    /// A number that only servers can compute.
-    func seal(_ text: String) -> UInt64? {
-        settings.secret.map {
-            SHA256.authenticationCode(of: Array(text.utf8), key: $0).prefix(7).reduce(UInt64(0)) {
-                $0 << 8 | UInt64($1)
-            }
-        }
-    }
+    func seal(ofReplyTo post: TupleID, by name: AccountName) -> UInt64? { state.seal("reply \(post) \(name)") }
 }

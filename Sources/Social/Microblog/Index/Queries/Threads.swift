@@ -1,3 +1,4 @@
+import ByteCoding
 import TupleSpace
 
 extension BlogIndex {
@@ -12,8 +13,13 @@ extension BlogIndex {
     }
 }
 
-/// Threads: posts and their replies.
-extension BlogIndex.State {
+/// Walks from posts to their parents and replies.
+///
+/// A reply names its parent in a tuple that any program can write, so the claims may form cycles or very long chains.
+/// Each walk therefore has a limit, and follows a claim only if the parent is older than the reply.
+struct Threads {
+    let state: BlogIndex.State
+
     static let threadLimit = 1_000
 
     /// The posts above a post in its thread, oldest first, and all posts below it. The author's own continuation comes first. After it, each
@@ -21,13 +27,13 @@ extension BlogIndex.State {
     func context(
         of post: TupleID, upTo limit: Int = threadLimit
     ) -> (ancestors: [TupleID], descendants: [TupleID]) {
-        var replies = Dictionary(grouping: descendants(of: post, upTo: limit).sorted(by: >)) { parent(of: $0)?.post }
+        var replies = Dictionary(grouping: descendants(of: post, upTo: limit).sorted(by: >)) { state.parent(of: $0)?.post }
         var waiting = (replies[post] ?? []).map { (id: $0, continues: !isReplyToOther($0)) }
         var (own, others) = ([TupleID](), [TupleID]())
         while let (id, continues) = waiting.popLast() {
             if continues { own.append(id) } else { others.append(id) }
             waiting += (replies.removeValue(forKey: id) ?? []).map {
-                ($0, continues && author(ofPost: $0) == author(ofPost: id))
+                ($0, continues && state.author(ofPost: $0) == state.author(ofPost: id))
             }
         }
         return (ancestors(of: post, upTo: limit), own + others)
@@ -39,12 +45,12 @@ extension BlogIndex.State {
     /// The post that a reply answers, and its author. Somebody who continues their own reply still answers the same person, so this passes
     /// through the author's own replies. In a thread of one's own, it is a post of the author. Nil if the post is no reply.
     func addressee(of reply: TupleID) -> (post: TupleID, author: AccountName)? {
-        guard let nearest = parent(of: reply) else { return nil }
-        let author = author(ofPost: reply)
+        guard let nearest = state.parent(of: reply) else { return nil }
+        let author = state.author(ofPost: reply)
         var found = nearest
         for _ in 0..<Self.longestContinuation {
             guard found.author == author else { return found }
-            guard let next = parent(of: found.post), next.post < found.post else { break }
+            guard let next = state.parent(of: found.post), next.post < found.post else { break }
             found = next
         }
         return nearest
@@ -52,7 +58,7 @@ extension BlogIndex.State {
 
     /// Whether a post is half a conversation: a reply to somebody else, or to a remote post that is not stored.
     func isReplyToOther(_ id: TupleID) -> Bool {
-        addressee(of: id).map { $0.author != author(ofPost: id) } ?? lacksParent(id)
+        addressee(of: id).map { $0.author != state.author(ofPost: id) } ?? lacksParent(id)
     }
 
     /// The posts above a post in its thread, oldest first. If there are more than `limit`, these are the nearest ones.
@@ -60,7 +66,7 @@ extension BlogIndex.State {
         var ancestors: [TupleID] = []
         var place = post
         // False claims could make a cycle of replies. The check that each parent is older prevents that.
-        while let parent = parent(of: place)?.post, parent < place, ancestors.count < limit {
+        while let parent = state.parent(of: place)?.post, parent < place, ancestors.count < limit {
             ancestors.append(parent)
             place = parent
         }
@@ -68,14 +74,14 @@ extension BlogIndex.State {
     }
 
     /// Whether a post replies to a remote post that has not been stored since.
-    func lacksParent(_ post: TupleID) -> Bool { federation.posts.isAnswer(post) && parent(of: post) == nil }
+    func lacksParent(_ post: TupleID) -> Bool { state.federation.posts.isAnswer(post) && state.parent(of: post) == nil }
 
     /// The replies to a remote post that is not stored, or no longer.
     /// - Returns: the lowest ids first.
-    func answersWithoutParent(to uri: String) -> [(id: TupleID, author: AccountName)] {
-        federation.posts.answers(to: uri).compactMap { answer in
-            if let parent = parent(of: answer), posts[parent.post] != nil { return nil }
-            return author(ofPost: answer).map { (answer, $0) }
+    func repliesWithoutParent(to uri: String) -> [(id: TupleID, author: AccountName)] {
+        state.federation.posts.answers(to: uri).compactMap { answer in
+            if let parent = state.parent(of: answer), state.posts[parent.post] != nil { return nil }
+            return state.author(ofPost: answer).map { (answer, $0) }
         }
     }
 
@@ -85,9 +91,9 @@ extension BlogIndex.State {
         var waiting = [post]
         while let next = waiting.popLast(), descendants.count < limit {
             // If there are too many replies, the newest are shown, so that people see the reply that they just wrote.
-            marks.forEachAnswer(to: next, newestFirst: true) { reply in
+            state.marks.forEachAnswer(to: next, newestFirst: true) { reply in
                 guard descendants.count < limit else { return false }
-                guard isAnswer(reply, to: next) else { return true }
+                guard isReply(reply, to: next) else { return true }
                 descendants.append(reply)
                 waiting.append(reply)
                 return true
@@ -96,8 +102,8 @@ extension BlogIndex.State {
         return descendants
     }
 
-    private func isAnswer(_ reply: TupleID, to post: TupleID) -> Bool {
-        reply > post && parent(of: reply)?.post == post && !isUnwelcome(reply, below: post)
+    private func isReply(_ reply: TupleID, to post: TupleID) -> Bool {
+        reply > post && state.parent(of: reply)?.post == post && !isUnwelcome(reply, below: post)
     }
 
     // MARK: - Pages
@@ -110,25 +116,25 @@ extension BlogIndex.State {
     /// - Parameters:
     ///   - last: returns the replies before this one; nil: the newest.
     ///   - limit: the page is full with this many posts, or a few more.
-    func answers(to post: TupleID, before last: TupleID?, upTo limit: Int, for reader: Reader?)
+    func replies(to post: TupleID, before last: TupleID?, upTo limit: Int, for reader: Reader?)
         -> BlogIndex.AnswerPage
     {
-        let (isListed, canRead) = (isListed(for: reader), canRead(reader))
+        let (isListed, access) = (state.listings.isListed(for: reader), state.access(for: reader))
         // A thread that does not branch fills the page.
-        let room = max(Self.shownBelow, limit / max(1, marks.count(.answer, on: post)))
+        let room = max(Self.shownBelow, limit / max(1, state.marks.count(.answer, on: post)))
         var page = BlogIndex.AnswerPage()
         var last = last
         var rest = StatusPage.lookedAt
-        marks.forEachAnswer(to: post, below: last, newestFirst: true) { answer in
+        state.marks.forEachAnswer(to: post, below: last, newestFirst: true) { answer in
             guard page.ids.count < limit, rest > 0 else {
                 // The next page can begin anywhere between two replies. The id of a hidden one would tell when it was
                 // written.
-                page.earlier = last.map { canRead($0) ? $0 : answer.midpoint(to: $0) }
+                page.earlier = last.map { access.allows($0) ? $0 : answer.midpoint(to: $0) }
                 return false
             }
             last = answer
             rest = rest - 1
-            guard isAnswer(answer, to: post) else { return true }
+            guard isReply(answer, to: post) else { return true }
             // If the reader may not see the reply, its own page is not available, so this page has everything below it.
             let branch = branch(from: answer, upTo: isListed(answer) ? room : limit, lookingAt: &rest, isListed)
             page.ids += branch.ids.filter(isListed)
@@ -150,8 +156,8 @@ extension BlogIndex.State {
         var place = 0
         while place < ids.count {
             let rest = room + 1 - ids.count
-            let answers = listedAnswers(to: ids[place], upTo: rest + 1, lookingAt: &maximum, isListed)
-            if answers.count > rest || maximum == 0 && marks.count(.answer, on: ids[place]) > answers.count {
+            let answers = listedReplies(to: ids[place], upTo: rest + 1, lookingAt: &maximum, isListed)
+            if answers.count > rest || maximum == 0 && state.marks.count(.answer, on: ids[place]) > answers.count {
                 cut.append(ids[place])
             }
             ids += answers.prefix(rest)
@@ -161,15 +167,15 @@ extension BlogIndex.State {
     }
 
     /// The newest replies to a post that are listed. In place of any other reply come those below it.
-    private func listedAnswers(
+    private func listedReplies(
         to post: TupleID, upTo limit: Int, lookingAt rest: inout Int, _ isListed: (TupleID) -> Bool
     ) -> [TupleID] {
         var (listed, waiting) = ([TupleID](), [post])
         while rest > 0, listed.count < limit, let next = waiting.popLast() {
-            marks.forEachAnswer(to: next, newestFirst: true) { reply in
+            state.marks.forEachAnswer(to: next, newestFirst: true) { reply in
                 guard listed.count < limit, rest > 0 else { return false }
                 rest -= 1
-                guard isAnswer(reply, to: next) else { return true }
+                guard isReply(reply, to: next) else { return true }
                 if isListed(reply) { listed.append(reply) } else { waiting.append(reply) }
                 return true
             }
@@ -180,21 +186,21 @@ extension BlogIndex.State {
     // MARK: - News
 
     /// The most new replies of a thread that are counted and shown.
-    private static let newAnswers = 100
+    private static let newReplies = 100
 
     /// The newest replies anywhere below a post that others wrote after `last`, as far as the reader wants to see them.
-    func newAnswers(below post: TupleID, after last: TupleID, for reader: Reader?) -> [TupleID] {
-        let isListed = isListed(for: reader)
+    func newReplies(below post: TupleID, after last: TupleID, for reader: Reader?) -> [TupleID] {
+        let isListed = state.listings.isListed(for: reader)
         // Look at the newest replies of all threads, because a long thread has more posts than were written since its
         // page was made.
         var found = [TupleID]()
         var known = [post: true]
         var rest = StatusPage.lookedAt
         var steps = Self.longestWalk
-        allReplies.forEach(above: max(post, last), newestFirst: true) { answer in
-            guard found.count < Self.newAnswers, rest > 0 else { return false }
+        state.allReplies.forEach(above: max(post, last), newestFirst: true) { answer in
+            guard found.count < Self.newReplies, rest > 0 else { return false }
             rest -= 1
-            if isBelow(post, answer, &known, &steps), isListed(answer), author(ofPost: answer) != reader.name {
+            if isBelow(post, answer, &known, &steps), isListed(answer), state.author(ofPost: answer) != reader.name {
                 found.append(answer)
             }
             return true
@@ -203,11 +209,11 @@ extension BlogIndex.State {
     }
 
     /// The newest reply in any thread that the reader may know of.
-    func newestAnswer(for reader: Reader?) -> TupleID? {
-        let canRead = canRead(reader)
+    func newestReply(for reader: Reader?) -> TupleID? {
+        let access = state.access(for: reader)
         var (newest, rest) = (TupleID?.none, StatusPage.lookedAt)
-        allReplies.forEach(newestFirst: true) { answer in
-            if canRead(answer) { newest = answer }
+        state.allReplies.forEach(newestFirst: true) { answer in
+            if access.allows(answer) { newest = answer }
             rest -= 1
             return newest == nil && rest > 0
         }
@@ -216,11 +222,11 @@ extension BlogIndex.State {
 
     /// Adds the replies that were written after `last` to a page, wherever they are in the thread, each with its
     /// parent.
-    func addNewAnswers(
+    func addNewReplies(
         to page: inout BlogIndex.AnswerPage, below post: TupleID, after last: TupleID, for reader: Reader?
     ) {
-        let (new, isListed) = (newAnswers(below: post, after: last, for: reader), isListed(for: reader))
-        let answered = new.compactMap { parent(of: $0)?.post }.filter { $0 > post && isListed($0) }
+        let (new, isListed) = (newReplies(below: post, after: last, for: reader), state.listings.isListed(for: reader))
+        let answered = new.compactMap { state.parent(of: $0)?.post }.filter { $0 > post && isListed($0) }
         page.cut.formUnion(Set(answered).subtracting(page.ids))
         page.ids = Set(page.ids + new + answered).sorted()
     }
@@ -234,7 +240,7 @@ extension BlogIndex.State {
         _ post: TupleID, _ answer: TupleID, _ known: inout [TupleID: Bool], _ steps: inout Int
     ) -> Bool {
         var (path, place) = ([TupleID](), answer)
-        while known[place] == nil, place > post, steps > 0, let parent = parent(of: place)?.post, parent < place,
+        while known[place] == nil, place > post, steps > 0, let parent = state.parent(of: place)?.post, parent < place,
             !isUnwelcome(place, below: parent)
         {
             path.append(place)
@@ -244,5 +250,85 @@ extension BlogIndex.State {
         let isBelow = known[place] ?? false
         for post in path { known[post] = isBelow }
         return isBelow
+    }
+
+    /// The maximum number of replies to follow in the search for the root of one post.
+    static let longestWalk = 20_000
+
+    /// The post that began a thread, as far as it is known. In a very long thread it is a post on the way, which stays
+    /// the same for some thousand replies.
+    /// - Parameter roots: the roots of posts that were examined before.
+    func root(of post: TupleID, _ roots: inout [TupleID: TupleID]) -> TupleID {
+        var (path, current) = ([post], post)
+        while roots[current] == nil, path.count < Self.longestWalk, let parent = state.parent(of: current)?.post,
+            parent < current
+        {
+            current = parent
+            path.append(current)
+            // Stop at one post in a thousand, chosen by the milliseconds in its id.
+            if path.count > Self.longestWalk / 2, current.milliseconds % 1_000 == 0 { break }
+        }
+        let root = roots[current] ?? current
+        for post in path { roots[post] = root }
+        return root
+    }
+
+    /// The first post of a thread, as far as it is known. It may be deleted.
+    func beginning(ofThreadWith post: TupleID) -> TupleID {
+        var header = post
+        for _ in 0..<Self.threadLimit {
+            // False claims could make a cycle of replies. The check that each parent is older prevents that.
+            guard let parent = state.parent(of: header)?.post, parent < header else { break }
+            header = parent
+        }
+        return header
+    }
+
+    /// Whether the author of a post blocks the author of a reply, or does not allow it. Then nobody sees the reply below that post.
+    func isUnwelcome(_ reply: TupleID, below post: TupleID) -> Bool {
+        if state.replyRules.permission(ofReply: reply, to: post) != .given { return true }
+        guard let place = state.posts[post]?.author,
+            !state.people[place].blocked.isEmpty || !state.people[place].blockedHosts.isEmpty,
+            let name = state.author(ofPost: reply)
+        else { return false }
+        return state.people[place].blocked[name] != nil || state.people[place].blockedHosts.contain(name, state.federation)
+    }
+
+    /// The maximum number of remote ancestors that are searched for a local post.
+    private static let longestRemoteWalk = 50
+
+    /// Whether a remote post is below a local one. Visitors who are not signed in see no other remote posts: this site
+    /// does not publish what remote users say to each other.
+    func isInLocalThread(_ post: TupleID) -> Bool {
+        var place = post
+        for _ in 0..<Self.longestRemoteWalk {
+            guard let parent = state.parent(of: place), !isUnwelcome(place, below: parent.post) else { return false }
+            if !parent.author.isRemote { return true }
+            guard parent.post < place else { return false }
+            place = parent.post
+        }
+        return false
+    }
+
+    /// The maximum number of replies that are checked in order to count them.
+    private static let countedReplies = 10_000
+
+    /// The number of replies that everybody may read. For a signed-in reader, members-only replies count, too.
+    func replyCount(of post: TupleID, for reader: AccountName?) -> Int {
+        let all = state.marks.count(.answer, on: post)
+        guard all > 0 else { return 0 }
+        let hasBlocks = state.posts[post].map { !state.people[$0.author].blocked.isEmpty } ?? false
+        guard
+            !state.limited.isEmpty || !state.topicRights.isEmpty || state.hasSuspensions || hasBlocks
+                || state.details(of: post)?.replyRule != nil
+        else { return all }
+        let everybody = state.commonAccess(amongMembers: reader != nil)
+        var (count, rest) = (0, Self.countedReplies)
+        state.marks.forEachAnswer(to: post, newestFirst: true) { reply in
+            if everybody.allows(reply), !isUnwelcome(reply, below: post) { count += 1 }
+            rest -= 1
+            return rest > 0
+        }
+        return count
     }
 }

@@ -31,7 +31,7 @@ final class IndexStore {
     /// The last log entry that the index has applied.
     var position: UInt64 = 0
 
-    /// - Parameter state: a struct whose containers are still empty.
+    /// - Parameter state: a table whose containers are still empty.
     init(for state: some Any, in file: IndexFile, origin: String, cacheBytes: Int) {
         self.origin = origin
         cache = ChunkCache(file, bytes: cacheBytes)
@@ -42,12 +42,18 @@ final class IndexStore {
     // The parts and the cache refer to each other.
     deinit { cache.parts = [] }
 
-    /// The stored containers in a struct, and in the structs within it. Reflection finds them, so a new table cannot be forgotten.
-    static func parts(of value: Any, at path: String = "") -> [(path: String, part: any StoredPart)] {
+    /// The stored containers in a table, and in the structs and tables within it. Reflection finds them, so a new table
+    /// cannot be forgotten. A container that two tables share counts at its first path.
+    static func parts(of table: Any) -> [(path: String, part: any StoredPart)] {
+        var seen: Set<ObjectIdentifier> = []
+        return parts(of: table, at: "").filter { seen.insert(ObjectIdentifier($0.part)).inserted }
+    }
+
+    private static func parts(of value: Any, at path: String) -> [(path: String, part: any StoredPart)] {
         if let part = value as? any StoredPart { return [(path, part)] }
         if let group = value as? any StoredGroup { return group.parts.map { (path, $0) } }
         let mirror = Mirror(reflecting: value)
-        guard mirror.displayStyle == .struct else { return [] }
+        guard mirror.displayStyle == .struct || value is any IndexTable else { return [] }
         return mirror.children.flatMap { parts(of: $0.value, at: "\(path).\($0.label ?? "")") }
     }
 

@@ -1,17 +1,17 @@
 import TupleSpace
 
 /// Items by the time at which they are due.
-struct Agenda: Sendable {
+final class Agenda: IndexTable {
     /// The keys of `items` in order, as milliseconds.
-    private var times = IDList()
-    private var items: [WallTime: Set<TupleID>] = [:]
+    @exclusivity(unchecked) private var times = IDList()
+    @exclusivity(unchecked) private var items: [WallTime: Set<TupleID>] = [:]
 
-    mutating func add(_ item: TupleID, at time: WallTime) {
+    func add(_ item: TupleID, at time: WallTime) {
         if items[time] == nil { times.insert(time.milliseconds) }
         items[time, default: []].insert(item)
     }
 
-    mutating func remove(_ item: TupleID, at time: WallTime) {
+    func remove(_ item: TupleID, at time: WallTime) {
         items[time]?.remove(item)
         guard items[time]?.isEmpty ?? false else { return }
         items[time] = nil

@@ -1,28 +1,30 @@
 import TupleSpace
 
 /// Notes the posts that have changed for the tasks in the background, so that they need not look at the others.
-extension BlogIndex.State {
+struct ChangeTracker {
+    let state: BlogIndex.State
+
     /// Notes that something has changed for which a remote post may be kept.
     func noteChange(of post: TupleID) {
-        if ledger.isKept, !isReopening, federation.posts[post] != nil { ledger.changed.set(post, isPresent: true) }
+        if state.ledger.isKept, !state.isReopening, state.federation.posts[post] != nil { state.ledger.changed.set(post, isPresent: true) }
     }
 
     /// Notes a post that was just added to `posts` or removed from it. A remote post must be in `federation.posts` in both cases.
-    mutating func noteArrivalOrRemoval(of post: TupleID) {
-        searchBacklog.note(post)
-        if federation.posts[post] == nil {
-            if posts[post] == nil { localPosts.remove(post, at: clock.now) } else { localPosts.add(post) }
+    func noteArrivalOrRemoval(of post: TupleID) {
+        state.searchBacklog.note(post)
+        if state.federation.posts[post] == nil {
+            if state.posts[post] == nil { state.localPosts.remove(post, at: state.clock.now) } else { state.localPosts.add(post) }
         }
         noteChange(of: post)
         // A remote post that quotes a local one stays for good.
-        if ledger.isKept, quotes[post] != nil { schedule(.retentionOfQuotes(of: post)) }
+        if state.ledger.isKept, state.quotes[post] != nil { state.fanOut.schedule(.retentionOfQuotes(of: post)) }
     }
 
     func noteChanges(of posts: StoredList?) {
-        guard ledger.isKept, !isReopening else { return }
+        guard state.ledger.isKept, !state.isReopening else { return }
         posts?.forEach(newestFirst: false) { post in
             // The sweep ignores local posts. To look each one up here would read the disk under the lock.
-            ledger.changed.set(post, isPresent: true)
+            state.ledger.changed.set(post, isPresent: true)
             return true
         }
     }
@@ -35,15 +37,15 @@ extension BlogIndex.State {
             noteChange(of: post)
         case .reply(_, let post, _, _), .details(_, let post, _), .quote(_, let post, _):
             noteChange(of: post)
-            searchBacklog.note(post)
+            state.searchBacklog.note(post)
         case .quotePolicy(_, let post, _):
             noteChange(of: post)
-            localPosts.set(quotePolicy: isPresent ? fact : nil, id, of: post)
+            state.localPosts.set(quotePolicy: isPresent ? fact : nil, id, of: post)
         case .edit(let name, let post, _, _):
             noteChange(of: post)
             // A transaction may write the fact while it moves the post to another space.
-            let counts = isPresent && !name.isRemote && author(ofPost: post) ?? name == name
-            localPosts.edits[id] = counts ? FlatID(wrappedValue: post) : nil
+            let counts = isPresent && !name.isRemote && state.author(ofPost: post) ?? name == name
+            state.localPosts.edits[id] = counts ? FlatID(wrappedValue: post) : nil
         case .record(let record):
             if record.kind == .pin, let post = record[.post].tupleID { noteChange(of: post) }
         // `FollowRequests` notes the posts of an author who gains the first follower, or loses the last.

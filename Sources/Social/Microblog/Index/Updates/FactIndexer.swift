@@ -1,167 +1,182 @@
+import Federation
 import TupleSpace
 
-/// Facts about what users did with posts and with each other. Anybody may write such tuples about anything, so they count only as far as the
-/// posts confirm them. A fact may be written before its post, or outlast it.
-extension BlogIndex.State {
+/// Applies facts about what users did with posts and with each other.
+///
+/// Anybody may write such tuples about anything, so they count only as far as the posts confirm them. A fact may be
+/// written before its post, or outlast it. So a reply or quote is connected when the later of the two arrives, and
+/// disconnected when either goes.
+struct FactIndexer {
+    let state: BlogIndex.State
+
     /// Applies a fact that was written or removed.
-    mutating func change(_ fact: Fact, _ id: TupleID, isPresent: Bool) {
-        let person = number(of: fact.by)
+    func change(_ fact: Fact, _ id: TupleID, isPresent: Bool) {
+        let person = state.number(of: fact.by)
         if isPresent { keep(fact, id, by: person) }
-        if !isReopening { noteChange(by: fact, id, isPresent: isPresent) }
+        if !state.isReopening { state.changeTracker.noteChange(by: fact, id, isPresent: isPresent) }
         switch fact {
         case .boost(let name, let post, let author):
-            people[person].boosts.set(id, isPresent: isPresent)
+            state.people[person].boosts.set(id, isPresent: isPresent)
             mark(post, .boost, id, by: name, of: author, isPresent: isPresent)
         case .favourite(let name, let post, let author):
-            people[person].favourites.set(id, isPresent: isPresent)
+            state.people[person].favourites.set(id, isPresent: isPresent)
             mark(post, .favourite, id, by: name, of: author, isPresent: isPresent)
-        case .follow(let name, let other): follow(other, id, by: name, isPresent: isPresent)
+        case .follow(let name, let other): state.followIndexer.follow(other, id, by: name, isPresent: isPresent)
         case .reply(let name, let post, _, _):
-            if let limited = limited[post], limited.visibility == .direct {
-                knownConversations.forget(limited.audience.union([name]))
+            if let limited = state.limited[post], limited.visibility == .direct {
+                state.knownConversations.forget(limited.audience.union([name]))
             }
-            let change = marks.set(.parent, id, by: person, on: post, isPresent: isPresent)
-            guard change.former != change.now, self.author(ofPost: post) == name else { break }
-            if let parent = change.former.flatMap(facts.parent) { disconnect(answer: post, from: parent) }
-            if let parent = change.now.flatMap(facts.parent) { connect(answer: post, by: name, to: parent) }
+            let change = state.marks.set(.parent, id, by: person, on: post, isPresent: isPresent)
+            guard change.former != change.now, state.author(ofPost: post) == name else { break }
+            if let parent = change.former.flatMap(state.facts.parent) { disconnect(answer: post, from: parent) }
+            if let parent = change.now.flatMap(state.facts.parent) { connect(answer: post, by: name, to: parent) }
         case .details(let name, let post, _):
-            let change = marks.set(.details, id, by: person, on: post, isPresent: isPresent)
+            let change = state.marks.set(.details, id, by: person, on: post, isPresent: isPresent)
             guard change.former != change.now else { break }
-            if let old = change.former.flatMap(facts.details) { show(old, in: post, by: name, isPresent: false) }
-            if let new = change.now.flatMap(facts.details) { show(new, in: post, by: name, isPresent: true) }
+            if let old = change.former.flatMap(state.facts.details) { show(old, in: post, by: name, isPresent: false) }
+            if let new = change.now.flatMap(state.facts.details) { show(new, in: post, by: name, isPresent: true) }
         case .edit(let name, let post, _, _):
-            marks.set(.edit, id, by: person, on: post, isPresent: isPresent)
+            state.marks.set(.edit, id, by: person, on: post, isPresent: isPresent)
             change(edit: id, of: post, by: name, isPresent: isPresent)
         case .quote(let name, let post, _):
-            let change = marks.set(.quoted, id, by: person, on: post, isPresent: isPresent)
-            guard change.former != change.now, self.author(ofPost: post) == name else { break }
-            if let quoted = change.former.flatMap(facts.quoted) { disconnect(quote: post, from: quoted) }
-            if let quoted = change.now.flatMap(facts.quoted) { connect(quote: post, by: name, to: quoted) }
+            let change = state.marks.set(.quoted, id, by: person, on: post, isPresent: isPresent)
+            guard change.former != change.now, state.author(ofPost: post) == name else { break }
+            if let quoted = change.former.flatMap(state.facts.quoted) { disconnect(quote: post, from: quoted) }
+            if let quoted = change.now.flatMap(state.facts.quoted) { connect(quote: post, by: name, to: quoted) }
         case .quotePolicy(_, let post, _):
-            marks.set(.quotePolicy, id, by: person, on: post, isPresent: isPresent)
+            state.marks.set(.quotePolicy, id, by: person, on: post, isPresent: isPresent)
         case .withdrawnQuote(_, let post, _):
-            marks.set(.withdrawal, id, by: person, on: post, isPresent: isPresent)
+            state.marks.set(.withdrawal, id, by: person, on: post, isPresent: isPresent)
         case .bookmark(_, let post):
-            bookmarks.set(post, by: person, isPresent: isPresent)
-            people[person].bookmarks.set(id, isPresent: isPresent)
+            state.bookmarks.set(post, by: person, isPresent: isPresent)
+            state.people[person].bookmarks.set(id, isPresent: isPresent)
         case .mute(let name, let other):
-            people[person].muted[other] = repeated.change(
-                .init(.mute, by: name, other.text), id, isPresent: isPresent, former: people[person].muted[other])
-            knownConversations.forget([name])
+            state.people[person].muted[other] = state.repeated.change(
+                .init(.mute, by: name, other.text), id, isPresent: isPresent, former: state.people[person].muted[other])
+            state.knownConversations.forget([name])
         case .block(let name, let other):
-            people[person].blocked[other] = repeated.change(
-                .init(.block, by: name, other.text), id, isPresent: isPresent, former: people[person].blocked[other])
-            knownConversations.forget([name, other])
+            state.people[person].blocked[other] = state.repeated.change(
+                .init(.block, by: name, other.text), id, isPresent: isPresent, former: state.people[person].blocked[other])
+            state.knownConversations.forget([name, other])
         case .followedTopic(let name, let topic):
-            let (key, former) = (TopicTable.key(topic), people[person].topics[TopicTable.key(topic)])
-            guard !isPresent || people[person].topics.count < BlogLimits.followedTopics || former != nil else { break }
-            people[person].topics[key] = repeated.change(
+            let (key, former) = (TopicTable.key(topic), state.people[person].topics[TopicTable.key(topic)])
+            guard !isPresent || state.people[person].topics.count < BlogLimits.followedTopics || former != nil else { break }
+            state.people[person].topics[key] = state.repeated.change(
                 .init(.topic, by: name, key), id, isPresent: isPresent, former: former)
         case .cleared(_, let upTo):
-            if isPresent { people[person].clearedUpTo = upTo }
+            if isPresent { state.people[person].clearedUpTo = upTo }
         case .dismissed(_, let notification):
             if isPresent {
-                people[person].dismissed.insert(notification)
+                state.people[person].dismissed.insert(notification)
             } else {
-                people[person].dismissed.remove(notification)
+                state.people[person].dismissed.remove(notification)
             }
-        case .record(let record): change(record, id, isPresent: isPresent)
+        case .record(let record): state.recordIndexer.change(record, id, isPresent: isPresent)
         }
-        if !isPresent { facts.remove(fact, id, by: person) }
+        if !isPresent { state.facts.remove(fact, id, by: person) }
     }
 
-    private mutating func keep(_ fact: Fact, _ id: TupleID, by person: PersonID) {
-        let numbers = numbers
-        facts.add(fact, id, by: person) { numbers[$0] }
+    private func keep(_ fact: Fact, _ id: TupleID, by person: PersonID) {
+        let numbers = state.numbers
+        state.facts.add(fact, id, by: person) { numbers[$0] }
     }
 
     /// - Parameter author: the post's author as the tuple claims.
-    private mutating func mark(
+    private func mark(
         _ post: TupleID, _ kind: MarkTable.Kind, _ id: TupleID, by name: AccountName, of author: AccountName,
         isPresent: Bool
     ) {
-        let change = marks.set(kind, id, by: number(of: name), on: post, isPresent: isPresent)
+        let change = state.marks.set(kind, id, by: state.number(of: name), on: post, isPresent: isPresent)
         guard change.former != change.now else { return }
         // Equal tuples share one notification, and only the first one is news.
-        let known = self.author(ofPost: post)
-        if let former = change.former { retract(known ?? author, former) }
+        let known = state.author(ofPost: post)
+        if let former = change.former { state.notifier.retract(known ?? author, former) }
         guard let known, let now = change.now else { return }
-        notify(known, .init(id: NotificationID(now), kind: kind == .boost ? .boost : .favourite, from: name, post: post))
-        if change.former != nil { notified?.removeAll { $0.notification.id.tuple == now } }
+        state.notifier.notify(known, .init(id: NotificationID(now), kind: kind == .boost ? .boost : .favourite, from: name, post: post))
+        if change.former != nil { state.newNotifications.drop { $0.notification.id.tuple == now } }
     }
 
     /// Notes the poll and the images that a user claims for a post, or no longer does.
-    private mutating func show(_ details: PostDetails, in post: TupleID, by name: AccountName, isPresent: Bool) {
+    private func show(_ details: PostDetails, in post: TupleID, by name: AccountName, isPresent: Bool) {
         // The post may still have this poll: in another tuple with details, or in its own tuple if it got a warning.
-        if isPresent || self.details(of: post)?.poll?.end != details.poll?.end {
-            polls.schedule(end: details.poll?.end, of: post, isPresent: isPresent)
+        if isPresent || state.details(of: post)?.poll?.end != details.poll?.end {
+            state.polls.schedule(end: details.poll?.end, of: post, isPresent: isPresent)
         }
         for image in details.images {
             // The tuple of a limited post states which images it shows now.
-            if let now = limited[post], isPresent || now.details.images.contains(where: { $0.id == image.id }) {
+            if let now = state.limited[post], isPresent || now.details.images.contains(where: { $0.id == image.id }) {
                 continue
             }
-            picture(image.id, in: post, by: name, isPresent: isPresent)
+            state.postIndexer.picture(image.id, in: post, by: name, isPresent: isPresent)
         }
     }
 
-    private mutating func change(edit id: TupleID, of post: TupleID, by name: AccountName, isPresent: Bool) {
-        guard author(ofPost: post) == name else { return }
+    private func change(edit id: TupleID, of post: TupleID, by name: AccountName, isPresent: Bool) {
+        guard state.author(ofPost: post) == name else { return }
         if isPresent {
-            notify(mentions(of: post), namedBy: [id], of: post)
+            state.notifier.notify(state.mentions.notifiedUsers(of: post), namedBy: [id], of: post)
         } else {
-            for other in mentions(of: post) { retract(other, id) }
+            for other in state.mentions.notifiedUsers(of: post) { state.notifier.retract(other, id) }
         }
         // The notifications of other edits stay in the lists, where readers skip them.
-        schedule(.edit(of: post, isNews: isPresent))
+        state.fanOut.schedule(.edit(of: post, isNews: isPresent))
     }
-
-    // MARK: - Posts that come and go
 
     /// Applies the facts that arrived before their post.
-    mutating func connect(_ post: TupleID, of author: AccountName) {
-        guard marks.contains(post) || quotes[post] != nil else { return }
-        if let parent = parent(of: post) { connect(answer: post, by: author, to: parent) }
-        if let quoted = quoted(by: post) { connect(quote: post, by: author, to: quoted) }
-        schedule(.reactions(to: post))
-        schedule(.edit(of: post, isNews: false))
+    func connect(_ post: TupleID, of author: AccountName) {
+        guard state.marks.contains(post) || state.quotes[post] != nil else { return }
+        if let parent = state.parent(of: post) { connect(answer: post, by: author, to: parent) }
+        if let quoted = state.quoted(by: post) { connect(quote: post, by: author, to: quoted) }
+        state.fanOut.schedule(.reactions(to: post))
+        state.fanOut.schedule(.edit(of: post, isNews: false))
     }
-
-    /// Notifies a post's author of the likes, boosts and quotes that arrived before the post.
-    mutating func notifyOfReactions(to post: TupleID) {
-        guard let author = author(ofPost: post) else { return }
-        for (kind, notification) in [(.favourite, .favourite), (.boost, .boost)] as [(MarkTable.Kind, Notice)] {
-            for (person, id) in marks.all(kind, on: post) {
-                notify(author, .init(id: NotificationID(id), kind: notification, from: people[person].name, post: post))
-            }
-        }
-        for quote in newestQuotes(of: post).reversed() { connect(quote: quote.id, by: quote.author, to: post) }
-    }
-
-    private typealias Notice = NotificationKind
 
     /// Withdraws a removed post from the replies to its parent, and from the quotes of the post that it quotes.
-    mutating func disconnect(_ post: TupleID, of author: AccountName) {
-        if let parent = parent(of: post) { disconnect(answer: post, from: parent) }
-        if let quoted = quoted(by: post) { disconnect(quote: post, from: quoted) }
+    func disconnect(_ post: TupleID, of author: AccountName) {
+        if let parent = state.parent(of: post) { disconnect(answer: post, from: parent) }
+        if let quoted = state.quoted(by: post) { disconnect(quote: post, from: quoted) }
     }
 
-    private mutating func connect(
+    private func connect(
         answer post: TupleID, by name: AccountName, to parent: (post: TupleID, author: AccountName)
     ) {
-        marks.set(answer: post, to: parent.post, isPresent: true)
-        noteChange(of: parent.post)
-        replies.set(post, isPresent: true)
-        if limited[post]?.isBackfilled ?? false { return }
+        state.marks.set(answer: post, to: parent.post, isPresent: true)
+        state.changeTracker.noteChange(of: parent.post)
+        state.replies.set(post, isPresent: true)
+        if state.limited[post]?.isBackfilled ?? false { return }
         // The parent's author is notified even if the parent is deleted by now.
-        notify(author(ofPost: parent.post) ?? parent.author, .init(id: NotificationID(post), kind: .mention, from: name, post: post))
+        state.notifier.notify(state.author(ofPost: parent.post) ?? parent.author, .init(id: NotificationID(post), kind: .mention, from: name, post: post))
     }
 
-    private mutating func disconnect(answer post: TupleID, from parent: (post: TupleID, author: AccountName)) {
-        marks.set(answer: post, to: parent.post, isPresent: false)
-        noteChange(of: parent.post)
-        replies.set(post, isPresent: false)
-        retract(author(ofPost: parent.post) ?? parent.author, post, only: .mention)
+    private func disconnect(answer post: TupleID, from parent: (post: TupleID, author: AccountName)) {
+        state.marks.set(answer: post, to: parent.post, isPresent: false)
+        state.changeTracker.noteChange(of: parent.post)
+        state.replies.set(post, isPresent: false)
+        state.notifier.retract(state.author(ofPost: parent.post) ?? parent.author, post, only: .mention)
+    }
+
+    func connect(quote post: TupleID, by name: AccountName, to quoted: TupleID) {
+        state.quotes.set(post, in: quoted, isPresent: true)
+        state.changeTracker.noteChange(of: quoted)
+        if let author = state.author(ofPost: quoted), !(state.limited[post]?.isBackfilled ?? false) {
+            state.notifier.notify(author, .init(id: NotificationID(post), kind: .quote, from: name, post: post))
+        }
+    }
+
+    private func disconnect(quote post: TupleID, from quoted: TupleID) {
+        state.quotes.set(post, in: quoted, isPresent: false)
+        state.changeTracker.noteChange(of: quoted)
+        if let author = state.author(ofPost: quoted) { state.notifier.retract(author, post, only: .quote) }
+    }
+
+    /// The fact that the index keeps of a tuple; nil if it keeps none.
+    func usableFact(in stored: StoredTuple, of space: String) -> Fact? {
+        let fields = stored.tuple.fields
+        guard let fact = Fact(fields), fact.space == space else { return nil }
+        guard !fact.restricts, Records.isOversized(fields, in: space) else { return fact }
+        state.leftOut?.report(fields, in: space, id: stored.id, from: .index)
+        guard case .details(let name, let post, let details) = fact else { return nil }
+        return .details(by: name, post: post, details.restrictingPart)
     }
 }
 

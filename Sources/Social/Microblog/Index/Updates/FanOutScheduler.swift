@@ -21,38 +21,58 @@ enum FanOut: Hashable, Sendable {
     fileprivate static let limit = 10_000
 }
 
-extension BlogIndex.State {
-    /// Does the work now, unless it is being gathered.
-    mutating func schedule(_ work: FanOut) {
-        guard let count = fanOut?.count else { return perform(work) }
-        if fanOut?[work] == nil { fanOut?[work] = count }
-        guard count >= FanOut.limit else { return }
-        finishFanOut()
-        gatherFanOut()
+/// The gathered pieces of `FanOut`, without duplicates.
+final class PendingFanOut: IndexTable {
+    /// Each piece with its turn; nil while work is done at once.
+    @exclusivity(unchecked) private var turns: [FanOut: Int]?
+
+    fileprivate func begin() { turns = [:] }
+
+    /// - Returns: the number of pieces that waited before; nil if work is not being gathered.
+    fileprivate func add(_ work: FanOut) -> Int? {
+        guard let count = turns?.count else { return nil }
+        if turns?[work] == nil { turns?[work] = count }
+        return count
     }
 
-    mutating func gatherFanOut() { fanOut = [:] }
-
-    mutating func finishFanOut() {
-        guard let gathered = fanOut.take(), !gathered.isEmpty else { return }
+    fileprivate func finish() -> [FanOut] {
+        guard let gathered = turns.take(), !gathered.isEmpty else { return [] }
         // News comes first, because a notification that exists already is not reported.
-        let ordered = gathered.sorted { ($0.key.isNews ? 0 : 1, $0.value) < ($1.key.isNews ? 0 : 1, $1.value) }
-        for (work, _) in ordered { perform(work) }
+        return gathered.sorted { ($0.key.isNews ? 0 : 1, $0.value) < ($1.key.isNews ? 0 : 1, $1.value) }.map(\.key)
+    }
+}
+
+/// Does each piece of `FanOut` at once, or only once between `gather` and `finish`.
+struct FanOutScheduler {
+    let state: BlogIndex.State
+
+    /// Does the work now, unless it is being gathered.
+    func schedule(_ work: FanOut) {
+        guard let count = state.pendingFanOut.add(work) else { return perform(work) }
+        guard count >= FanOut.limit else { return }
+        finish()
+        gather()
     }
 
-    private mutating func perform(_ work: FanOut) {
-        let earlier = work.isNews ? nil : notified.take()
-        defer { if !work.isNews { notified = earlier } }
+    func gather() { state.pendingFanOut.begin() }
+
+    func finish() { for work in state.pendingFanOut.finish() { perform(work) } }
+
+    private func perform(_ work: FanOut) {
+        if work.isNews { dispatch(work) } else { state.newNotifications.ignoring { dispatch(work) } }
+    }
+
+    private func dispatch(_ work: FanOut) {
         switch work {
-        case .reactions(let post): notifyOfReactions(to: post)
+        case .reactions(let post): state.notifier.notifyOfReactions(to: post)
         case .edit(let post, _):
-            guard let author = author(ofPost: post), let edit = newestEdits(of: post, upTo: 1).first else { return }
-            notifyBoosters(of: post, by: author, edit: edit)
-            notifyQuoters(of: post, by: author, edit: edit)
-        case .watched(let author, let name): notify(name, ofEarlierPostsBy: author)
-        case .follows(let name): settle(allFollowsOf: name)
-        case .retentionOfQuotes(let post): noteChanges(of: quotes[post])
-        case .retentionOfPosts(let name): noteChanges(of: person(name)?.posts)
+            guard let author = state.author(ofPost: post), let edit = state.claims.newestEdits(of: post, upTo: 1).first else { return }
+            state.notifier.notifyBoosters(of: post, by: author, edit: edit)
+            state.notifier.notifyQuoters(of: post, by: author, edit: edit)
+        case .watched(let author, let name): state.notifier.notify(name, ofEarlierPostsBy: author)
+        case .follows(let name): state.followIndexer.settle(allFollowsOf: name)
+        case .retentionOfQuotes(let post): state.changeTracker.noteChanges(of: state.quotes[post])
+        case .retentionOfPosts(let name): state.changeTracker.noteChanges(of: state.person(name)?.posts)
         }
     }
 }

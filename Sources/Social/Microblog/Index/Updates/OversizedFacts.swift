@@ -1,21 +1,8 @@
 import TupleSpace
 
-/// Earlier releases let programs store records of any size. The index leaves them out, as far as that shows nothing to more people.
-extension BlogIndex.State {
-    /// The fact that the index keeps of a tuple; nil if it keeps none.
-    func usableFact(in stored: StoredTuple, of space: String) -> Fact? {
-        let fields = stored.tuple.fields
-        guard let fact = Fact(fields), fact.space == space else { return nil }
-        guard !fact.restricts, Records.isOversized(fields, in: space) else { return fact }
-        leftOut?.report(fields, in: space, id: stored.id, from: .index)
-        guard case .details(let name, let post, let details) = fact else { return nil }
-        return .details(by: name, post: post, details.restrictingPart)
-    }
-}
-
 extension Fact {
     /// Whether anybody could see or do more without this fact. The switches have no `default`, so a new kind must say so.
-    fileprivate var restricts: Bool {
+    var restricts: Bool {
         switch self {
         case .boost, .favourite, .follow, .edit, .bookmark, .followedTopic: false
         // The index keeps their `restrictingPart`.
@@ -28,7 +15,7 @@ extension Fact {
 }
 
 extension PersonalRecord.Kind {
-    fileprivate var restricts: Bool {
+    var restricts: Bool {
         switch self {
         case .pin, .vote, .featuredTopic, .endorsement, .collection, .collected, .list, .listMember, .push,
             .alias, .successor, .note, .marker, .acceptedNotifications, .notificationNumbers, .formerFollower,
@@ -45,7 +32,7 @@ extension PersonalRecord.Kind {
 
 extension PostDetails {
     /// The details without their long texts. The warning still hides the post, and its pictures still count as used.
-    fileprivate var restrictingPart: PostDetails {
+    var restrictingPart: PostDetails {
         func cut(_ text: String, to length: Int) -> String { String(text.unicodeScalars.prefix(length)) }
         var part = self
         part.warning = cut(warning, to: BlogLimits.warningLength)

@@ -1,10 +1,14 @@
+import Localization
 import TupleSpace
 
-extension BlogIndex.State {
+/// Applies the records that users own.
+struct RecordIndexer {
+    let state: BlogIndex.State
+
     /// Passes a record that was written or removed to its table. The switch has no `default`, so a new kind must name one.
-    mutating func change(_ record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
-        let person = number(of: record.by)
-        people[person].records[record.kind, default: [:]][id] = isPresent ? record : nil
+    func change(_ record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
+        let person = state.number(of: record.by)
+        state.people[person].records[record.kind, default: [:]][id] = isPresent ? record : nil
         switch record.kind {
         case .pin: changePersonal(of: record.by) { $0.change(pin: record, id, isPresent: isPresent) }
         case .mutedThread: changePersonal(of: record.by) { $0.change(mutedThread: record, id, isPresent: isPresent) }
@@ -19,9 +23,9 @@ extension BlogIndex.State {
             changePersonal(of: record.by) { $0.change(collected: record, id, isPresent: isPresent) }
             guard let name = record[.user].name else { return }
             if isPresent {
-                notify(name, .init(id: NotificationID(id), kind: .addedToCollection, from: record.by))
+                state.notifier.notify(name, .init(id: NotificationID(id), kind: .addedToCollection, from: record.by))
             } else {
-                retract(name, id)
+                state.notifier.retract(name, id)
             }
         case .filter: changePersonal(of: record.by) { $0.change(filter: record, id, isPresent: isPresent) }
         case .preferences, .furtherPreferences:
@@ -29,31 +33,73 @@ extension BlogIndex.State {
         case .followOptions:
             change(watching: record, id, isPresent: isPresent)
             changePersonal(of: record.by) { $0.change(followOptions: record, id, isPresent: isPresent) }
-        case .marker: people[person].attention.change(marker: record, id, isPresent: isPresent)
-        case .notificationPolicy: people[person].attention.change(policy: record, isPresent: isPresent)
-        case .acceptedNotifications: people[person].attention.change(accepted: record, id, isPresent: isPresent)
-        case .refusedNotifications: people[person].attention.change(refused: record, isPresent: isPresent)
-        case .notificationNumbers: people[person].attention.number(record, isPresent: isPresent)
+        case .marker: state.people[person].attention.change(marker: record, id, isPresent: isPresent)
+        case .notificationPolicy: state.people[person].attention.change(policy: record, isPresent: isPresent)
+        case .acceptedNotifications: state.people[person].attention.change(accepted: record, id, isPresent: isPresent)
+        case .refusedNotifications: state.people[person].attention.change(refused: record, isPresent: isPresent)
+        case .notificationNumbers: state.people[person].attention.number(record, isPresent: isPresent)
         case .severed, .undelivered, .overQuota, .notice:
             if let notice = AccountNotice(record) { change(notice, id, for: record.by, isPresent: isPresent) }
-        case .conversation: knownConversations.forget([record.by])
-        case .closedBoost: federation.change(closedBoost: record, isPresent: isPresent)
-        case .approval: if let approval = Approval(record) { federation.change(approval, isPresent: isPresent) }
-        case .vote: if let vote = Vote(record, id: id) { polls.change(vote, isPresent: isPresent) }
+        case .conversation: state.knownConversations.forget([record.by])
+        case .closedBoost: state.federation.change(closedBoost: record, isPresent: isPresent)
+        case .approval: if let approval = Approval(record) { state.federation.change(approval, isPresent: isPresent) }
+        case .vote: if let vote = Vote(record, id: id) { state.polls.change(vote, isPresent: isPresent) }
         case .scheduled: if let post = ScheduledPost(record, id: id) { schedule(post, isPresent: isPresent) }
         case .autoDeletion: change(autoDeletion: record, id, isPresent: isPresent)
-        case .announcementRead, .announcementReaction: announcements.change(record, id, isPresent: isPresent)
-        case .approvesFollowers: change(approvesFollowers: record, id, isPresent: isPresent)
-        case .approvedFollower: change(approvedFollower: record, id, isPresent: isPresent)
-        case .heldFollower: change(heldFollower: record, id, isPresent: isPresent)
-        case .acceptingFollowers: requests.change(accepting: record, id, isPresent: isPresent)
-        case .successor: change(successor: record, id, isPresent: isPresent)
+        case .announcementRead, .announcementReaction: state.announcements.change(record, id, isPresent: isPresent)
+        case .approvesFollowers: state.followIndexer.change(approvesFollowers: record, id, isPresent: isPresent)
+        case .approvedFollower: state.followIndexer.change(approvedFollower: record, id, isPresent: isPresent)
+        case .heldFollower: state.followIndexer.change(heldFollower: record, id, isPresent: isPresent)
+        case .acceptingFollowers: state.requests.change(accepting: record, id, isPresent: isPresent)
+        case .successor: state.followIndexer.change(successor: record, id, isPresent: isPresent)
         case .blockedHost:
             guard record.isWellFormed, let host = record[.host].text else { return }
-            people[person].blockedHosts.change(host, id, isPresent: isPresent)
-            knownConversations.forget([record.by])
+            state.people[person].blockedHosts.change(host, id, isPresent: isPresent)
+            state.knownConversations.forget([record.by])
         // These are read from `Person.records`.
         case .alias, .formerFollower, .push: break
         }
+    }
+
+    private func change(autoDeletion record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
+        guard let rule = ConfirmedRule(record, id: id), isPresent || state.autoDeletions[record.by]?.id == rule.id else {
+            return
+        }
+        state.autoDeletions[record.by] = isPresent ? rule : nil
+    }
+
+    /// Applies the part of `FollowOptions` that asks for a notification of each post.
+    private func change(watching record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
+        guard let other = record[.user].name else { return }
+        let since = isPresent ? FollowOptions.notifiesSince(record, id) : nil
+        state.followers.set(watcher: record.by, of: other, since: since)
+        if since != nil, !state.isReopening { state.fanOut.schedule(.watched(other, by: record.by)) }
+    }
+
+    private func changePersonal(of name: AccountName, _ change: (inout BlogIndex.Personal) -> Void) {
+        // The value is removed from the dictionary first, so that it is changed in place and not copied.
+        var personal = state.personal.removeValue(forKey: name) ?? .init()
+        change(&personal)
+        if !personal.isBlank { state.personal[name] = personal }
+    }
+
+    private func change(_ notice: AccountNotice, _ id: TupleID, for name: AccountName, isPresent: Bool) {
+        guard isPresent else { return state.notifier.retract(name, id) }
+        switch notice {
+        case .event: state.notifier.notify(name, .init(id: NotificationID(id), kind: .accountNotice, from: name))
+        case .severed: state.notifier.notify(name, .init(id: NotificationID(id), kind: .severed, from: name))
+        case .undelivered(_, let post): state.notifier.notify(name, .init(id: NotificationID(id), kind: .undelivered, from: name, post: post))
+        // Apps and pages show only the notice's sentence, so it needs no kind of its own.
+        case .overQuota: state.notifier.notify(name, .init(id: NotificationID(id), kind: .undelivered, from: name))
+        }
+    }
+
+    private func schedule(_ later: ScheduledPost, isPresent: Bool) {
+        let id = later.id
+        guard isPresent else { return state.scheduledPosts.remove(id, at: later.time) }
+        guard !later.isHeld else { return }
+        // Any program may write any number of such records.
+        let count = state.person(later.by)?.records[.scheduled]?.count ?? 0
+        if count <= BlogLimits.scheduledPosts { state.scheduledPosts.add(id, at: later.time) }
     }
 }

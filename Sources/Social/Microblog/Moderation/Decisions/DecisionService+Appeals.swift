@@ -51,7 +51,7 @@ extension DecisionService {
         }
         return index.read { state in
             state.moderation.appeals.compactMap { id, name in
-                state.mayDecide(about: name, user.account) ? state.moderation.decisions[id] : nil
+                state.reportRules.mayDecide(about: name, user.account) ? state.moderation.decisions[id] : nil
             }
         }.sorted { $0.id < $1.id }
     }

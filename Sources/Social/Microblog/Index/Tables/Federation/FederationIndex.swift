@@ -10,7 +10,7 @@ import TupleSpace
 /// the admins' decisions, and `suspensions` the actors whom they hide.
 ///
 /// Until federation is turned on, anybody may write to these spaces. So nothing here counts without `setting`, and the tables are bounded.
-struct FederationIndex {
+final class FederationIndex: IndexTable {
     struct Known: Sendable {
         var tuple: TupleID
         /// The person as pages and apps show them. `remote` is never nil.
@@ -26,42 +26,42 @@ struct FederationIndex {
     }
 
     /// The setting, and the id of its tuple. The id tells whether a removed tuple was the present setting.
-    private(set) var setting: (id: TupleID, setting: FederationSetting)?
+    @exclusivity(unchecked) private(set) var setting: (id: TupleID, setting: FederationSetting)?
     /// The cluster's key as it is stored.
-    private(set) var sealedKey = Latest<[UInt8]>()
-    private(set) var people: [AccountName: Known] = [:]
+    @exclusivity(unchecked) private(set) var sealedKey = Latest<[UInt8]>()
+    @exclusivity(unchecked) private(set) var people: [AccountName: Known] = [:]
     /// The keys in `people` by their handles in lower case. An account keeps a handle that has passed to another one.
-    private var handles: [String: Set<AccountName>] = [:]
+    @exclusivity(unchecked) private var handles: [String: Set<AccountName>] = [:]
     /// The keys in `people` by their spelling in lower case.
-    private var spellings: [String: AccountName] = [:]
-    private var namesByID: [String: AccountName] = [:]
-    private var namesByKey: [String: AccountName] = [:]
-    private var namesByAccount: [TupleID: AccountName] = [:]
+    @exclusivity(unchecked) private var spellings: [String: AccountName] = [:]
+    @exclusivity(unchecked) private var namesByID: [String: AccountName] = [:]
+    @exclusivity(unchecked) private var namesByKey: [String: AccountName] = [:]
+    @exclusivity(unchecked) private var namesByAccount: [TupleID: AccountName] = [:]
     /// All remote actors, and the followers of each local user.
-    private(set) var inboxes = InboxTable()
-    private(set) var followerInboxes: [AccountName: InboxTable] = [:]
-    var suspensions = SuspensionTable()
+    @exclusivity(unchecked) private(set) var inboxes = InboxTable()
+    @exclusivity(unchecked) private(set) var followerInboxes: [AccountName: InboxTable] = [:]
+    let suspensions = SuspensionTable()
     /// For each host, the number of its actors who follow a local user or are followed by one. Each incoming activity
     /// needs this.
-    private var links: [String: Int] = [:]
+    @exclusivity(unchecked) private var links: [String: Int] = [:]
     /// The remote followers of each local user.
-    private(set) var followers: [AccountName: [AccountName: Follow]] = [:]
+    @exclusivity(unchecked) private(set) var followers: [AccountName: [AccountName: Follow]] = [:]
     /// The local users whom each remote actor follows.
-    private(set) var followed: [AccountName: Set<AccountName>] = [:]
+    @exclusivity(unchecked) private(set) var followed: [AccountName: Set<AccountName>] = [:]
     /// The remote actors whom a local user follows, or has asked to follow.
-    private var wanted: Set<AccountName> = []
-    private(set) var rules = HostRules()
+    @exclusivity(unchecked) private var wanted: Set<AccountName> = []
+    @exclusivity(unchecked) private(set) var rules = HostRules()
     let posts = RemotePostTable()
-    var timeline = RemoteTimeline()
-    private(set) var approvals: [Approval.Key: String] = [:]
+    let timeline = RemoteTimeline()
+    @exclusivity(unchecked) private(set) var approvals: [Approval.Key: String] = [:]
     /// The authors of these approvals, by id.
-    private(set) var approvers: [String: AccountName] = [:]
+    @exclusivity(unchecked) private(set) var approvers: [String: AccountName] = [:]
     /// By host.
-    private(set) var relays: [String: Relay] = [:]
+    @exclusivity(unchecked) private(set) var relays: [String: Relay] = [:]
     /// The handles of remote users that local posts mention.
     let mentions = StoredValues<TupleID, [AccountName]>()
     /// By post, the remote actors who boosted it for their followers only.
-    private(set) var closedBoosts: [TupleID: Set<AccountName>] = [:]
+    @exclusivity(unchecked) private(set) var closedBoosts: [TupleID: Set<AccountName>] = [:]
 
     /// Pruning keeps the tables within their limits. This factor bounds only the tuples that anybody could write before
     /// there were policies.
@@ -97,7 +97,7 @@ struct FederationIndex {
     /// The account that got the handle last.
     private func known(handle: AccountName) -> Known? {
         func rank(_ known: Known) -> (UInt64, TupleID) { (known.account.remote?.renamed ?? 0, known.tuple) }
-        return handles[handle.text.lowercased()]?.lazy.compactMap { people[$0] }.max { rank($0) < rank($1) }
+        return handles[handle.text.lowercased()]?.lazy.compactMap { self.people[$0] }.max { rank($0) < rank($1) }
     }
 
     /// The account with exactly this key.
@@ -149,7 +149,7 @@ struct FederationIndex {
     // MARK: - Changing
 
     /// - Returns: whether this is a tuple about federation in the settings.
-    mutating func change(setting fields: [Value], _ id: TupleID, isPresent: Bool) -> Bool {
+    func change(setting fields: [Value], _ id: TupleID, isPresent: Bool) -> Bool {
         if let new = FederationSetting(fields) {
             if isPresent {
                 if setting?.id ?? .zero <= id { setting = (id, new) }
@@ -167,7 +167,7 @@ struct FederationIndex {
     static func sealedKey(in fields: [Value]) -> [UInt8]? { FederationKey.layout.row(fields)?[.sealed].bytes }
 
     /// - Parameter secret: signs the addresses of pictures.
-    mutating func change(_ space: String, _ stored: StoredTuple, isPresent: Bool, _ secret: [UInt8]?) {
+    func change(_ space: String, _ stored: StoredTuple, isPresent: Bool, _ secret: [UInt8]?) {
         let (id, fields) = (stored.id, stored.tuple.fields)
         if space == FederationSpaces.rules {
             if let id = RuleImport.id(ofConfirmed: fields) { rules.change(import: id, isPresent: isPresent) }
@@ -192,17 +192,17 @@ struct FederationIndex {
         }
     }
 
-    mutating func change(_ approval: Approval, isPresent: Bool) {
+    func change(_ approval: Approval, isPresent: Bool) {
         approvals[approval.key] = isPresent ? approval.id : nil
         approvers[approval.id] = isPresent ? approval.key.author : nil
     }
 
-    mutating func change(closedBoost record: PersonalRecord, isPresent: Bool) {
+    func change(closedBoost record: PersonalRecord, isPresent: Bool) {
         guard record.by.isRemote, let post = record[.post].tupleID else { return }
         closedBoosts.set(record.by, in: post, isPresent: isPresent)
     }
 
-    private mutating func change(_ follow: RemoteFollow, _ id: TupleID, isPresent: Bool) {
+    private func change(_ follow: RemoteFollow, _ id: TupleID, isPresent: Bool) {
         let (name, other) = (AccountName(follow.follower), AccountName(follow.followed))
         // `FollowRequests` has the follows in which the followed person is remote.
         guard !other.isRemote else { return }
@@ -224,14 +224,14 @@ struct FederationIndex {
         }
     }
 
-    private mutating func setInbox(of person: RemotePerson, following name: AccountName, isPresent: Bool) {
+    private func setInbox(of person: RemotePerson, following name: AccountName, isPresent: Bool) {
         followerInboxes[name, default: InboxTable()].set(person, isPresent: isPresent)
         if followerInboxes[name]?.isEmpty == true { followerInboxes[name] = nil }
     }
 
     /// Notes whether a local user follows a remote user, or wants to.
     /// - Returns: whether that is a change.
-    mutating func want(_ name: AccountName, _ isWanted: Bool) -> Bool {
+    func want(_ name: AccountName, _ isWanted: Bool) -> Bool {
         guard isWanted != wanted.contains(name) else { return false }
         let wasLinked = isLinked(name)
         if isWanted { wanted.insert(name) } else { wanted.remove(name) }
@@ -240,18 +240,18 @@ struct FederationIndex {
     }
 
     /// Notes that a follow between a remote user and a local user has begun or ended.
-    private mutating func noteLink(of name: AccountName, _ wasLinked: Bool) {
+    private func noteLink(of name: AccountName, _ wasLinked: Bool) {
         let isLinked = isLinked(name)
         guard isLinked != wasLinked, let host = people[name]?.account.remote?.host else { return }
         countLink(at: host, isLinked ? 1 : -1)
     }
 
-    private mutating func countLink(at host: String, _ step: Int) {
+    private func countLink(at host: String, _ step: Int) {
         let count = links[host, default: 0] + step
         links[host] = count > 0 ? count : nil
     }
 
-    private mutating func add(_ person: RemotePerson, _ id: TupleID, _ secret: [UInt8]?) {
+    private func add(_ person: RemotePerson, _ id: TupleID, _ secret: [UInt8]?) {
         let name = AccountName(person.name)
         // A server of an earlier release changes the key when the handle changes.
         if let former = namesByID[person.id], former != name, let known = people[former] { forget(former, known) }
@@ -265,7 +265,7 @@ struct FederationIndex {
         list(person, isPresent: true)
     }
 
-    private mutating func list(_ person: RemotePerson, isPresent: Bool) {
+    private func list(_ person: RemotePerson, isPresent: Bool) {
         let name = AccountName(person.name)
         handles.set(name, in: person.handle.lowercased(), isPresent: isPresent)
         inboxes.set(person, isPresent: isPresent)
@@ -274,13 +274,13 @@ struct FederationIndex {
         if isLinked(name) { countLink(at: person.host, isPresent ? 1 : -1) }
     }
 
-    private mutating func remove(_ person: RemotePerson, _ id: TupleID) {
+    private func remove(_ person: RemotePerson, _ id: TupleID) {
         let name = AccountName(person.name)
         guard let known = people[name], known.tuple == id else { return }
         forget(name, known)
     }
 
-    private mutating func forget(_ name: AccountName, _ known: Known) {
+    private func forget(_ name: AccountName, _ known: Known) {
         people[name] = nil
         spellings[name.text.lowercased()] = nil
         namesByAccount[known.account.id] = nil
@@ -292,10 +292,10 @@ struct FederationIndex {
 
     // MARK: - Posts
 
-    mutating func add(_ post: TupleID, _ origin: RemoteOrigin, bytes: Int) { posts.add(post, origin, bytes: bytes) }
+    func add(_ post: TupleID, _ origin: RemoteOrigin, bytes: Int) { posts.add(post, origin, bytes: bytes) }
 
     /// Notes a full name such as `@bea@b.example` in a local post.
-    mutating func note(_ name: AccountName, in post: TupleID) {
+    func note(_ name: AccountName, in post: TupleID) {
         let names = mentions[post] ?? []
         if names.count < Self.mentionsPerPost, !names.contains(name) { mentions[post] = names + [name] }
     }
@@ -303,7 +303,7 @@ struct FederationIndex {
     /// A post reaches at most this many of the remote actors whom it mentions.
     private static let mentionsPerPost = 20
 
-    mutating func remove(post: TupleID) {
+    func remove(post: TupleID) {
         mentions[post] = nil
         if posts[post] != nil { timeline.remove(post) }
         posts.remove(post)

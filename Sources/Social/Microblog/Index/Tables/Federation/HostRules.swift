@@ -134,14 +134,3 @@ extension FederationIndex {
         return account
     }
 }
-
-extension BlogIndex.State {
-    /// Whether lists leave out a post or boost, because a rule limits the author. People who follow the author see it, and so do those who wanted
-    /// notifications about them.
-    func isLimited(_ id: TupleID, for reader: BlogIndex.Person?) -> Bool {
-        guard hasLimits, let author = author(ofPost: boosts[id]?.post ?? id),
-            isLimited(author), author != reader?.name
-        else { return false }
-        return reader.map { $0.following[author] == nil && $0.attention.accepted[author] == nil } ?? true
-    }
-}

@@ -2,21 +2,21 @@ import Federation
 
 /// The remote actors who are hidden, because they are blocked, held, or suspended by their own instance. Each post on
 /// a timeline is checked, so the rules are evaluated when they or the actors change.
-struct SuspensionTable: Sendable {
+final class SuspensionTable: IndexTable {
     /// The blocked actors whose instances still get deliveries. Their follows must be rejected.
-    private(set) var blockedAlone: Set<AccountName> = []
-    private(set) var hidden: Set<AccountName> = []
-    var reviews: [AccountName: AccountReview] = [:]
+    @exclusivity(unchecked) private(set) var blockedAlone: Set<AccountName> = []
+    @exclusivity(unchecked) private(set) var hidden: Set<AccountName> = []
+    @exclusivity(unchecked) var reviews: [AccountName: AccountReview] = [:]
     /// The actors who are hidden only because they are held.
-    private(set) var waiting: Set<AccountName> = []
+    @exclusivity(unchecked) private(set) var waiting: Set<AccountName> = []
     /// The actors who have entered or left `hidden` since `takeChanged`.
-    private var changed: [AccountName] = []
+    @exclusivity(unchecked) private var changed: [AccountName] = []
     /// The actors whose `blockedSince` does not agree with the rules yet: see `settleSuspensions`.
-    private(set) var unsettled: Set<AccountName> = []
+    @exclusivity(unchecked) private(set) var unsettled: Set<AccountName> = []
     /// The actors by each domain for which a rule would apply to them.
-    private(set) var byDomain: [String: Set<AccountName>] = [:]
+    @exclusivity(unchecked) private(set) var byDomain: [String: Set<AccountName>] = [:]
 
-    mutating func set(_ person: RemotePerson, isPresent: Bool, _ rules: HostRules) {
+    func set(_ person: RemotePerson, isPresent: Bool, _ rules: HostRules) {
         let name = AccountName(person.name)
         for host in Set([person.host[...], HostRules.domain(of: person.handle.lowercased())]) {
             var domain = host
@@ -37,13 +37,13 @@ struct SuspensionTable: Sendable {
         return waiting.count + waiting.count { own.contains($0) } < BlogLimits.heldAccounts
     }
 
-    private mutating func setHidden(_ name: AccountName, _ isHidden: Bool) {
+    private func setHidden(_ name: AccountName, _ isHidden: Bool) {
         if isHidden ? hidden.insert(name).inserted : hidden.remove(name) != nil { changed.append(name) }
     }
 
-    mutating func takeChanged() -> [AccountName] { exchange(&changed, with: []) }
+    func takeChanged() -> [AccountName] { exchange(&changed, with: []) }
 
-    mutating func evaluate(_ person: RemotePerson, _ rules: HostRules) {
+    func evaluate(_ person: RemotePerson, _ rules: HostRules) {
         let key = AccountName(person.name)
         if rules.blocks(person), !rules.blocks(person.host) {
             blockedAlone.insert(key)
@@ -56,19 +56,4 @@ struct SuspensionTable: Sendable {
         if isHeld, !isCutOff { waiting.insert(name) } else { waiting.remove(name) }
         if isBlocked == (person.blockedSince == nil) { unsettled.insert(name) } else { unsettled.remove(name) }
     }
-}
-
-extension BlogIndex.State {
-    /// Whether any local or remote account is suspended. Usually none is, and checks end here.
-    var hasSuspensions: Bool { !accounts.suspended.isEmpty || !federation.suspensions.hidden.isEmpty }
-
-    /// Takes the follows of newly hidden actors out of the numbers on profiles, and puts those of restored actors back.
-    mutating func recountHiddenFollows() {
-        for name in federation.suspensions.takeChanged() {
-            followers.setHidden(
-                name, federation.suspensions.hidden.contains(name), following: (person(name)?.following ?? [:]).keys)
-        }
-    }
-
-    func isSuspended(_ name: AccountName) -> Bool { accounts.suspended.contains(name) || federation.isSuspended(name) }
 }

@@ -1,17 +1,17 @@
 import TupleSpace
 
 /// The local accounts and their sessions.
-struct AccountTable: Sendable {
+final class AccountTable: IndexTable {
     /// By account key, without deleted accounts.
-    private(set) var byKey: [String: Account] = [:]
+    @exclusivity(unchecked) private(set) var byKey: [String: Account] = [:]
     /// By account key. The clean-up after deleted accounts reads them. For all other code, these names do not exist.
-    private(set) var deleted: [String: Account] = [:]
+    @exclusivity(unchecked) private(set) var deleted: [String: Account] = [:]
     /// The keys in `byKey` and `deleted`, by tuple id.
-    private(set) var keysByID: [TupleID: String] = [:]
+    @exclusivity(unchecked) private(set) var keysByID: [TupleID: String] = [:]
     /// By the digest of the session's token.
-    private(set) var sessions: [TokenDigest: SessionRecord] = [:]
+    @exclusivity(unchecked) private(set) var sessions: [TokenDigest: SessionRecord] = [:]
 
-    private(set) var suspended: Set<AccountName> = []
+    @exclusivity(unchecked) private(set) var suspended: Set<AccountName> = []
 
     subscript(key: String) -> Account? { byKey[key] }
     var values: Dictionary<String, Account>.Values { byKey.values }
@@ -19,7 +19,7 @@ struct AccountTable: Sendable {
 
     /// Applies a tuple of `BlogSpaces.accounts`.
     /// - Returns: the account, if it was written or changed.
-    mutating func change(account stored: StoredTuple, isPresent: Bool) -> Account? {
+    func change(account stored: StoredTuple, isPresent: Bool) -> Account? {
         guard isPresent else {
             guard let key = keysByID.removeValue(forKey: stored.id) else { return nil }
             if let account = byKey.removeValue(forKey: key) { suspended.remove(account.name) }
@@ -37,7 +37,7 @@ struct AccountTable: Sendable {
     }
 
     /// Applies a tuple of `BlogSpaces.sessions`.
-    mutating func change(session stored: StoredTuple, isPresent: Bool) {
+    func change(session stored: StoredTuple, isPresent: Bool) {
         guard let session = SessionRecord(stored) else { return }
         sessions[session.digest] = isPresent ? session : nil
     }

@@ -1,16 +1,16 @@
 import TupleSpace
 
 /// The followers of each user. Follows that do not count yet are in `FollowRequests`.
-struct FollowerTable: Sendable {
-    private var followers: [AccountName: [AccountName: TupleID]] = [:]
+final class FollowerTable: IndexTable {
+    @exclusivity(unchecked) private var followers: [AccountName: [AccountName: TupleID]] = [:]
     /// By author, the users who want a notification of each new post, each with the id after which they want it.
-    private(set) var watchers: [AccountName: [AccountName: TupleID]] = [:]
+    @exclusivity(unchecked) private(set) var watchers: [AccountName: [AccountName: TupleID]] = [:]
 
     /// The remote actors whom lists of followers leave out.
-    private(set) var hidden: Set<AccountName> = []
+    @exclusivity(unchecked) private(set) var hidden: Set<AccountName> = []
     /// For each user, the number of hidden followers, and of hidden actors whom the user follows. Each post on a timeline
     /// has its author's numbers, so they are not counted there.
-    private(set) var hiddenCounts: [AccountName: (followers: Int, following: Int)] = [:]
+    @exclusivity(unchecked) private(set) var hiddenCounts: [AccountName: (followers: Int, following: Int)] = [:]
 
     /// The followers of a user, each with the id of the tuple; nil if there are none. The followed user need not exist.
     subscript(followed: AccountName) -> [AccountName: TupleID]? { followers[followed] }
@@ -19,7 +19,7 @@ struct FollowerTable: Sendable {
     var followed: some Collection<AccountName> { followers.keys }
 
     /// - Parameter id: the id of the follow's tuple; nil removes the follower.
-    mutating func set(follower: AccountName, of followed: AccountName, to id: TupleID?) {
+    func set(follower: AccountName, of followed: AccountName, to id: TupleID?) {
         if !hidden.isEmpty, (followers[followed]?[follower] == nil) != (id == nil) {
             let step = id == nil ? -1 : 1
             if hidden.contains(follower) { countHidden(of: followed, followers: step) }
@@ -29,28 +29,28 @@ struct FollowerTable: Sendable {
     }
 
     /// Adds the first followers of a user. None of these people may be hidden.
-    mutating func add(_ new: [(follower: AccountName, id: TupleID)], of followed: AccountName) {
+    func add(_ new: [(follower: AccountName, id: TupleID)], of followed: AccountName) {
         var all = [AccountName: TupleID](minimumCapacity: new.count)
         for (follower, id) in new { all[follower] = id }
         followers[followed] = all
     }
 
     /// - Parameter following: the users whom the actor follows.
-    mutating func setHidden(_ name: AccountName, _ isHidden: Bool, following: some Sequence<AccountName>) {
+    func setHidden(_ name: AccountName, _ isHidden: Bool, following: some Sequence<AccountName>) {
         guard isHidden ? hidden.insert(name).inserted : hidden.remove(name) != nil else { return }
         let step = isHidden ? 1 : -1
         for other in following { countHidden(of: other, followers: step) }
         for other in (followers[name] ?? [:]).keys { countHidden(of: other, following: step) }
     }
 
-    private mutating func countHidden(of name: AccountName, followers: Int = 0, following: Int = 0) {
+    private func countHidden(of name: AccountName, followers: Int = 0, following: Int = 0) {
         let old = hiddenCounts[name] ?? (0, 0)
         let new = (old.followers + followers, old.following + following)
         hiddenCounts[name] = new == (0, 0) ? nil : new
     }
 
     /// - Parameter id: the id after which the watcher wants notifications; nil removes the watcher.
-    mutating func set(watcher: AccountName, of author: AccountName, since id: TupleID?) {
+    func set(watcher: AccountName, of author: AccountName, since id: TupleID?) {
         Self.set(watcher, of: author, to: id, in: &watchers)
     }
 

@@ -54,37 +54,3 @@ struct NotificationRetention {
         }
     }
 }
-
-extension BlogIndex.State {
-    /// Removes the notifications that find no room, if enough have gathered to pay for a look at the whole list.
-    mutating func shortenNotifications(of person: PersonID) {
-        guard people[person].notifications.isOverfull else { return }
-        let positions = notificationsWithoutRoom(of: people[person])
-        people[person].notifications.shorten(removing: positions)
-    }
-
-    private func notificationsWithoutRoom(of person: BlogIndex.Person) -> [Int] {
-        let hidesAnybody = !person.blocked.isEmpty || !person.muted.isEmpty || !person.blockedHosts.isEmpty
-        func isUnwanted(_ sender: PersonID) -> Bool {
-            guard hidesAnybody else { return false }
-            let name = people[sender].name
-            return person.blocked[name] != nil || person.muted[name] != nil
-                || person.blockedHosts.contain(name, federation)
-        }
-        var retention = NotificationRetention(people: people.count)
-        var (positions, messages) = ([Int](), [NotificationRetention.Message]())
-        for position in person.notifications.indices.reversed() {
-            let item = person.notifications[position]
-            if retention.hasRoom(for: item, isUnwanted: isUnwanted) { continue }
-            guard item.kind == .mention, let post = item.post, person.directs.contains(post)
-            else {
-                positions.append(position)
-                continue
-            }
-            let name = people[item.from].name
-            let instance = person.following[name] == nil ? name.host.map { String($0) } : nil
-            messages.append(.init(position: position, source: instance ?? name.text, isFromStranger: instance != nil))
-        }
-        return (positions + NotificationRetention.overflow(of: messages)).sorted()
-    }
-}

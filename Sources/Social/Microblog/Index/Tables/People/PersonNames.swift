@@ -1,10 +1,10 @@
 /// The names of people by their numbers in `BlogIndex.State.people`.
 ///
 /// The index file has a name only while one of its rows needs the number. So the name of a deleted account leaves the file with its last post.
-struct PersonNames {
-    private var names: ContiguousArray<AccountName> = []
+final class PersonNames: IndexTable {
+    @exclusivity(unchecked) private var names: ContiguousArray<AccountName> = []
     /// Numbers that had no name in the file.
-    private var free: [PersonID] = []
+    @exclusivity(unchecked) private var free: [PersonID] = []
     private let stored = StoredValues<PersonID, AccountName>()
     /// For each number, the rows of the file that need it.
     private let uses = StoredIDTable<PersonID, Int>()
@@ -12,7 +12,7 @@ struct PersonNames {
     subscript(number: PersonID) -> AccountName { names[number.index] }
 
     /// Gives a name a number that is free, or else the next one.
-    mutating func add(_ name: AccountName) -> PersonID {
+    func add(_ name: AccountName) -> PersonID {
         guard let number = free.popLast() else {
             names.append(name)
             return PersonID(index: names.count - 1)
@@ -32,7 +32,7 @@ struct PersonNames {
 
     /// Reads the names from the file.
     /// - Returns: the name for each number; nil for free ones.
-    mutating func reopen() -> [AccountName?] {
+    func reopen() -> [AccountName?] {
         var found: [AccountName?] = []
         stored.forEach { number, name in
             found += repeatElement(nil, count: number.index - found.count)

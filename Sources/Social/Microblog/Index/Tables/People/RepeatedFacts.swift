@@ -3,7 +3,7 @@ import TupleSpace
 /// Follows, mutes and the like that several tuples state. Our own servers write no such tuples, but programs may.
 ///
 /// The latest tuple counts. If it is removed, the one before it counts again, so that all servers agree, however long each has run.
-struct RepeatedFacts: Sendable {
+final class RepeatedFacts: IndexTable {
     enum Kind: Sendable { case follow, mute, block, topic }
 
     struct Key: Hashable, Sendable {
@@ -20,14 +20,14 @@ struct RepeatedFacts: Sendable {
     }
 
     /// All tuples of each fact that has several.
-    private var tuples: [Key: SortedIDs] = [:]
+    @exclusivity(unchecked) private var tuples: [Key: SortedIDs] = [:]
 
     var isEmpty: Bool { tuples.isEmpty }
 
     /// Notes a tuple that was written or removed.
     /// - Parameter former: the tuple that the caller has for this fact.
     /// - Returns: the latest tuple that states the fact now; nil if there is none.
-    mutating func change(_ key: Key, _ id: TupleID, isPresent: Bool, former: TupleID?) -> TupleID? {
+    func change(_ key: Key, _ id: TupleID, isPresent: Bool, former: TupleID?) -> TupleID? {
         if isPresent {
             guard let former, former != id else { return id }
             // The value is removed from the dictionary first, so that it is changed in place and not copied.

@@ -4,7 +4,7 @@ import TupleSpace
 ///
 /// The lists in memory are the originals. Their changes are copied before each save.
 struct StoredNotifications {
-    fileprivate struct Row: FlatRow {
+    struct Row: FlatRow {
         struct Key: FlatKey {
             var person: PersonID
             var id: Halves
@@ -24,9 +24,9 @@ struct StoredNotifications {
     }
 
     /// The tag of a further row for the end of a poll, which it has in place of the post.
-    fileprivate static let pollEnd = UInt32.max
+    static let pollEnd = UInt32.max
 
-    fileprivate let rows = StoredTable<Row>()
+    let rows = StoredTable<Row>()
 
     /// - Returns: the number of removed rows.
     private func remove(of person: PersonID, _ ids: ClosedRange<NotificationID>) -> Int {
@@ -44,7 +44,7 @@ struct StoredNotifications {
 
     /// Copies the notifications from an id on, and removes those that are too old for the list.
     /// - Returns: by how many rows the table has grown.
-    fileprivate func copy(_ list: NotificationList, of person: PersonID, from id: NotificationID) -> Int {
+    func copy(_ list: NotificationList, of person: PersonID, from id: NotificationID) -> Int {
         var growth = -remove(of: person, id...NotificationID.max)
         if case let oldest = list.first?.id ?? .max, oldest > .zero { growth -= remove(of: person, NotificationID.zero...oldest.previous) }
         for position in list.position(of: id)..<list.count where list[position].kind.isStored {
@@ -68,35 +68,5 @@ extension NotificationKind {
             .addedToCollection:
             false
         }
-    }
-}
-
-extension BlogIndex.State {
-    /// Copies the changes of a person's notifications to the stored table.
-    mutating func saveNotifications(of person: PersonID) {
-        guard let id = people[person].notifications.unsavedFrom else { return }
-        people[person].notifications.unsavedFrom = nil
-        let growth = personTables.notifications.copy(people[person].notifications, of: person, from: id)
-        facts.names.use(person, times: growth)
-    }
-
-    mutating func reopenNotifications() {
-        let isKnown = people.ids.map { numbers[people[$0].name] == $0 }
-        var outdated: Set<PersonID> = []
-        let rows = personTables.notifications.rows
-        rows.forEach { stored in
-            let (person, id) = (stored.key.person, stored.key.id)
-            if stored.key.tag == StoredNotifications.pollEnd {
-                return people[person].notifications.setPollEnd(WallTime(milliseconds: stored.post.value), of: NotificationID(id.id))
-            }
-            let row = NotificationList.Row(id: id, post: stored.post, tag: stored.key.tag)
-            // A sender without a name has no posts or marks left, so the notification is no longer true. The number will go to somebody else.
-            if row.from.index < isKnown.count, isKnown[row.from.index] {
-                people[person].notifications.append(row)
-            } else {
-                outdated.insert(person)
-            }
-        }
-        for person in people.ids { people[person].notifications.unsavedFrom = outdated.contains(person) ? .zero : nil }
     }
 }

@@ -18,7 +18,7 @@ struct BookmarkTable {
 
     private let rows = StoredTable<Row>()
 
-    mutating func set(_ post: TupleID, by person: PersonID, isPresent: Bool) {
+    func set(_ post: TupleID, by person: PersonID, isPresent: Bool) {
         let row = Row(post: Halves(post), person: person)
         if isPresent { rows.set(row) } else { rows.remove(row) }
     }

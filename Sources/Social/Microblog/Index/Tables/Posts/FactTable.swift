@@ -5,7 +5,7 @@ import TupleSpace
 /// Facts about posts are in the index file, and each common kind has a table of small rows. A row names people by their numbers in
 /// `BlogIndex.State.people`. A tuple may name somebody who has no number: then the row says `stranger`, and `strangers` has the name. Rare kinds
 /// are stored whole. Follows and other facts about people stay in memory. The subscript assembles the `Fact` again.
-struct FactTable {
+final class FactTable: IndexTable {
     /// A favourite, boost or bookmark.
     struct Mark: BitwiseCopyable, Sendable {
         @FlatID var post: TupleID
@@ -49,11 +49,11 @@ struct FactTable {
     private let edits = StoredLists()
     /// The names in tuples about people who have no number, by tuple id.
     private let strangers = StoredValues<TupleID, AccountName>()
-    var names = PersonNames()
+    let names = PersonNames()
 
     private let follows = UnsavedTable<Follow>()
     /// Follows of people who have no number, and facts of other kinds.
-    private var others: [TupleID: Fact] = [:]
+    @exclusivity(unchecked) private var others: [TupleID: Fact] = [:]
 
     // MARK: - Reading
 
@@ -116,7 +116,7 @@ struct FactTable {
     /// - Parameters:
     ///   - person: the number of the fact's user.
     ///   - number: returns the number of another person; nil if they have none.
-    mutating func add(_ fact: Fact, _ id: TupleID, by person: PersonID, _ number: (AccountName) -> PersonID?) {
+    func add(_ fact: Fact, _ id: TupleID, by person: PersonID, _ number: (AccountName) -> PersonID?) {
         func other(_ name: AccountName) -> PersonID {
             if let number = number(name) { return number }
             strangers[id] = name
@@ -187,7 +187,7 @@ struct FactTable {
     }
 
     /// - Parameter person: the number of the fact's user.
-    mutating func remove(_ fact: Fact, _ id: TupleID, by person: PersonID) {
+    func remove(_ fact: Fact, _ id: TupleID, by person: PersonID) {
         func forget(author: PersonID?) {
             guard let author else { return }
             use(person, author, isPresent: false)

@@ -2,6 +2,16 @@ import TupleSpace
 
 /// The index's data about posts whose tuples are in `BlogSpaces.limited`.
 struct LimitedTable {
+    struct Entry: Sendable {
+        var tuple: TupleID
+        var visibility: Visibility
+        var audience: Set<AccountName>
+        /// The key of the post's topic.
+        var topic: String
+        var details: PostDetails
+        var isBackfilled: Bool
+    }
+
     private struct Row: BitwiseCopyable, Sendable {
         @FlatID var tuple: TupleID
         var topic: UInt64
@@ -25,7 +35,7 @@ struct LimitedTable {
     /// The users whom any audience names.
     var addressees: [AccountName] { named.all }
 
-    subscript(id: TupleID) -> BlogIndex.Limited? {
+    subscript(id: TupleID) -> Entry? {
         get {
             guard let row = rows[id] else { return nil }
             return .init(
@@ -33,7 +43,7 @@ struct LimitedTable {
                 audience: row.hasAudience ? audiences[id] ?? [] : [], topic: topics[row.topic] ?? "",
                 details: details[row.details, id] ?? PostDetails(), isBackfilled: row.isBackfilled)
         }
-        set {
+        nonmutating set {
             if let old = rows.removeValue(forKey: id) {
                 topics.remove(old.topic)
                 details.remove(old.details, id)
@@ -62,7 +72,7 @@ struct LimitedTable {
 
     func isMembersOnly(_ id: TupleID) -> Bool { rows[id]?.isMembersOnly ?? false }
 
-    mutating func removeValue(forKey id: TupleID) -> BlogIndex.Limited? {
+    func removeValue(forKey id: TupleID) -> Entry? {
         defer { self[id] = nil }
         return self[id]
     }

@@ -113,7 +113,7 @@ struct MarkTable {
 
     /// Adds a tuple, or removes it.
     @discardableResult
-    private mutating func change(_ row: Row, isPresent: Bool) -> Change {
+    private func change(_ row: Row, isPresent: Bool) -> Change {
         let (key, id) = (row.key, row.id)
         if isPresent {
             guard let former = rows.set(row) else { return (nil, id) }
@@ -153,7 +153,7 @@ struct MarkTable {
 
     /// Adds a mark, or removes it. The mark stays if another tuple states the same.
     @discardableResult
-    mutating func set(_ kind: Kind, _ id: TupleID, by person: PersonID, on post: TupleID, isPresent: Bool) -> Change {
+    func set(_ kind: Kind, _ id: TupleID, by person: PersonID, on post: TupleID, isPresent: Bool) -> Change {
         change(Row(post, Self.tag(kind, by: person), id), isPresent: isPresent)
     }
 
@@ -176,7 +176,7 @@ struct MarkTable {
 
     // MARK: - Replies
 
-    mutating func set(answer: TupleID, to post: TupleID, isPresent: Bool) {
+    func set(answer: TupleID, to post: TupleID, isPresent: Bool) {
         set(.answer, answer, by: .zero, on: post, isPresent: isPresent)
     }
 
@@ -221,7 +221,7 @@ struct MarkTable {
 
     /// Adds a tuple with a claim, or removes it.
     @discardableResult
-    mutating func set(_ claim: Claim, _ id: TupleID, by person: PersonID, on post: TupleID, isPresent: Bool) -> Change {
+    func set(_ claim: Claim, _ id: TupleID, by person: PersonID, on post: TupleID, isPresent: Bool) -> Change {
         change(Row(post, Self.tag(claim, by: person), id), isPresent: isPresent)
     }
 }

@@ -1,20 +1,20 @@
 import TupleSpace
 
 /// The votes in polls, and the times at which polls end.
-struct PollTable {
+final class PollTable: IndexTable {
     /// By post and voter.
-    private(set) var votes: [TupleID: [AccountName: Vote]] = [:]
+    @exclusivity(unchecked) private(set) var votes: [TupleID: [AccountName: Vote]] = [:]
     /// Posts with polls, by the end of the poll.
     let ends = PollEnds()
     /// The ends of local polls that are over, by post, until the server has taken them to send their final totals.
-    private var ended: [TupleID: WallTime] = [:]
+    @exclusivity(unchecked) private var ended: [TupleID: WallTime] = [:]
     /// The same polls, for as long as their final totals may be sent. A server may stop before it has sent them.
     private let over = PollEnds()
     let known = KnownVotes()
 
     var hasEnded: Bool { !ended.isEmpty }
 
-    mutating func noteEnd(_ end: WallTime, of post: TupleID) {
+    func noteEnd(_ end: WallTime, of post: TupleID) {
         ended[post] = end
         over.set(end, of: post, isPresent: true)
     }
@@ -24,15 +24,15 @@ struct PollTable {
         for (post, end) in over.due(at: time, limit: .max) { over.set(end, of: post, isPresent: false) }
     }
 
-    mutating func reopen() { for (post, end) in over.due(at: .distantFuture, limit: .max) { ended[post] = end } }
+    func reopen() { for (post, end) in over.due(at: .distantFuture, limit: .max) { ended[post] = end } }
 
-    mutating func takeEnded() -> [TupleID: WallTime] {
+    func takeEnded() -> [TupleID: WallTime] {
         defer { ended = [:] }
         return ended
     }
 
     /// Each user's first vote counts, until the question changes.
-    mutating func change(_ vote: Vote, isPresent: Bool) {
+    func change(_ vote: Vote, isPresent: Bool) {
         known.forget(vote.post)
         let former = votes[vote.post]?[vote.by]
         if isPresent {
@@ -45,7 +45,7 @@ struct PollTable {
     }
 
     /// Adds the end of a post's poll to the agenda, or removes it. Does nothing for a post without a poll.
-    mutating func schedule(end: WallTime?, of post: TupleID, isPresent: Bool) {
+    func schedule(end: WallTime?, of post: TupleID, isPresent: Bool) {
         guard let end else { return }
         ends.set(end, of: post, isPresent: isPresent)
         if !isPresent { over.set(end, of: post, isPresent: false) }

@@ -1,19 +1,20 @@
 import TupleSpace
 
-/// The author and topic of each post, by its id.
+/// A post's author and topic. For most public posts, `ReadAccess` needs nothing else.
+struct PostHeader: BitwiseCopyable, Sendable {
+    var author: PersonID
+    /// `notPublic` unless the post is in the public timeline.
+    var topic: TopicID
+}
+
+/// The header of each post, by its id. A post is in the index exactly while it has one.
 struct PostTable {
-    struct Place: BitwiseCopyable, Sendable {
-        var author: PersonID
-        /// `notPublic` unless the post is in the public timeline.
-        var topic: TopicID
-    }
+    let places = StoredIDTable<TupleID, PostHeader>()
 
-    let places = StoredIDTable<TupleID, Place>()
-
-    subscript(id: TupleID) -> Place? {
+    subscript(id: TupleID) -> PostHeader? {
         get { places[id] }
-        set { places[id] = newValue }
+        nonmutating set { places[id] = newValue }
     }
 
-    mutating func remove(_ id: TupleID) -> Place? { places.removeValue(forKey: id) }
+    func remove(_ id: TupleID) -> PostHeader? { places.removeValue(forKey: id) }
 }

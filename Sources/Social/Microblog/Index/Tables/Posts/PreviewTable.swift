@@ -1,7 +1,7 @@
 import TupleSpace
 
 /// The previews, and the posts that show them.
-struct PreviewTable {
+final class PreviewTable: IndexTable {
     struct Entry: Sendable {
         /// The id of the card's tuple, and of its picture.
         var id: TupleID
@@ -15,16 +15,16 @@ struct PreviewTable {
     /// The number of posts with each digest.
     private let uses = StoredIDTable<UInt64, Int>()
     /// By the digest of the link.
-    private(set) var cards: [UInt64: Entry] = [:]
+    @exclusivity(unchecked) private(set) var cards: [UInt64: Entry] = [:]
     /// The index file's copy of `cards`. Their number is limited, so they all stay in memory.
     private let storedCards = StoredValues<UInt64, Entry>()
     /// The latest posts with links, and these links, by the order of their arrival. Their previews may come a moment later.
     private let latestPosts = StoredIDTable<UInt64, FlatID>()
     private let latestLinks = StoredValues<UInt64, String>()
     private let arrivals = StoredTotal<UInt64>(0)
-    private(set) var choice = Latest<PreviewChoice>()
+    @exclusivity(unchecked) private(set) var choice = Latest<PreviewChoice>()
 
-    mutating func set(_ link: PreviewedLink, of post: TupleID) {
+    func set(_ link: PreviewedLink, of post: TupleID) {
         remove(post: post)
         links[post] = link.digest
         uses.add(1, to: link.digest)
@@ -51,7 +51,7 @@ struct PreviewTable {
         arrival(of: post).flatMap { latestLinks[$0] }.flatMap { PreviewedLink($0[...]) }
     }
 
-    mutating func reopen() {
+    func reopen() {
         var found: [UInt64: Entry] = [:]
         storedCards.forEach { digest, entry in
             found[digest] = entry
@@ -60,7 +60,7 @@ struct PreviewTable {
         cards = found
     }
 
-    mutating func remove(post: TupleID) {
+    func remove(post: TupleID) {
         guard let digest = links.removeValue(forKey: post) else { return }
         uses.add(-1, to: digest)
         if let arrival = arrival(of: post) { forget(arrival) }
@@ -73,7 +73,7 @@ struct PreviewTable {
     func id(of card: PreviewCard) -> TupleID? { PreviewedLink(card.link[...]).flatMap { cards[$0.digest]?.id } }
 
     /// - Returns: the latest posts that show a new card.
-    mutating func set(_ card: PreviewCard, _ id: TupleID, isPresent: Bool) -> [TupleID] {
+    func set(_ card: PreviewCard, _ id: TupleID, isPresent: Bool) -> [TupleID] {
         guard let digest = PreviewedLink(card.link[...])?.digest else { return [] }
         // A newer tuple may have replaced the card that is removed.
         guard isPresent else {
@@ -85,7 +85,7 @@ struct PreviewTable {
         return card.title.isEmpty ? [] : latest.filter { links[$0] == digest }
     }
 
-    mutating func set(_ choice: PreviewChoice, _ id: TupleID, isPresent: Bool) {
+    func set(_ choice: PreviewChoice, _ id: TupleID, isPresent: Bool) {
         self.choice.apply(choice, id, isPresent: isPresent)
     }
 }

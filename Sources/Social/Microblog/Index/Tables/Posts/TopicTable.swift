@@ -60,7 +60,7 @@ struct TopicTable {
 
     subscript(name: String) -> Topic? { byKey.isEmpty ? nil : number(ofKey: Self.key(name)).map(topic) }
 
-    /// The topic's number in `PostTable.Place`; nil if it has no posts.
+    /// The topic's number in `PostHeader`; nil if it has no posts.
     func number(ofKey key: String) -> TopicID? {
         var found: TopicID?
         forEachNumber(of: key, in: byKey) { number in
@@ -157,7 +157,7 @@ struct TopicTable {
         return number
     }
 
-    mutating func insert(_ id: TupleID, under name: String) -> TopicID {
+    func insert(_ id: TupleID, under name: String) -> TopicID {
         let number = number(of: name)
         // Only a post's first spelling counts.
         guard lists.set(id, in: number, isPresent: true) else { return number }
@@ -168,24 +168,24 @@ struct TopicTable {
 
     /// Inserts a post that has the topic's usual spelling.
     /// - Parameter number: the topic's number, as returned for an earlier post that it still has.
-    mutating func insert(_ id: TupleID, at number: TopicID) {
+    func insert(_ id: TupleID, at number: TopicID) {
         lists.set(id, in: number, isPresent: true)
         updateName(of: number)
     }
 
     private func updateName(of number: TopicID) { names.update(number, posts: lists.list(number)) }
 
-    mutating func insert(_ id: TupleID, underWord name: String) {
+    func insert(_ id: TupleID, underWord name: String) {
         let (number, place) = (insert(id, under: name), words(of: id).count)
         words.set(Word(key: .init(id: id, place: Int32(place)), topic: number))
     }
 
-    mutating func remove(_ id: TupleID, _ topic: TopicID) {
+    func remove(_ id: TupleID, _ topic: TopicID) {
         remove(id, from: topic)
         remove(wordsOf: id)
     }
 
-    mutating func remove(wordsOf id: TupleID) {
+    func remove(wordsOf id: TupleID) {
         for word in words(of: id) {
             words.remove(word.key)
             remove(id, from: word.topic)
@@ -193,7 +193,7 @@ struct TopicTable {
         names.forget(post: id)
     }
 
-    private mutating func remove(_ id: TupleID, from number: TopicID) {
+    private func remove(_ id: TupleID, from number: TopicID) {
         // The post may be removed already, because two of its words can name the same topic.
         guard lists.set(id, in: number, isPresent: false) else { return }
         guard lists[number] == nil else { return updateName(of: number) }

@@ -1,7 +1,7 @@
 import Blobs
 
 /// The blobs that pictures use. Uploads of the same file share one.
-struct BlobTable {
+final class BlobTable: IndexTable {
     private struct Row: FlatRow {
         var key: BlobID
         /// The number of pictures that use the blob.
@@ -12,7 +12,7 @@ struct BlobTable {
     /// By folder.
     private let summaries = StoredIDTable<UInt64, BlobSummary>()
     /// Changes that the blob store has not heard of yet; nil while it need not hear of any, as when an index is loaded.
-    private var changes: [BlobReferences]?
+    @exclusivity(unchecked) private var changes: [BlobReferences]?
 
     func contains(_ blob: BlobID) -> Bool { rows[blob] != nil }
     func summary(ofFolder folder: UInt8) -> BlobSummary { summaries[UInt64(folder)] ?? BlobSummary() }
@@ -27,7 +27,7 @@ struct BlobTable {
         return found
     }
 
-    mutating func refer(to new: Set<BlobID>, insteadOf old: Set<BlobID>) {
+    func refer(to new: Set<BlobID>, insteadOf old: Set<BlobID>) {
         for blob in new.subtracting(old) {
             let uses = rows[blob]?.uses ?? 0
             rows.set(Row(key: blob, uses: uses + 1))
@@ -44,7 +44,7 @@ struct BlobTable {
         }
     }
 
-    private mutating func note(_ blob: BlobID, isPresent: Bool) {
+    private func note(_ blob: BlobID, isPresent: Bool) {
         var summary = summary(ofFolder: blob.folder)
         summary.change(blob, isPresent: isPresent)
         summaries[UInt64(blob.folder)] = summary.count > 0 ? summary : nil
@@ -52,7 +52,7 @@ struct BlobTable {
     }
 
     /// Changes are noted from the first call on.
-    mutating func takeChanges() -> [BlobReferences] {
+    func takeChanges() -> [BlobReferences] {
         defer { changes = [] }
         return changes ?? []
     }

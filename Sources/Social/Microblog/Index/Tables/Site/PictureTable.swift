@@ -2,7 +2,7 @@ import Blobs
 import TupleSpace
 
 /// The stored pictures, and the blobs with their bytes. The dictionaries are small, and `reopen` fills them from the index file.
-struct PictureTable {
+final class PictureTable: IndexTable {
     private struct Share: StorableValue {
         var owner: AccountName
         var usage: PictureUsage
@@ -22,17 +22,17 @@ struct PictureTable {
     let records = StoredValues<TupleID, PictureRecord>()
     /// Pictures whose bytes are in their tuples, as release 0.1.0 stored them.
     let inTuples = StoredIDs<TupleID>()
-    private(set) var blobs = BlobTable()
+    let blobs = BlobTable()
     /// Videos and sounds that need a conversion, with their owners.
-    private(set) var pending: [TupleID: AccountName] = [:]
+    @exclusivity(unchecked) private(set) var pending: [TupleID: AccountName] = [:]
     /// The site's custom emoji, by code.
-    private(set) var emoji: [String: TupleID] = [:]
+    @exclusivity(unchecked) private(set) var emoji: [String: TupleID] = [:]
     /// The site's logo, icon and cover.
-    private(set) var site: [SitePicture.Kind: SitePicture] = [:]
+    @exclusivity(unchecked) private(set) var site: [SitePicture.Kind: SitePicture] = [:]
     /// The storage that each owner uses.
-    private(set) var usage: [AccountName: PictureUsage] = [:]
+    @exclusivity(unchecked) private(set) var usage: [AccountName: PictureUsage] = [:]
     /// The pictures of reported posts, each with the ids of the copies that have it: see `ReportedPost`.
-    private(set) var reported: [TupleID: [TupleID: PictureRecord]] = [:]
+    @exclusivity(unchecked) private(set) var reported: [TupleID: [TupleID: PictureRecord]] = [:]
 
     /// The pictures that belong into `pending`, `emoji` or `site`.
     private let special = StoredIDs<TupleID>()
@@ -43,7 +43,7 @@ struct PictureTable {
 
     func pictures(of owner: AccountName) -> StoredList { owned.list(hash.of(equal: owner.text)) }
 
-    mutating func reopen() {
+    func reopen() {
         for id in special.lowest(.max) { list(id, records[id], insteadOf: nil) }
         var all: [AccountName: PictureUsage] = [:]
         shares.forEach { _, share in
@@ -54,7 +54,7 @@ struct PictureTable {
     }
 
     /// - Parameter record: nil if the picture is gone. Repeated calls change nothing.
-    mutating func set(_ id: TupleID, _ record: PictureRecord?) {
+    func set(_ id: TupleID, _ record: PictureRecord?) {
         let former = records[id]
         records[id] = record
         list(id, record, insteadOf: former)
@@ -68,7 +68,7 @@ struct PictureTable {
         blobs.refer(to: record?.files?.blobs ?? [], insteadOf: former?.files?.blobs ?? [])
     }
 
-    private mutating func list(_ id: TupleID, _ record: PictureRecord?, insteadOf former: PictureRecord?) {
+    private func list(_ id: TupleID, _ record: PictureRecord?, insteadOf former: PictureRecord?) {
         if let former, emoji[former.description] == id { emoji[former.description] = nil }
         if let record, record.owner == PictureRecord.emojiOwner { emoji[record.description] = id }
         if former?.owner == SitePicture.owner { site = site.filter { $0.value.id != id } }
@@ -76,7 +76,7 @@ struct PictureTable {
         pending[id] = record?.isProcessing == true ? record?.owner : nil
     }
 
-    private mutating func count(_ id: TupleID, _ record: PictureRecord, isPresent: Bool) {
+    private func count(_ id: TupleID, _ record: PictureRecord, isPresent: Bool) {
         let key = hash.of(equal: record.owner.text)
         var share = Share(owner: record.owner, usage: usage[record.owner] ?? PictureUsage())
         if isPresent { share.usage += record } else { share.usage -= record }
@@ -85,7 +85,7 @@ struct PictureTable {
         owned.set(id, in: key, isPresent: isPresent)
     }
 
-    mutating func set(_ copy: ReportedPost, isPresent: Bool) {
+    func set(_ copy: ReportedPost, isPresent: Bool) {
         for (picture, record) in copy.pictures {
             let old = reported[picture]?[copy.tuple]?.files?.blobs ?? []
             reported[picture, default: [:]][copy.tuple] = isPresent ? record : nil
@@ -94,7 +94,7 @@ struct PictureTable {
         }
     }
 
-    mutating func takeChanges() -> [BlobReferences] { blobs.takeChanges() }
+    func takeChanges() -> [BlobReferences] { blobs.takeChanges() }
 }
 
 extension PictureRecord: StorableValue {

@@ -2,23 +2,23 @@ import RecordCoding
 import TupleSpace
 
 /// The site's own settings from `BlogSpaces.settings`.
-struct SiteSettings: Sendable {
+final class SiteSettings: IndexTable {
     /// The admins' description of the site.
-    private(set) var description = Latest<Site>()
+    @exclusivity(unchecked) private(set) var description = Latest<Site>()
     /// The colours that follow from the accent colour.
-    private(set) var theme = Latest<Theme>()
+    @exclusivity(unchecked) private(set) var theme = Latest<Theme>()
     /// The admins' privacy text.
-    private(set) var privacy = Latest<String>()
+    @exclusivity(unchecked) private(set) var privacy = Latest<String>()
     /// The cluster in which a restored site began. Other sites have none.
-    private(set) var origin = Latest<SiteOrigin>()
+    @exclusivity(unchecked) private(set) var origin = Latest<SiteOrigin>()
     /// The public addresses that servers have or had, by tuple id.
-    private(set) var addresses: [TupleID: ServedAddress] = [:]
-    private(set) var factors = StaffFactorRule()
-    private var secrets = Latest<[UInt8]>()
+    @exclusivity(unchecked) private(set) var addresses: [TupleID: ServedAddress] = [:]
+    @exclusivity(unchecked) private(set) var factors = StaffFactorRule()
+    @exclusivity(unchecked) private var secrets = Latest<[UInt8]>()
     /// By number: see `SecretVersion`.
-    private var secretVersions: [Int: [UInt8]] = [:]
-    private var mailMarker = Latest<Void>()
-    private var spamFilter = Latest<SpamFilter>()
+    @exclusivity(unchecked) private var secretVersions: [Int: [UInt8]] = [:]
+    @exclusivity(unchecked) private var mailMarker = Latest<Void>()
+    @exclusivity(unchecked) private var spamFilter = Latest<SpamFilter>()
 
     private static let undescribedSite = Site()
 
@@ -34,7 +34,7 @@ struct SiteSettings: Sendable {
     var spam: SpamFilter? { spamFilter.value }
 
     /// Applies a tuple of the settings, and ignores those of other kinds.
-    mutating func change(_ fields: [Value], _ id: TupleID, isPresent: Bool) {
+    func change(_ fields: [Value], _ id: TupleID, isPresent: Bool) {
         factors.change(fields, isPresent: isPresent)
         if let site = Site(fields) {
             description.apply(site, id, isPresent: isPresent)

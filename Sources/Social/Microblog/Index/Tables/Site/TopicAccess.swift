@@ -1,12 +1,12 @@
 import TupleSpace
 
 /// The rights of restricted and private topics, by topic key.
-struct TopicAccess: Sendable {
-    private var rights: [String: TopicRights] = [:]
+final class TopicAccess: IndexTable {
+    @exclusivity(unchecked) private var rights: [String: TopicRights] = [:]
     /// The tuples that give these rights, by tuple id.
-    private var tuples: [TupleID: TopicRight.Row] = [:]
+    @exclusivity(unchecked) private var tuples: [TupleID: TopicRight.Row] = [:]
     /// The names of these topics, spelled as in the tuples with the rights.
-    private(set) var names: [String: String] = [:]
+    @exclusivity(unchecked) private(set) var names: [String: String] = [:]
 
     subscript(key: String) -> TopicRights? { rights[key] }
     var isEmpty: Bool { rights.isEmpty }
@@ -19,7 +19,7 @@ struct TopicAccess: Sendable {
 
     /// Applies a tuple of `BlogSpaces.topics`.
     /// - Returns: the key of the topic whose rights may have changed, and whether it was private before.
-    mutating func change(_ fields: [String], _ id: TupleID, isPresent: Bool) -> (key: String, wasPrivate: Bool)? {
+    func change(_ fields: [String], _ id: TupleID, isPresent: Bool) -> (key: String, wasPrivate: Bool)? {
         guard let row = TopicRight.Row(fields) else { return nil }
         if isPresent {
             tuples[id] = row

@@ -1,0 +1,49 @@
+import Federation
+import Localization
+import RecordCoding
+import TupleSpace
+
+/// Finds the new accounts of people who have moved. A move counts only while both accounts name each other.
+struct MovedAccounts {
+    let state: BlogIndex.State
+
+    func successorRecord(of name: AccountName) -> PersonalRecord? {
+        state.numbers[name].flatMap { state.people[$0].records[.successor] }?.max { $0.key < $1.key }?.value
+    }
+
+    /// The new account of somebody who has moved, if that account confirms it; nil for everybody else.
+    func successor(of name: AccountName) -> AccountName? {
+        guard !state.requests.successors.isEmpty else { return nil }
+        var (place, seen) = (name, Set([name]))
+        while let next = nextAccount(of: place) {
+            // Two accounts may name each other.
+            guard seen.insert(next).inserted, seen.count < 10 else { return nil }
+            place = next
+        }
+        return place == name ? nil : place
+    }
+
+    private func nextAccount(of name: AccountName) -> AccountName? {
+        guard let id = state.requests.successors[name]?.id, let site = state.federation.site else { return nil }
+        let old = name.isRemote ? state.federation.account(of: name)?.remote?.id : site.person(name.text)
+        guard let old else { return nil }
+        if case .person(let here)? = site.target(of: id) {
+            return state.isActiveLocal(AccountName(here)) && aliases(of: AccountName(here)).contains { $0.account == old }
+                ? AccountName(here) : nil
+        }
+        guard let person = state.federation.person(id: id), person.aliases.contains(old) else { return nil }
+        return AccountName(person.name)
+    }
+
+    /// The remote accounts that may move to a local user, the oldest alias first.
+    func aliases(of name: AccountName) -> [(tuple: TupleID, name: AccountName, account: String)] {
+        // Do not copy the person out of the array: the record is large.
+        guard let place = state.numbers[name], let records = state.people[place].records[.alias] else { return [] }
+        return records.sorted { $0.key < $1.key }.compactMap { id, record in
+            guard record.isWellFormed, let name = record[.handle].name, let account = record[.actor].text else {
+                return nil
+            }
+            return (id, name, account)
+        }
+    }
+}
