@@ -1,6 +1,6 @@
 import TupleSpace
 
-/// The public effect of a transaction. `BlogIndex.State.outboxSteps` turns it into outbox entries.
+/// The public effect of a transaction. `OutboxSteps` turns it into outbox entries.
 indirect enum LocalAction: Equatable, Sendable {
     typealias Step = BlogTransaction.StepReference
 

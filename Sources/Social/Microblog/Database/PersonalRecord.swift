@@ -46,7 +46,7 @@ package struct PersonalRecord: Hashable, Sendable {
         case refusedNotifications = "refused-notifications"
         /// `(batch, list)`: see `NotificationNumbers`.
         case notificationNumbers = "notification-numbers"
-        /// `(user)`: a follower whom the owner blocked within the last weeks. See `BlogIndex.State.mayReport`.
+        /// `(user)`: a follower whom the owner blocked within the last weeks. See `ReportRules.mayReport`.
         case formerFollower = "former-follower"
         /// `(true)`: each new follower must wait until the owner accepts.
         case approvesFollowers = "approves-followers"

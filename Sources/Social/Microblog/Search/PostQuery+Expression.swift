@@ -59,7 +59,7 @@ extension PostQuery {
 }
 
 extension PostQuery.Condition {
-    /// Whether the search index alone decides which posts match. `BlogIndex.State.meets` checks all other conditions.
+    /// Whether the search index alone decides which posts match. `SearchConditions` checks all other conditions.
     var isExact: Bool {
         switch self {
         case .words, .phrase, .language: true

@@ -117,7 +117,7 @@ package struct PostContent: Equatable, Sendable {
     package struct Parent: Equatable, Sendable {
         package var post: TupleID
         package var account: Account
-        /// The account whom the reply answers: see `BlogIndex.State.addressee(of:)`.
+        /// The account whom the reply answers: see `Threads.addressee(of:)`.
         package var addressee: TupleID
     }
 

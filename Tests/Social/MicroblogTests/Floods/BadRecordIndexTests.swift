@@ -29,7 +29,7 @@ struct BadRecordIndexTests {
                 event.tuple.tuple.encode(into: &writer)
                 writer.bytes.withUnsafeBytes { loader.add(event.tuple.id, EncodedFields($0), in: event.space) }
             }
-            index.state = loader.finish()
+            _ = loader.finish()
         } else {
             index.apply(events)
         }
