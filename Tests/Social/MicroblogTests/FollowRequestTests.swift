@@ -211,7 +211,7 @@ struct FollowRequestTests {
                 sorted(state.followers[name]), sorted(state.requests.waiting[name]), sorted(person?.following),
                 "\((state.requests.asked[name] ?? []).sorted())", "\(followed)", sorted(person?.muted),
                 sorted(person?.blocked), "\((person?.notifications ?? .init()).map { "\($0.id) \($0.kind)" })",
-                "\(state.preferences(of: name).approvesFollowers) \(state.federation.isLinked(name))",
+                "\(state.preferences(of: name).approvesFollowers) \(state.federation.follows.isLinked(name))",
             ].joined(separator: "; ")
         }
     }

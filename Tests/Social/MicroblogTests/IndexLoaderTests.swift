@@ -72,7 +72,7 @@ struct IndexLoaderTests {
         for post in Self.posts {
             let views = [loaded, followed].map { state in
                 var answers: [TupleID] = []
-                state.marks.forEachAnswer(to: post, newestFirst: false) { answer in
+                state.marks.forEachReply(to: post, newestFirst: false) { answer in
                     answers.append(answer)
                     return true
                 }

@@ -57,7 +57,7 @@ struct IndexTableTests {
             #expect(known?.topic == "tea" && known?.details == post.limited?.details && known?.isBackfilled == false)
         }
         #expect(state.limited.open(inTopic: "tea") == [1, 2] && state.limited.open(inTopic: "coffee").isEmpty)
-        #expect(state.limited.removeValue(forKey: 2)?.details == details && state.limited[2] == nil)
+        #expect(state.limited.remove(2)?.details == details && state.limited[2] == nil)
         #expect(state.limited.visibility(of: 3) == .private && state.limited.visibility(of: 2) == nil)
     }
 
@@ -68,10 +68,10 @@ struct IndexTableTests {
             marks.set(.favourite, id, by: person, on: 5, isPresent: true)
             marks.set(.boost, id + 10, by: person, on: 6, isPresent: true)
         }
-        marks.set(answer: 30, to: 5, isPresent: true)
-        marks.set(answer: 31, to: 5, isPresent: true)
+        marks.set(reply: 30, to: 5, isPresent: true)
+        marks.set(reply: 31, to: 5, isPresent: true)
         #expect(
-            marks.count(.favourite, on: 5) == 2 && marks.count(.boost, on: 5) == 0 && marks.count(.answer, on: 5) == 2)
+            marks.count(.favourite, on: 5) == 2 && marks.count(.boost, on: 5) == 0 && marks.count(.reply, on: 5) == 2)
         #expect(marks.all(.favourite, on: 5).map(\.id) == [12, 11])
         // The earlier tuple goes, and the mark stays.
         marks.set(.favourite, 10, by: 1, on: 5, isPresent: false)
@@ -79,7 +79,7 @@ struct IndexTableTests {
         marks.set(.favourite, 12, by: 1, on: 5, isPresent: false)
         #expect(marks.id(of: .favourite, by: 1, on: 5) == nil)
         var answers: [TupleID] = []
-        marks.forEachAnswer(to: 5, below: 31, newestFirst: true) { answer in
+        marks.forEachReply(to: 5, below: 31, newestFirst: true) { answer in
             answers.append(answer)
             return true
         }

@@ -16,7 +16,7 @@ struct LinkPreviewTests {
             Template([.literal(.string("link preview")), .any, .any, .any]), from: BlogSpaces.settings,
             page: Page(limit: 9))
         try await eventually("the index has it") {
-            blog.index.read { $0.previews.cards.values.contains { $0.card.title == title } }
+            blog.index.read { $0.previews.entries.contains { $0.value.card.title == title } }
         }
     }
 
@@ -87,9 +87,9 @@ struct LinkPreviewTests {
             try await blog.posts.delete(posts[1], as: bob)
             // Somebody may undo this.
             try await blog.previews.prune(at: blog.clock.now)
-            #expect(blog.index.read { $0.previews.cards.count } == 1)
+            #expect(blog.index.read { $0.previews.entries.count } == 1)
             try await blog.previews.prune(at: later)
-            try await eventually("it is gone") { blog.index.read { $0.previews.cards.isEmpty } }
+            try await eventually("it is gone") { blog.index.read { $0.previews.entries.isEmpty } }
         }
     }
 
@@ -103,7 +103,7 @@ struct LinkPreviewTests {
             try await blog.previews.turn(on: false, by: alice)
             #expect(try await shown(post, blog) == nil)
             try await blog.previews.prune(at: blog.clock.now)
-            #expect(blog.index.read { $0.previews.cards.isEmpty })
+            #expect(blog.index.read { $0.previews.entries.isEmpty })
             let later = try await blog.posts.post(Draft(message: "https://b.example/"), as: alice)
             #expect(blog.previews.missing(in: later) == nil)
         }

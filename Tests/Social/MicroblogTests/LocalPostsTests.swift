@@ -66,10 +66,10 @@ struct LocalPostsTests {
     @Test("the oldest removals are forgotten, and the state then says since when it has all")
     func manyRemovals() {
         let posts = LocalPosts()
-        posts.removalsSince.value = 0
+        #expect(posts.trackRemovals(from: .epoch) == .epoch)
         for id in 1...UInt64(LocalPosts.removalLimit + 1) { posts.remove(TupleID(id), at: WallTime(milliseconds: id)) }
         let forgotten = UInt64(LocalPosts.removalLimit / 4)
-        #expect(posts.removalsSince.value == forgotten && posts.removals.oldest(1, above: 0) == [TupleID(forgotten + 1)])
+        #expect(posts.knowsRemovalsSince.milliseconds == forgotten && posts.newestRemoved(.max, below: nil).suffix(1) == [TupleID(forgotten + 1)])
     }
 
     @Test("a large site carries only the quote policies that were changed, and a restore repeats these")

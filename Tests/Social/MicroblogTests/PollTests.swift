@@ -198,7 +198,7 @@ struct PollTests {
         let state = BlogIndex.State()
         for time: UInt64 in 1...2_500 { state.polls.schedule(end: WallTime(milliseconds: time), of: TupleID(time), isPresent: true) }
         state.notifier.endPolls(upTo: 2_499)
-        #expect(state.polls.ends.due(at: 9_999).map(\.time) == [2_500])
+        #expect(state.polls.due(at: 9_999).map(\.time) == [2_500])
     }
 
     @Test("cache their results until the cache is invalidated, or the poll or its author differs")

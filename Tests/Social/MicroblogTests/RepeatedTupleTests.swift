@@ -42,7 +42,7 @@ struct RepeatedTupleTests {
     private func view(_ post: TupleID, in state: BlogIndex.State) -> [String] {
         let (claims, quotes, edits) = (state.claims.all(of: post), state.quotes[post], state.claims.edits(of: post))
         var answers: [TupleID] = []
-        state.marks.forEachAnswer(to: post, newestFirst: false) { answer in
+        state.marks.forEachReply(to: post, newestFirst: false) { answer in
             answers.append(answer)
             return true
         }

@@ -155,7 +155,7 @@ struct ReportedPostTests {
             let post = try await blog.posts.post(.init(message: "you pumpkin"), as: bob)
             let report = Report(name: "bob", reporter: "carol", category: "other", comment: "", posts: [post])
             _ = try await test.raw(BlogSpaces.server).write(Tuple(report.fields), to: BlogSpaces.reports, key: nil)
-            try await eventually("the report is there") { blog.index.read { $0.openReports.count == 1 } }
+            try await eventually("the report is there") { blog.index.read { $0.moderation.openReports.count == 1 } }
             #expect(try await messages(test) == ["you pumpkin"])
             let now = blog.clock.now
             try await blog.moderation.pruneReports(at: now)
@@ -185,7 +185,7 @@ struct ReportedPostTests {
             let report = Report(
                 name: "bob", reporter: "mallory", category: "other", comment: "", posts: [diary, other])
             _ = try await test.raw(BlogSpaces.server).write(Tuple(report.fields), to: BlogSpaces.reports, key: nil)
-            try await eventually("the report is there") { blog.index.read { $0.openReports.count == 1 } }
+            try await eventually("the report is there") { blog.index.read { $0.moderation.openReports.count == 1 } }
             #expect(try await found(test).isEmpty)
             try await blog.moderation.pruneReports(at: blog.clock.now)
             #expect(try await found(test).isEmpty)

@@ -313,7 +313,7 @@ struct RestoringTests {
                 #expect(blog.accounts.account(named: "mallory")?.standing == .suspended)
                 #expect(blog.accounts.account(named: "dora")?.role == .user)
                 #expect(blog.index.user(by: carol.session.digest) == nil)
-                #expect(blog.index.read { $0.localPosts.ids.lowest(9) } == [stays])
+                #expect(blog.index.read { $0.localPosts.newest(9).sorted() } == [stays])
                 _ = try await blog.sessions.signIn(
                     name: "carol", password: "another horse on a battery", application: "")
             }
@@ -335,7 +335,7 @@ struct RestoringTests {
             } _: { blog in
                 let (actions, stage) = (try await blog.restoring.undoneActions(), try await blog.restoring.stage())
                 #expect(actions.map(\.posts) == [[posts[0]]])
-                #expect(blog.index.read { $0.localPosts.ids.lowest(9) } == Array(posts[1...]))
+                #expect(blog.index.read { $0.localPosts.newest(9).sorted() } == Array(posts[1...]))
                 #expect(stage == (missesRemovals ? .awaitsAdmin : nil))
             }
         }
@@ -353,7 +353,7 @@ struct RestoringTests {
                 let actions = try await blog.restoring.undoneActions()
                 #expect(actions.map(\.kind) == [.suspension, .deletedPosts], "\(actions)")
                 try await blog.restoring.doAllAgain(by: alice)
-                #expect(blog.index.read { $0.localPosts.ids.lowest(9) }.isEmpty)
+                #expect(blog.index.read { $0.localPosts.newest(9) }.isEmpty)
             }
         }
     }

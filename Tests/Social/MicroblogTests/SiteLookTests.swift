@@ -64,10 +64,7 @@ struct SiteLookTests {
             try await news.delete(id, by: admin)
             for shown in news.current(for: nil) { try await news.dismiss(shown.announcement.id, as: bob) }
             await test.store.pass(milliseconds: 3 * 86_400_000)
-            try await eventually("all have ended") {
-                let table = test.microblog.index.read(\.announcements)
-                return table.all.isEmpty && table.readers.isEmpty && table.reactions.isEmpty
-            }
+            try await eventually("all have ended") { test.microblog.index.read(\.announcements.isEmpty) }
         }
     }
 }

@@ -147,7 +147,7 @@ struct VideoTests {
                 for _ in 0..<minutes { await uploads.check(try await pictures.database.permit()) }
                 return try await pictures.image(id)?.isProcessing == true
             }
-            try await eventually("the upload is indexed") { !pictures.index.read { $0.media.pending.isEmpty } }
+            try await eventually("the upload is indexed") { !pictures.index.read { $0.media.conversions.isEmpty } }
             #expect(try await isPending(afterMinutes: VideoLimits.strandedMinutes - 1))
             let claim = Claim(.conversion(video: id), of: pictures.database)
             #expect(try await claim.take(for: .seconds(600)))

@@ -199,7 +199,7 @@ struct MailTests {
             let database = site.queue.database
             let following = Task { await database.index.follow(database.store) }
             defer { following.cancel() }
-            try await eventually("both are known") { database.index.read { $0.openReports.count } == 2 }
+            try await eventually("both are known") { database.index.read { $0.moderation.openReports.count } == 2 }
             for _ in 0..<2 { await database.mailStaff(subject: "An appeal is waiting", path: "/moderation/appeals") }
             #expect(try await site.mails().count == 1)
             for expected in [0, 1, 0] {

@@ -14,7 +14,7 @@ extension AccountService {
         index.read { state in
             var counts = state.statuses.counts(of: name)
             // A remote account's own instance knows more.
-            if let totals = state.federation.people[name]?.account.remote?.survey?.totals, totals.count == 3 {
+            if let totals = state.federation.actors[name]?.survey?.totals, totals.count == 3 {
                 (counts.followers, counts.following) = (
                     max(counts.followers, totals[0]), max(counts.following, totals[1])
                 )

@@ -13,8 +13,8 @@ package struct AnnouncementService: BlogService {
     /// The number of current announcements, and of those that the member has not dismissed. Every page asks for them.
     package func counts(for reader: AccountName) -> (all: Int, unread: Int) {
         index.read { state in
-            let current = state.announcements.all.values.filter { $0.isCurrent(at: clock.now) }
-            return (current.count, current.count { state.announcements.readers[$0.id]?[reader] == nil })
+            let current = state.announcements.current(at: clock.now)
+            return (current.count, current.count { !state.announcements.isRead($0.id, by: reader) })
         }
     }
 
@@ -22,7 +22,7 @@ package struct AnnouncementService: BlogService {
     /// - Parameter reader: nil for the view that all members share.
     package func current(for reader: Reader?) -> [ShownAnnouncement] {
         index.read { state in
-            state.announcements.all.values.filter { $0.isCurrent(at: clock.now) }.sorted { $0.id < $1.id }
+            state.announcements.current(at: clock.now).sorted { $0.id < $1.id }
                 .map { state.emoji.shown($0, to: reader) }
         }
     }

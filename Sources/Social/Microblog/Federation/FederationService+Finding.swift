@@ -117,11 +117,11 @@ extension FederationService {
             let account = index.read { $0.federation.account(handle: AccountName(name)) }
             return account.flatMap { $0.handle.text.lowercased() == name.lowercased() ? .person($0.name) : nil }
         case .url(let url):
-            let (post, person) = index.read { ($0.federation.posts.post(at: url), $0.federation.person(id: url)) }
+            let (post, person) = index.read { ($0.federation.posts.post(at: url), $0.federation.actors.person(id: url)) }
             if let post { return .post(post) }
             if let person { return .person(AccountName(person.name)) }
             // This looks at all people, so do it without holding the index's lock.
-            return index.read(\.federation.people).values.first { $0.account.remotePage == url }
+            return index.read(\.federation.actors.all).first { $0.account.remotePage == url }
                 .map { .person($0.account.name) }
         }
     }
@@ -138,7 +138,7 @@ extension FederationService {
     /// Fetches the missing posts of the thread around a remote post.
     package func completeThread(around post: TupleID, for user: SignedInUser) async {
         let posts = index.read { state -> [TupleID] in
-            let id = state.boosts[post]?.post ?? post
+            let id = state.facts.original(of: post)
             guard state.access(for: user.reader).allows(id), state.isPresent(id) else { return [] }
             // Further posts may be missing above the first one that is stored.
             let first = state.threads.ancestors(of: id, upTo: Threads.threadLimit).first ?? id

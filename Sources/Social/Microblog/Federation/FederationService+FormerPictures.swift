@@ -49,7 +49,7 @@ extension FederationService {
                 for image in post.limited?.details.images ?? [] { add(image.remote?.url, of: post.id) }
             }
         }
-        for known in index.read({ $0.federation.people }).values {
+        for known in index.read(\.federation.actors.all) {
             add(known.account.remote?.avatar, of: known.account.id)
             add(known.account.remote?.header, of: known.account.id)
         }

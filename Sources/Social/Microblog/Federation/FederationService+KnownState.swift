@@ -4,13 +4,13 @@ import TupleSpace
 /// Provides this server's knowledge of remote users and posts, and of the rules for them.
 extension FederationService: KnownState {
     package var ownAddress: SiteAddress? { index.read { $0.federation.site } }
-    package func person(id: String) -> RemotePerson? { index.read { $0.federation.person(id: id) } }
-    package func person(keyID: String) -> RemotePerson? { index.read { $0.federation.person(keyID: keyID) } }
+    package func person(id: String) -> RemotePerson? { index.read { $0.federation.actors.person(id: id) } }
+    package func person(keyID: String) -> RemotePerson? { index.read { $0.federation.actors.person(keyID: keyID) } }
     package func relays(at host: String) -> [Relay] {
-        index.read { $0.federation.relays.values.filter { $0.host == host } }.sorted { $0.inbox < $1.inbox }
+        index.read { $0.federation.relays.filter { $0.host == host } }.sorted { $0.inbox < $1.inbox }
     }
     package func hasApproval(_ id: String, by name: String) -> Bool {
-        index.read { $0.federation.approvers[id] }?.text == name
+        index.read { $0.federation.author(ofApproval: id) }?.text == name
     }
     package func isTaken(_ name: String) -> Bool { person(AccountName(name)) != nil }
 
@@ -22,7 +22,7 @@ extension FederationService: KnownState {
             let id: TupleID
             if case .post(let own)? = state.federation.site?.target(of: uri) {
                 id = own
-            } else if let known = state.federation.post(uri: uri) {
+            } else if let known = state.federation.posts.post(uri: uri) {
                 id = known
             } else {
                 return nil
@@ -67,7 +67,7 @@ extension FederationService: KnownState {
     }
 
     /// Whether a follow links any actor of another instance to a local user.
-    package func isLinked(host: String) -> Bool { index.read { $0.federation.isLinked(host: host) } }
+    package func isLinked(host: String) -> Bool { index.read { $0.federation.follows.isLinked(host: host) } }
 
     /// Whether only followers see the posts of this remote user. Mastodon calls such people limited.
     package func isLimited(_ name: AccountName) -> Bool { index.read { $0.isLimited(name) } }

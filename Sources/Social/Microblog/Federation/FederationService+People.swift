@@ -71,7 +71,7 @@ extension FederationService {
             try await copy(.block, of: AccountName(holder.name), to: AccountName(person.name))
         }
         guard let former, let rule = steps(toCopyRuleOf: former, to: person, &transaction),
-            !index.read({ $0.federation.isShared(handle: former.handle) })
+            !index.read({ $0.federation.actors.isShared(handle: former.handle) })
         else { return }
         transaction.add(.takeIfAny(space: FederationSpaces.rules, .init(exactly: rule.fields)))
     }

@@ -6,11 +6,11 @@ extension FederationService {
     /// The hosts of the known remote actors, in no order; none while federation is off.
     package var peers: [String] {
         index.read { state in
-            state.federation.isOn ? state.federation.inboxes.hosts.filter { !state.federation.rules.blocks($0) } : []
+            state.federation.isOn ? state.federation.actors.inboxes.hosts.filter { !state.federation.rules.blocks($0) } : []
         }
     }
 
-    package var peerCount: Int { index.read { $0.federation.isOn ? $0.federation.inboxes.hosts.count : 0 } }
+    package var peerCount: Int { index.read { $0.federation.isOn ? $0.federation.actors.inboxes.hosts.count : 0 } }
 
     /// The account to which somebody has moved, if this server knows it.
     package func successor(of account: Account) -> Account? {

@@ -40,10 +40,10 @@ extension FederationService {
     @discardableResult
     func steps(toCopyRuleOf old: RemotePerson, to new: RemotePerson, _ transaction: inout BlogTransaction) -> HostRule?
     {
-        let rules = index.read { state in [old, new].map { state.federation.rules.all[$0.handle.lowercased()]?.rule } }
+        let rules = index.read { state in [old, new].map { state.federation.rules[$0.handle.lowercased()]?.rule } }
         guard var rule = rules[0], rules[1] == nil else { return nil }
         // An actor who moves again and again must leave room for the admins' rules.
-        guard old.id == new.id || index.read(\.federation.rules.all.count) < FederationLimits.rules / 2 else {
+        guard old.id == new.id || index.read(\.federation.rules.count) < FederationLimits.rules / 2 else {
             return nil
         }
         rule.host = new.handle.lowercased()

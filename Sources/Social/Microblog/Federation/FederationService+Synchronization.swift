@@ -6,8 +6,8 @@ extension FederationService {
     /// The ids of the actors of one instance who follow a local user.
     package func followers(of name: AccountName, at host: String) -> [String] {
         index.read { state in
-            (state.federation.followerInboxes[name] ?? InboxTable()).groups(at: host).joined().compactMap {
-                state.follows.beginning(ofFollowOf: name, by: $0) == nil ? nil : state.federation.people[$0]?.account.remote?.id
+            (state.federation.follows.inboxes(ofFollowersOf: name) ?? InboxTable()).groups(at: host).joined().compactMap {
+                state.follows.beginning(ofFollowOf: name, by: $0) == nil ? nil : state.federation.actors[$0]?.id
             }
         }
     }

@@ -13,14 +13,14 @@ package struct FederationService: BlogService {
     let memory = FederationMemory()
 
     /// The setting as this server's index has it; nil if federation was never turned on.
-    package var setting: FederationSetting? { index.read { $0.federation.setting?.setting } }
+    package var setting: FederationSetting? { index.read { $0.federation.setting } }
 
     /// The state of federation on this server.
     package func state() async -> FederationState { await endpoint().map(state(in:)) ?? .off }
 
     /// The state of federation for a server with this endpoint.
     func state(in endpoint: FederationEndpoint) -> FederationState {
-        guard let (id, setting) = index.read({ $0.federation.setting }), let site = setting.site else {
+        guard case (let id?, let setting?) = index.read({ ($0.federation.settingID, $0.federation.setting) }), let site = setting.site else {
             // Other instances would take a wrong "off" as permanent.
             return index.isServing ? .off : .paused(.starting)
         }

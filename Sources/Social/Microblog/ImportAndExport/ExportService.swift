@@ -85,7 +85,7 @@ package final class ExportService: BlogService {
                 var post = AccountExport.Post(later)
                 if let answered = later.draft.answers {
                     // Apps may reply to a boost by the boost's own id.
-                    let id = state.boosts[answered]?.post ?? answered
+                    let id = state.facts.original(of: answered)
                     if access.allows(id) { post.answers = state.author(ofPost: id).map { .init(id: id.description, user: $0) } }
                 }
                 return post
@@ -93,7 +93,7 @@ package final class ExportService: BlogService {
         }
         index.read { state in
             export.site = state.federation.site?.accountDomain
-            export.mapNames(state.federation.handle)
+            export.mapNames(state.federation.actors.handle)
         }
         for text in export.personal.notes.map(\.text) + export.scheduled.map(\.message) {
             bytes += ResponseLimits.renderedBytes(of: text)
@@ -152,7 +152,7 @@ package final class ExportService: BlogService {
         let content = state.statuses.status(post, for: .member(post.user)).original.post
         var exported = AccountExport.Post(post, content, at: clock.time(of: post.id))
         for (place, picture) in exported.pictures.enumerated() {
-            exported.pictures[place].focus = picture.id.flatMap { state.media.records[$0]?.files?.focus }
+            exported.pictures[place].focus = picture.id.flatMap { state.media[$0]?.files?.focus }
         }
         // Another instance may show the topic to everybody.
         if !state.topicRules.isVisible(TopicTable.key(post.topic), to: nil) { exported.visibility = .direct }

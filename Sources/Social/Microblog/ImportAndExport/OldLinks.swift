@@ -26,7 +26,7 @@ package struct OldLinks: BlogService {
     /// - Parameter ids: the posts' new ids, by their ids in the file.
     func record(_ export: AccountExport, _ ids: [String: TupleID], of user: SignedInUser) async throws {
         let hosts = index.read { state in
-            Set(state.settings.addresses.values.compactMap { HTMLText.host(of: $0.address)?.lowercased() })
+            Set(state.settings.servedAddresses.compactMap { HTMLText.host(of: $0.address)?.lowercased() })
                 .union([state.federation.site?.accountDomain].compactMap { $0 })
         }
         let found = export.posts.compactMap { post -> (old: Value, new: Value)? in

@@ -96,11 +96,11 @@ extension BlogIndex.State {
         if Decision.layout.matches(fields) || Applicant.layout.matches(fields) {
             change(moderation: stored, isPresent: isPresent)
         }
-        let former = openReports.removeValue(forKey: id)
+        let former = moderation.remove(report: id)
         if isPresent, let report = Report.layout.row(fields), let name = report[.user].name,
             let reporter = report[.reporter].name
         {
-            openReports[id] = (name, reporter)
+            moderation.add(.init(id: id, about: name, reporter: reporter))
             // The reporter's account was deleted, so nothing may name them any more. The report does not count as new.
             if former != nil { notifier.retractFromModerators(ofReport: id) }
             notifier.notifyModerators(ofReport: id, by: reporter)
@@ -126,9 +126,9 @@ extension BlogIndex.State {
     /// Applies a tuple about remote users or instances.
     private func change(remote event: Event, isPresent: Bool) {
         let (id, fields) = (event.tuple.id, event.tuple.tuple.fields)
-        let hidden = federation.suspensions.hidden.count
+        let hidden = federation.suspensions.hiddenCount
         federation.change(event.space, event.tuple, isPresent: isPresent, settings.secret)
-        if federation.suspensions.hidden.count != hidden { knownConversations.forgetAll() }
+        if federation.suspensions.hiddenCount != hidden { knownConversations.forgetAll() }
         if event.space == FederationSpaces.people { followIndexer.decide(byRemoteTuple: fields, id, isPresent: isPresent) }
     }
 
@@ -154,9 +154,9 @@ extension BlogIndex.State {
     /// Applies a decision or an applicant, and ignores other tuples.
     func change(moderation stored: StoredTuple, isPresent: Bool) {
         let id = stored.id
-        if let applicant = Applicant(stored) { moderation.applicants[id] = isPresent ? applicant : nil }
+        if let applicant = Applicant(stored) { moderation.change(applicant, id, isPresent: isPresent) }
         guard let decision = Decision(stored) else { return }
-        let (name, isNew) = (decision.name, moderation.decisions[id] == nil)
+        let (name, isNew) = (decision.name, moderation.decision(id) == nil)
         moderation.change(decision, id, isPresent: isPresent)
         if !isPresent {
             notifier.retract(name, id)
@@ -166,6 +166,6 @@ extension BlogIndex.State {
         guard decision.kind == .limit else { return }
         knownConversations.forgetAll()
         // The inbox holds the follows of remote accounts, because their instances wait for an answer.
-        if !name.isRemote { followIndexer.holdFollows(by: name, above: moderation.limits[name]?.values.min()) }
+        if !name.isRemote { followIndexer.holdFollows(by: name, above: moderation.limitedSince(name)) }
     }
 }

@@ -19,7 +19,7 @@ extension BlogIndex.State {
     func isLocalUser(_ person: BlogIndex.Person) -> Bool { federation.posts.isEmpty || !person.name.isRemote }
 
     /// Whether any local or remote account is suspended. Usually none is, and checks end here.
-    var hasSuspensions: Bool { !accounts.suspended.isEmpty || !federation.suspensions.hidden.isEmpty }
+    var hasSuspensions: Bool { !accounts.suspended.isEmpty || federation.suspensions.hiddenCount > 0 }
 
     func isSuspended(_ name: AccountName) -> Bool { accounts.suspended.contains(name) || federation.isSuspended(name) }
 
@@ -56,11 +56,11 @@ extension BlogIndex.State {
     func author(ofPost id: TupleID) -> AccountName? { posts[id].map { people[$0.author].name } }
 
     /// Whether the index has a post or boost with this id.
-    func isPresent(_ id: TupleID) -> Bool { posts[boosts[id]?.post ?? id] != nil }
+    func isPresent(_ id: TupleID) -> Bool { posts[facts.original(of: id)] != nil }
 
     /// The author of a post, or the person who made this boost.
     func publisher(of id: TupleID) -> AccountName? {
-        boosts[id].map { people[$0.by].name } ?? author(ofPost: id)
+        facts.boost(id).map { people[$0.by].name } ?? author(ofPost: id)
     }
 
     /// A number that only servers can compute.
@@ -91,8 +91,8 @@ extension BlogIndex.State {
         return federation.account(of: name) ?? .stranger(name)
     }
 
-    var hasLimits: Bool { !moderation.limits.isEmpty || federation.hasLimits }
+    var hasLimits: Bool { moderation.hasLimits || federation.hasLimits }
 
     /// Whether a moderator or a rule for an instance limits the account.
-    func isLimited(_ name: AccountName) -> Bool { moderation.limits[name] != nil || federation.isLimited(name) }
+    func isLimited(_ name: AccountName) -> Bool { moderation.isLimited(name) || federation.isLimited(name) }
 }

@@ -34,14 +34,10 @@ extension BlogIndex {
         let replies = StoredLists()
         let accounts = AccountTable()
         let settings = SiteSettings()
-        /// Reports that no moderator has resolved yet.
-        @exclusivity(unchecked) var openReports: [TupleID: (about: AccountName, reporter: AccountName)] = [:]
         let moderation = ModerationTable()
         let picturedPosts = PicturedPosts()
         /// By tuple id.
         let facts = FactTable()
-        /// By the id of the boost.
-        var boosts: StoredIDTable<TupleID, FactTable.Mark> { facts.boosts }
         /// By user name. Users without such records have no entry.
         @exclusivity(unchecked) var personal: [AccountName: Personal] = [:]
         @exclusivity(unchecked) var autoDeletions: [AccountName: ConfirmedRule] = [:]

@@ -75,7 +75,7 @@ struct IrreversibleJobs: BlogService {
     // MARK: - Moderation
 
     private func endDecisions() async {
-        let isDue = { index.read { state in state.moderation.ends.contains { _, end in end <= clock.now } } }
+        let isDue = { index.read { $0.moderation.hasExpiredDecisions(at: clock.now) } }
         await runner.run("end limits and suspensions", every: .seconds(5), if: isDue) {
             try await blog.decisions.endDecisions($0)
         }
@@ -98,7 +98,7 @@ struct IrreversibleJobs: BlogService {
     private func maintainFederation() async {
         await runner.run("run the maintenance of federation", every: .seconds(1), if: hasFederated) { permit in
             try await blog.federationMaintenance.runMaintenance(permit)
-            let isBusy = blog.federation.setting?.state == .on || index.read { !$0.federation.followers.isEmpty }
+            let isBusy = blog.federation.setting?.state == .on || index.read { !$0.federation.follows.followedUsers.isEmpty }
             if !isBusy { await Task.pause(for: .seconds(9)) }
         }
     }
@@ -128,7 +128,7 @@ struct IrreversibleJobs: BlogService {
 
     private func giveUpConversions() async {
         var uploads = StrandedUploads(pictures: blog.pictures)
-        let isDue = { index.read { !$0.media.pending.isEmpty } }
+        let isDue = { index.read { !$0.media.conversions.isEmpty } }
         await runner.run("give up conversions", every: .seconds(60), if: isDue) { await uploads.check($0) }
     }
 }

@@ -11,7 +11,7 @@ struct ReportMails: BlogService {
 
     /// Looks at the reports if there is a new one, and otherwise once a minute.
     mutating func announce() async throws {
-        guard let newest = index.read({ $0.openReports.keys.max() }) else { return }
+        guard let newest = index.read({ $0.moderation.newestReport }) else { return }
         if let last, last.report == newest, .now - last.time < .seconds(60) { return }
         let queue = MailQueue(database: database)
         for (account, mailbox) in try await queue.staff() { try await announce(to: account, mailbox, queue) }
@@ -20,7 +20,7 @@ struct ReportMails: BlogService {
 
     private func announce(to account: Account, _ mailbox: Mailbox, _ queue: MailQueue) async throws {
         let reports = index.read { state in
-            state.openReports.compactMap { state.reportRules.handlesReports(about: $0.value.about, account) ? $0.key : nil }
+            state.moderation.openReports.compactMap { state.reportRules.handlesReports(about: $0.about, account) ? $0.id : nil }
         }
         let marker = MailMarker.layout.template([.user: .name(account.name), .kind: .string("reports")])
         let announced =

@@ -40,12 +40,3 @@ extension ModerationService {
 }
 
 // MARK: - From other instances
-
-extension FederationIndex {
-    /// Whether reports from an instance are ignored.
-    func refusesReports(from sender: RemotePerson) -> Bool {
-        [sender.host, String(HostRules.domain(of: sender.name.lowercased()))].contains {
-            rules.rule(for: $0)?.refusesReports ?? false
-        }
-    }
-}

@@ -36,7 +36,7 @@ extension ModerationService {
         _ id: TupleID, about name: AccountName, by reporter: AccountName
     ) async throws -> ReportedPost? {
         let (original, author, details) = index.read { state in
-            let original = state.boosts[id]?.post ?? id
+            let original = state.facts.original(of: id)
             return (original, state.author(ofPost: original), state.details(of: original))
         }
         guard let author, var post = try await posts.timelines.posts([original], for: .member(author)).first ?? nil

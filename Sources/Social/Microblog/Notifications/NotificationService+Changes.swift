@@ -28,7 +28,7 @@ extension NotificationService {
     /// - Parameter id: the id of a post or a boost.
     package func hasOwnView(of id: TupleID, _ reader: Reader) -> Bool {
         index.read { state in
-            let post = state.boosts[id]?.post ?? id
+            let post = state.facts.original(of: id)
             for parent in [state.parent(of: post), state.threads.addressee(of: post)].compactMap({ $0?.post }) {
                 // No visitor gets a members-only reply, so the members who can see its parent share a view.
                 let isUsuallyKnown = state.limited.isMembersOnly(post) || state.audiences.isKnown(parent: parent, to: nil)
@@ -38,7 +38,7 @@ extension NotificationService {
             if state.claims.all(of: post)?.quoted != nil { return true }
             guard let person = state.person(reader.name) else { return false }
             return state.author(ofPost: post) == reader.name || state.hasBookmarked(post, reader.name)
-                || state.polls.votes[post]?[reader.name] != nil
+                || state.polls.vote(in: post, by: reader.name) != nil
                 || !(person.records[.filter] ?? [:]).isEmpty || !(person.records[.mutedThread] ?? [:]).isEmpty
                 || state.reactions.isMarked(post, .favourite, by: reader.name) || state.reactions.isMarked(post, .boost, by: reader.name)
         }

@@ -12,7 +12,7 @@ extension PictureService {
     package static let emojiBytes = 256 << 10
 
     package var emoji: [CustomEmoji] {
-        index.read { $0.media.emoji }.sorted { $0.key < $1.key }.map { CustomEmoji($0, picture: $1) }
+        index.read { $0.media.allEmoji }.sorted { $0.key < $1.key }.map { CustomEmoji($0, picture: $1) }
     }
 
     /// The emoji in an account's profile.
@@ -40,7 +40,7 @@ extension PictureService {
         guard ["image/png", "image/gif", "image/webp"].contains(record.type) else {
             throw BlogError(.invalid, "Other instances show only emoji in PNG, GIF or WebP. Save this one as PNG.")
         }
-        guard files.byteCount <= Self.emojiBytes, index.read({ $0.media.emoji.count }) < Self.emojiLimit else {
+        guard files.byteCount <= Self.emojiBytes, index.read({ $0.media.emojiCount }) < Self.emojiLimit else {
             throw BlogError(
                 .invalid, "A site has at most \(Self.emojiLimit) emoji, each of at most \(Self.emojiBytes >> 10) KB.")
         }

@@ -17,7 +17,7 @@ extension PictureService {
         var refused: Set<TupleID> = []
         while !Task.isCancelled {
             // Choose at random, so that two servers seldom take the same picture.
-            let oldest = index.read { $0.media.inTuples.lowest(Self.candidates + refused.count) }
+            let oldest = index.read { $0.media.oldestInTuples(Self.candidates + refused.count) }
             guard let id = oldest.filter({ !refused.contains($0) }).randomElement(), await blobs.isOpen() else {
                 // While a server of 0.1.0 is left, it may write more of them, and nothing can move.
                 await Task.pause(for: .seconds(2))

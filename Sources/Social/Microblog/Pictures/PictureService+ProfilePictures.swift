@@ -71,7 +71,7 @@ extension PictureService {
         state.accounts.values.flatMap { account -> [(TupleID, PictureRequest.Use)] in
             let pictures = [(account.profile.avatar, PictureRequest.Use.avatar), (account.profile.header, .header)]
             return pictures.compactMap { picture, use in
-                guard let id = picture, let record = state.media.records[id], record.owner == account.name,
+                guard let id = picture, let record = state.media[id], record.owner == account.name,
                     let files = record.files, files.recording == nil, !state.pictureAccess.isPosted(picture: id, of: account.name),
                     !use.fits(width: record.width, height: record.height, hasSmall: files.small != nil)
                 else { return nil }

@@ -67,7 +67,7 @@ extension PictureService {
         guard profile.avatar != nil || profile.header != nil else { return descriptions }
         index.read { state in
             func description(_ picture: TupleID?) -> String {
-                picture.flatMap { state.media.records[$0] }.map {
+                picture.flatMap { state.media[$0] }.map {
                     $0.owner == account.name ? $0.description : ""
                 }
                     ?? ""

@@ -3,7 +3,7 @@ import TupleSpace
 extension PictureService {
     /// The number of bytes of all pictures, and of those of the user who has most.
     package var totalUsage: (all: Int, largest: Int) {
-        let usage = index.read { $0.media.usage }
+        let usage = index.read { $0.media.usageByOwner }
         let people = usage.filter { $0.key.isPerson }
         return (usage.values.reduce(0) { $0 + $1.bytes }, people.values.map(\.bytes).max() ?? 0)
     }
@@ -11,14 +11,14 @@ extension PictureService {
     /// The users with pictures, those with the most bytes first.
     package func pictureUsage() -> [(name: AccountName, usage: PictureUsage)] {
         Self.sorted(
-            index.read { $0.media.usage }.filter { $0.key.isPerson })
+            index.read { $0.media.usageByOwner }.filter { $0.key.isPerson })
     }
 
     /// The pictures in previews of links.
     package var previewUsage: PictureUsage { pictureUsage(of: PreviewCard.owner) }
 
     package func pictureUsage(of name: AccountName) -> PictureUsage {
-        index.read { $0.media.usage[name] } ?? PictureUsage()
+        index.read { $0.media.usage(of: name) }
     }
 
     /// The same list, for programs without an index.

@@ -17,7 +17,7 @@ extension PostService {
     /// - Returns: the post without its content; nil if the user can read it, or has not marked it.
     package func unmark(hidden id: TupleID, _ mark: Mark, as user: SignedInUser) async throws -> Status? {
         let (post, author) = index.read { state in
-            let post = state.boosts[id]?.post ?? id
+            let post = state.facts.original(of: id)
             return (
                 post,
                 state.access(for: user.reader).allows(post) ? nil : state.author(ofPost: post).map { state.author($0) }

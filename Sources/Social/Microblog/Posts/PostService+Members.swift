@@ -8,7 +8,7 @@ extension PostService {
         guard !draft.visibility.isClosed else { return false }
         return index.read { state in
             guard state.members.access != .open else { return false }
-            let parent = draft.answers.map { state.boosts[$0]?.post ?? $0 }
+            let parent = draft.answers.map { state.facts.original(of: $0) }
             return !state.federation.isOn || parent.flatMap(state.author(ofPost:))?.isRemote != true
         }
     }

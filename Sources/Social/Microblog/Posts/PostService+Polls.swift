@@ -60,7 +60,7 @@ extension PostService {
             // Polls end here a second late, because votes from the last moment may still be on their way.
             if let now = clock.certainNow {
                 index.endPolls(upTo: now - .seconds(1))
-                if index.read(\.polls.hasEnded) { federation.sendTotalsSoon(of: index.write { $0.polls.takeEnded() }) }
+                if let ended = index.takeEndedPolls() { federation.sendTotalsSoon(of: ended) }
             }
             await Task.pause(for: .seconds(1))
         }

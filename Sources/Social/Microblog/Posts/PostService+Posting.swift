@@ -95,7 +95,7 @@ extension PostService {
         // Another server may have just written it.
         if !index.read({ $0.isPresent(id) }) { try await database.catchUp(.linearizable) }
         // Apps may reply to a boost by its own id. The reply belongs to the boosted post.
-        let post = index.read { $0.boosts[id]?.post } ?? id
+        let post = index.read { $0.facts.original(of: id) }
         guard let parent = try await timelines.posts([post], for: user.reader).first ?? nil else {
             throw BlogError(.notFound, "The post that this replies to does not exist.")
         }

@@ -124,7 +124,7 @@ extension PostService {
 
     /// Whether a user may quote a post that they can read.
     package func mayQuote(_ id: TupleID, _ reader: AccountName) -> Bool {
-        index.read { $0.quoteRules.mayQuote($0.boosts[id]?.post ?? id, reader) }
+        index.read { $0.quoteRules.mayQuote($0.facts.original(of: id), reader) }
     }
 
     /// The steps that tell other instances that a local author has withdrawn a post from a quote, or shows it there again.
@@ -147,7 +147,7 @@ extension PostService {
 
     /// Says why a user who wants to quote a post does not find it.
     private static func reason(whyNobodyShows id: TupleID, to reader: AccountName, in state: BlogIndex.State) -> BlogError {
-        let post = state.boosts[id]?.post ?? id
+        let post = state.facts.original(of: id)
         if let author = state.author(ofPost: post), state.blocks.isBlocked(author, .member(reader)),
             state.access(for: .member(reader)).ignoringBlocks.allows(post)
         {

@@ -125,7 +125,7 @@ extension PostService {
                 return false
             }
             let hasFailed = index.read { state in
-                later.draft.details.images.contains { state.media.records[$0.id]?.problem != nil }
+                later.draft.details.images.contains { state.media[$0.id]?.problem != nil }
             }
             guard account.standing == .active, !hasFailed else {
                 try await hold(later)

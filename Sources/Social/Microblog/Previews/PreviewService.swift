@@ -27,7 +27,7 @@ package struct PreviewService: BlogService {
     /// The link of a new post whose page has to be fetched, and the post's author.
     package func missing(in post: TupleID) -> (link: PreviewedLink, author: AccountName)? {
         index.read { state in
-            guard state.previews.links[post] != nil,
+            guard state.previews.link(of: post) != nil,
                 let link = state.previews.latestLink(of: post),
                 state.previewCards.lacksPreview(post, link)
             else { return nil }
@@ -106,7 +106,7 @@ package struct PreviewService: BlogService {
     /// Deletes previews that no post shows.
     func prune(_ permit: JobPermit) async throws {
         let now = permit.time
-        let (cards, isOn) = index.read { ($0.previews.cards, $0.previewCards.makesPreviews) }
+        let (cards, isOn) = index.read { ($0.previews.entries, $0.previewCards.makesPreviews) }
         guard isOn else {
             if !cards.isEmpty { try await database.takeAll(PreviewCard.all, BlogSpaces.media) }
             return

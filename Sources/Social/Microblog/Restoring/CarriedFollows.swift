@@ -36,15 +36,14 @@ struct CarriedFollows: Equatable, Sendable {
     static func current(in state: BlogIndex.State) -> CarriedFollows? {
         guard state.federation.setting != nil else { return nil }
         var (carried, linked) = (CarriedFollows(), Set<AccountName>())
-        for (name, follows) in state.federation.followers {
-            for (follower, follow) in follows {
-                let record = RemoteFollow(of: name.text, by: follower.text, id: follow.id)
-                carried.incoming[record] = state.followers[name]?[follower] != nil
-                linked.insert(follower)
-            }
+        for (name, follower, follow) in state.federation.follows.incoming() {
+            let record = RemoteFollow(of: name.text, by: follower.text, id: follow.id)
+            carried.incoming[record] = state.followers[name]?[follower] != nil
+            linked.insert(follower)
         }
-        for (name, known) in state.federation.people {
+        for known in state.federation.actors.all {
             guard let person = known.account.remote else { continue }
+            let name = AccountName(person.name)
             let locals = [state.followers[name], state.requests.waiting[name]].compactMap { $0?.keys }.joined().filter(state.isLocal)
             carried.outgoing.formUnion(locals.map { RemoteFollow(of: name.text, by: $0.text, id: "") })
             guard person.isSuspended || !locals.isEmpty || linked.contains(name) else { continue }

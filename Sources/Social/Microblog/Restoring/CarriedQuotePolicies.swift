@@ -18,7 +18,7 @@ struct CarriedQuotePolicies: BlogService {
         for name in late.unlisted.keys {
             log.leftOut.report(FactKind.quotePolicy.rawValue, of: name, from: .latestState)
         }
-        let records = index.read(each: late.listed.values.joined().sorted()) { $0.localPosts.lateQuotePolicies[$1] }
+        let records = index.read(each: late.listed.values.joined().sorted()) { $0.localPosts.lateQuotePolicy($1) }
         for case let record? in records { rights.records.add(record) }
     }
 

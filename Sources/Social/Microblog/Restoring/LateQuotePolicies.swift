@@ -17,7 +17,7 @@ struct LateQuotePolicies: Sendable {
     /// Once a member has exceeded the limit, this reads only new rows. So a flood is read once, and not for each state.
     mutating func update(from index: BlogIndex) {
         if unlisted.isEmpty { (listed, next) = ([:], .zero) }
-        listed = listed.mapValues { ids in index.read { ids.filter($0.localPosts.lateQuotePolicies.contains) } }
+        listed = listed.mapValues { ids in index.read { ids.filter($0.localPosts.hasLateQuotePolicy) } }
         while case let rows = rows(of: index), let last = rows.last {
             next = last.id.next
             for (owner, own) in Dictionary(grouping: rows, by: \.owner) {
@@ -29,13 +29,6 @@ struct LateQuotePolicies: Sendable {
     }
 
     private func rows(of index: BlogIndex) -> [(id: TupleID, owner: AccountName)] {
-        index.read { state in
-            var rows: [(id: TupleID, owner: AccountName)] = []
-            state.localPosts.lateQuotePolicies.forEach(from: next) { id, record in
-                if let owner = Fact(record.fields)?.by { rows.append((id, owner)) }
-                return rows.count < Self.rowsAtOnce
-            }
-            return rows
-        }
+        index.read { $0.localPosts.lateQuotePolicies(Self.rowsAtOnce, from: next) }
     }
 }

@@ -26,41 +26,40 @@ extension LatestState {
     /// Replaces the posts and the edits by those of the index. It needs `lastBackup` and `rights`.
     /// - Parameter limit: the number of posts that are listed if that is enough for a restore; nil to list all.
     mutating func updatePosts(from index: BlogIndex, limit: Int?) {
-        let now = index.clock.now
-        let since = index.write { state in
-            if state.localPosts.removalsSince.value == .max { state.localPosts.removalsSince.value = now.milliseconds }
-            return WallTime(milliseconds: state.localPosts.removalsSince.value)
-        }
+        let since = index.trackRemovals(from: index.clock.now)
         // Release 0.2.0 reads only whole lists. And a new index has missed removals, which a restore of the last backup must know.
         let isWhole = rights == nil || lastBackup.map { $0.time < since } ?? false
         let wanted = isWhole ? .max : limit ?? .max
         var (ids, count) = ([TupleID](), 0)
         while ids.count < wanted, ids.last != .zero {
             let (last, atOnce) = (ids.last?.previous ?? .max, min(Self.rowsAtOnce, wanted - ids.count))
-            let (next, all) = index.read { ($0.localPosts.ids.highest(atOnce, upTo: last), $0.localPosts.ids.count) }
+            let (next, all) = index.read { ($0.localPosts.newest(atOnce, upTo: last), $0.localPosts.count) }
             if ids.isEmpty { count = all }
             ids += next
             if next.count < atOnce { break }
         }
         older = nil
         if ids.count == wanted, count > wanted, let below = ids.last {
-            let removed = Self.newest(.max, in: \.removals, below: below, index).map(\.id)
-            let since = WallTime(milliseconds: index.read(\.localPosts.removalsSince.value))
+            let removed = Self.rows(.max) { (count, last: TupleID?) in
+                index.read { $0.localPosts.newestRemoved(count, below: last ?? below) }
+            }
+            let since = index.read(\.localPosts.knowsRemovalsSince)
             older = OlderPosts(below: below, count: count - wanted, removed: removed.reversed(), since: since)
         }
         packedPosts = PackedIDs(ids.reversed())
         guard rights != nil else { return }
-        let edits = Self.newest(limit == nil ? .max : Self.listedEdits, in: \.edits, below: nil, index)
-        rights?.edits = Dictionary(edits.map { ($0.value.wrappedValue, $0.id) }, uniquingKeysWith: max)
+        let edits: [(id: TupleID, post: TupleID)] = Self.rows(limit == nil ? .max : Self.listedEdits) { count, last in
+            index.read { $0.localPosts.newestEdits(count, below: last?.id) }
+        }
+        rights?.edits = Dictionary(edits.map { ($0.post, $0.id) }, uniquingKeysWith: max)
     }
 
-    private static func newest<Row>(
-        _ limit: Int, in table: KeyPath<LocalPosts, StoredIDTable<TupleID, Row>>, below: TupleID?, _ index: BlogIndex
-    ) -> [(id: TupleID, value: Row)] {
-        var rows: [(id: TupleID, value: Row)] = []
+    /// Reads at most `limit` rows in batches.
+    private static func rows<Row>(_ limit: Int, _ batch: (_ count: Int, _ after: Row?) -> [Row]) -> [Row] {
+        var rows: [Row] = []
         while rows.count < limit {
-            let (below, atOnce) = (rows.last?.id ?? below, min(rowsAtOnce, limit - rows.count))
-            let next = index.read { $0.localPosts[keyPath: table].newest(atOnce, above: nil, below: below) }
+            let atOnce = min(rowsAtOnce, limit - rows.count)
+            let next = batch(atOnce, rows.last)
             rows += next
             if next.count < atOnce { break }
         }

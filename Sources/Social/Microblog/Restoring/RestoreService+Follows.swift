@@ -49,7 +49,7 @@ extension RestoreService {
     /// The next activity of such an actor, or a look at the profile, fetches the whole document.
     private func repeatActors(_ actors: Set<RemotePerson>, _ writer: RestoreWriter) async throws {
         let suspended = Set(actors.filter(\.isSuspended).map(\.id))
-        for var person in index.read(\.federation.people).values.compactMap(\.account.remote)
+        for var person in index.read(\.federation.actors.all).compactMap(\.account.remote)
         where person.isSuspended != suspended.contains(person.id) {
             (person.isSuspended, person.fetched) = (!person.isSuspended, 0)
             var transaction = BlogTransaction(federating: .nothing)
@@ -58,7 +58,7 @@ extension RestoreService {
                 try await database.commitUnlessChanged(transaction)
             }
         }
-        for actor in actors where index.read({ $0.federation.person(id: actor.id) }) == nil {
+        for actor in actors where index.read({ $0.federation.actors.person(id: actor.id) }) == nil {
             try await addIfUnknown(actor, writer)
         }
     }
@@ -75,7 +75,7 @@ extension RestoreService {
 
     private func restore(incoming follow: RemoteFollow, isAccepted: Bool) async throws {
         let (follower, followed) = (AccountName(follow.follower), AccountName(follow.followed))
-        guard index.read({ $0.isLocal(followed) && $0.federation.people[follower] != nil }),
+        guard index.read({ $0.isLocal(followed) && $0.federation.actors.contains(follower) }),
             index.read({ !$0.blocks.areApart(follower, followed) })
         else { return }
         var transaction = BlogTransaction(federating: .nothing)
@@ -90,7 +90,7 @@ extension RestoreService {
     /// The other instance knows the follow by the id of a tuple that is lost. A new `Follow` gives it the new id, and gets a new `Accept`.
     private func askAgain(toFollow followed: AccountName, by follower: AccountName) async throws {
         let isNeeded = index.read { state in
-            state.isLocal(follower) && state.federation.people[followed] != nil
+            state.isLocal(follower) && state.federation.actors.contains(followed)
                 && state.followers[followed]?[follower] == nil
         }
         guard isNeeded else { return }

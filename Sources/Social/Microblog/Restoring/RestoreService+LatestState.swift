@@ -119,13 +119,13 @@ extension RestoreService {
         latest.safeguards = try await safeguards()
         // Release 0.2.0 could not read the state, and a server may still go back to it.
         if database.offers(.rightsInLatestState) {
-            latest.rights = try await carriedRights(isLarge: index.read(\.localPosts.ids.count) > limit ?? .max)
+            latest.rights = try await carriedRights(isLarge: index.read(\.localPosts.count) > limit ?? .max)
             latest.follows = index.read({ CarriedFollows.current(in: $0) })
         }
         latest.reasons = try await auditLog.suspensionReasons()
         latest.tokens = Set(try await admin.allTokens(consistency: .local).map(\.digest))
         latest.mailboxes = try await MailQueue(database: database).mailboxes()
-        latest.decisions = index.read(\.moderation.decisions).values.sorted { $0.id < $1.id }.map(\.fields)
+        latest.decisions = index.read(\.moderation.allDecisions).sorted { $0.id < $1.id }.map(\.fields)
         latest.lastBackup = try await backups.site.lastBackup()
         latest.updatePosts(from: index, limit: limit)
         for entry in latest.leftOut { log.leftOut.report(entry.kind, of: AccountName(entry.owner), from: entry.place) }

@@ -47,7 +47,7 @@ extension RestoreService {
         var late = saved.quotePolicies.withLock { $0 }
         try await CarriedQuotePolicies(database: database).add(to: &rights, isLarge: isLarge, late: &late)
         saved.quotePolicies.withLock { $0 = late }
-        rights.federation = index.read { $0.federation.setting?.setting }
+        rights.federation = index.read { $0.federation.setting }
         rights.names = index.read { Set($0.accounts.values.map(\.name).filter { $0.text != $0.key }) }
         return rights
     }
@@ -142,8 +142,8 @@ extension RestoreService {
     {
         try await forEach(of: kinds(.ifInLatestState) + programs.grants, visit)
         // Rules for instances share one layout, and only some of them let anybody in.
-        let rules = index.read { $0.federation.setting == nil ? HostRules() : $0.federation.rules }
-        for stored in rules.all.values where [.allow, .accept].contains(stored.rule.kind) {
+        let rules = index.read { $0.federation.rulesInForce }
+        for stored in rules.all where [.allow, .accept].contains(stored.rule.kind) {
             visit(stored.id, .init(space: FederationSpaces.rules, fields: stored.rule.fields))
         }
     }

@@ -170,7 +170,7 @@ package struct RestoreService: BlogService {
     private func timeOfBackup(restoredAt restored: WallTime) async throws -> WallTime {
         let end = clock.firstID(at: restored)
         let entry = try await auditLog.entries(limit: 1, before: end).first?.id
-        let post = index.read { $0.posts.places.newest(1, above: nil, below: end).first?.id }
+        let post = index.read { $0.posts.newest(1, above: nil, below: end).first?.id }
         return clock.time(of: max(entry ?? .zero, post ?? .zero))
     }
 

@@ -49,7 +49,7 @@ extension SearchIndex {
     }
 
     private func resume(_ progress: inout SearchProgress, _ index: BlogIndex) async throws {
-        let mark = index.write { $0.searchBacklog.resume() }
+        let mark = index.resumeSearchBacklog()
         guard mark.identity != progress.mark.identity || mark.syncs > progress.mark.syncs else { return }
         (progress.mark, progress.reviewed) = (mark, 0)
         try await write { [progress] in try $0.save(progress) }
@@ -73,12 +73,12 @@ extension SearchIndex {
         _ progress: inout SearchProgress, _ store: any SharedTupleStore, _ index: BlogIndex
     ) async throws -> Int {
         guard !index.read(\.searchBacklog.isEmpty) else { return 0 }
-        let (posts, taken) = index.write { ($0.searchBacklog.take(Self.postsAtOnce), $0.searchBacklog.takenCount) }
+        let (posts, taken) = index.takeSearchBacklog(Self.postsAtOnce)
         let syncs = taken >= Self.postsPerSync
         if syncs { progress.mark.syncs += 1 }
         try await update(posts, progress, store, index)
         if syncs, try await thread.run({ [file] in try file.checkpoint() }) {
-            index.write { $0.searchBacklog.forgetTaken(at: progress.mark) }
+            index.confirmSearchBacklog(at: progress.mark)
         }
         return posts.count
     }
@@ -89,7 +89,7 @@ extension SearchIndex {
     ) async throws {
         let (began, last) = (ContinuousClock.now, progress.reviewed ?? 0)
         let rows = try await write { try $0.searchedPosts(Self.postsAtOnce, above: last) }.map { TupleID(UInt64($0)) }
-        let posts = index.read { $0.posts.places.oldest(Self.postsAtOnce, above: TupleID(UInt64(last))) }
+        let posts = index.read { $0.posts.oldest(Self.postsAtOnce, above: TupleID(UInt64(last))) }
         let next = Array(Set(rows + posts).sorted().prefix(Self.postsAtOnce))
         progress.reviewed = next.count < Self.postsAtOnce ? nil : next.last.map { Int64(clamping: $0.rawValue) }
         if progress.reviewed == nil { progress.isBuilt = true }

@@ -22,7 +22,7 @@ extension SessionService {
 
     /// Tells an applicant's app to wait. After a 401, it would drop its token.
     func checkApproval(ofToken digest: TokenDigest) throws {
-        if index.read({ $0.moderation.applicants.values.contains { $0.session?.digest == digest } }) { throw isWaiting }
+        if index.read({ $0.moderation.hasApplicant(withSession: digest) }) { throw isWaiting }
     }
 
     private var isWaiting: BlogError {

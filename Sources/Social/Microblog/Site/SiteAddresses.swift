@@ -6,13 +6,13 @@ extension SiteService {
     /// All public addresses that the servers have or had. Without accounts there are none, because anybody could write such records.
     package var knownAddresses: [String] {
         guard accounts.isKnownToHaveAccounts else { return [] }
-        return Set(index.read { $0.settings.addresses }.values.map(\.address)).sorted()
+        return Set(index.read { $0.settings.servedAddresses }.map(\.address)).sorted()
     }
 
     /// The addresses that none of these servers has any more. While servers are restarted one by one with a new address, the old one is still in use:
     /// if each server led to its own address, browsers would be sent back and forth.
     package func formerAddresses(of servers: [String]) -> [String] {
-        let latest = index.read { Self.latestAddresses(in: $0) }
+        let latest = index.read { $0.settings.latestAddresses }
         let inUse = servers.compactMap { latest[$0]?.address }
         return knownAddresses.filter { !inUse.contains($0) }
     }
@@ -21,7 +21,7 @@ extension SiteService {
     /// - Returns: false if that is not possible yet, because there are no accounts or this server does not know all records.
     package func remember(address: String, of name: String) async throws -> Bool {
         guard index.isServing, try await accounts.hasAccounts() else { return false }
-        guard index.read({ Self.latestAddresses(in: $0)[name]?.address }) != address else { return true }
+        guard index.read({ $0.settings.latestAddresses[name]?.address }) != address else { return true }
         let record = ServedAddress(server: name, address: address)
         let known = Template(exactly: record.fields)
         let steps: [Transaction.Step] = [
@@ -31,9 +31,4 @@ extension SiteService {
         return true
     }
 
-    /// The last record of each server.
-    private static func latestAddresses(in state: BlogIndex.State) -> [String: ServedAddress] {
-        let oldestFirst = state.settings.addresses.sorted { $0.key < $1.key }.map { ($0.value.server, $0.value) }
-        return Dictionary(oldestFirst) { $1 }
-    }
 }

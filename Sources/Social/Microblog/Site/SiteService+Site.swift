@@ -98,7 +98,7 @@ extension SiteService {
 extension SiteService {
     private static let accent = SiteLook.accentLayout.template()
 
-    package var look: SiteLook { index.read { SiteLook(theme: $0.settings.theme.value, pictures: $0.media.site) } }
+    package var look: SiteLook { index.read { $0.media.siteLook(with: $0.settings.theme.value) } }
 
     /// - Parameter colour: nil for Starling's own colours.
     package func setAccent(_ colour: Colour?, by admin: Administrator) async throws {

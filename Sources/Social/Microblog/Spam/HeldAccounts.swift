@@ -28,9 +28,9 @@ extension InboxService {
     private static func mustHold(_ person: RemotePerson, in state: BlogIndex.State) -> Bool {
         guard let rules = state.settings.spam?.rules, rules.hold != .off else { return false }
         let name = AccountName(person.name)
-        guard state.federation.suspensions.reviews[name] == nil, !state.federation.isLinked(name),
+        guard !state.federation.suspensions.hasReview(of: name), !state.federation.follows.isLinked(name),
             !state.federation.rules.allows(person.host),
-            state.federation.people[name].map({ state.clock.time(of: $0.tuple) >= rules.holdsSince }) ?? true
+            state.federation.actors.tuple(of: name).map({ state.clock.time(of: $0) >= rules.holdsSince }) ?? true
         else { return false }
         return rules.hold == .all
             || person.created.map { WallTime(milliseconds: $0) > state.clock.time(daysAgo: BlogLimits.youngAccountDays) } ?? true
@@ -46,9 +46,9 @@ extension BlogClock {
 
 extension SpamService {
     /// The number of accounts that wait for a moderator.
-    package var heldCount: Int { index.read { $0.federation.suspensions.waiting.count } }
+    package var heldCount: Int { index.read { $0.federation.suspensions.heldActors.count } }
 
-    package func isHeld(_ name: AccountName) -> Bool { index.read { $0.federation.suspensions.waiting.contains(name) } }
+    package func isHeld(_ name: AccountName) -> Bool { index.read { $0.federation.suspensions.isHeld(name) } }
 
     package func release(_ name: AccountName, by administrator: Administrator) async throws {
         let steps = AccountReview.steps(toRelease: name) + [.auditEntry("release", administrator.name, name)]
@@ -63,15 +63,15 @@ extension SpamService {
 extension FederationMaintenance {
     /// Releases the held accounts that a local user has chosen to follow.
     func releaseFollowed() async throws {
-        for name in index.read({ state in state.federation.suspensions.waiting.filter { state.follows.isWanted($0) } }) {
+        for name in index.read({ state in state.federation.suspensions.heldActors.filter { state.follows.isWanted($0) } }) {
             try await database.commitUnlessChanged(BlogTransaction(AccountReview.steps(toRelease: name)))
         }
     }
 
     /// Deletes the reviews of forgotten actors.
     func pruneReviews() async throws {
-        for (name, review) in index.read(\.federation.suspensions.reviews)
-        where index.read({ $0.federation.people[name] == nil }) {
+        for (name, review) in index.read(\.federation.suspensions.allReviews)
+        where index.read({ !$0.federation.actors.contains(name) }) {
             try await database.commitUnlessChanged(
                 BlogTransaction([
                     .absent(space: FederationSpaces.people, .init(RemotePerson.template(name: name.text))),

@@ -80,7 +80,7 @@ package struct SpamService: BlogService {
         index.read { state in
             var members: Set<AccountName> = []
             for name in names where name.isRemote {
-                members.formUnion(state.federation.followed[name] ?? [])
+                members.formUnion(state.federation.follows.users(followedBy: name))
                 members.formUnion((state.followers[name] ?? [:]).keys)
             }
             return members.count

@@ -51,8 +51,8 @@ extension SpamService {
     package func remoteAccounts(at domain: String) -> [Account] {
         let names = index.read { state in
             domain.isEmpty
-                ? Array(state.federation.people.keys)
-                : Array(state.federation.suspensions.byDomain[domain.lowercased()] ?? [])
+                ? Array(state.federation.actors.names)
+                : Array(state.federation.suspensions.actors(inDomain: domain.lowercased()))
         }
         return names.batches(of: 500).flatMap { batch in
             index.read { state in batch.compactMap { state.federation.account(of: $0) } }

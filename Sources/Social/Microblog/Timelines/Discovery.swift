@@ -74,7 +74,7 @@ struct Discovery {
         let isListed = state.listings.isListed(for: reader)
         for id in state.topicLists.newestLocal(Self.lookedAt, for: reader.name) {
             if isListed(id), let author = state.author(ofPost: id), state.preferences(of: author).isDiscoverable {
-                let counts = [.boost, .favourite, .answer].map { state.marks.count($0, on: id) }
+                let counts = [.boost, .favourite, .reply].map { state.marks.count($0, on: id) }
                 found.append((id, counts.reduce(0, +)))
             }
         }

@@ -16,7 +16,7 @@ extension TimelineService {
                 let key = TopicTable.key(name)
                 // To readers who may not see the topic, it must look as if it did not exist.
                 guard state.topicRules.isVisible(key, to: reader) else { return .topic(PostRules.plain(topic: given)) }
-                return .topic(state.topicRights.names[key] ?? name)
+                return .topic(state.topicRights.name(ofKey: key) ?? name)
             }
         }
     }
@@ -45,7 +45,7 @@ extension TimelineService {
     }
 
     private func batch(_ ids: [TupleID], isList: Bool, for reader: Reader?) async throws -> [Status] {
-        let boosts = index.read(each: ids) { $0.boosts[$1] }
+        let boosts = index.read(each: ids) { $0.facts.boost($1) }
         let posts = try await posts(
             zip(ids, boosts).map { id, boost in boost.map { $0.post } ?? id }, for: reader)
         // Large details take long, too, and their size is unknown before they are read.
@@ -61,7 +61,7 @@ extension TimelineService {
             }
             guard boosts[place] != nil else { return status }
             // A rebuild may have given people other numbers since the boost was read.
-            guard let boost = state.boosts[ids[place]], state.access(for: reader).allows(ids[place]) else {
+            guard let boost = state.facts.boost(ids[place]), state.access(for: reader).allows(ids[place]) else {
                 return nil
             }
             let booster = state.people[boost.by].name

@@ -60,7 +60,7 @@ extension PictureService {
                     "This video must be converted, and at its frame rate the limit for that is \(minutes) min. Shorten it, or save it as MP4 with H.264 and AAC."
                 )
             }
-            guard index.read({ $0.media.pending.values.count { $0 == user.name } }) < VideoLimits.waiting else {
+            guard index.read({ $0.media.conversionCount(of: user.name) }) < VideoLimits.waiting else {
                 throw BlogError(
                     .notReady,
                     "You can have at most \(VideoLimits.waiting) files waiting for conversion. Try again when one is ready."
@@ -99,10 +99,10 @@ extension PictureService {
     /// - Returns: the record as it is then; nil if there is none.
     package func processed(_ id: TupleID, within time: Duration) async -> PictureRecord? {
         let end = ContinuousClock.now + time
-        while index.read({ $0.media.pending[id] != nil }), .now < end,
+        while index.read({ $0.media.awaitsConversion(id) }), .now < end,
             await Task.pause(for: .milliseconds(200))
         {}
-        return index.read { $0.media.records[id] }
+        return index.read { $0.media[id] }
     }
 
     /// - Parameter allowsProcessing: true for a post that can wait.

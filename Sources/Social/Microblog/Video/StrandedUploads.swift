@@ -14,7 +14,7 @@ struct StrandedUploads {
 
     /// Call this once a minute.
     mutating func check(_: JobPermit) async {
-        let pending = pictures.index.read { Array($0.media.pending.keys) }
+        let pending = pictures.index.read { $0.media.conversions.map(\.id) }
         let log = pictures.database.log
         // An outage says nothing about the servers' abilities.
         let isIdle = await log.attempt(to: "look for conversions") { [self] in try await self.isIdle(pending) } == true

@@ -22,10 +22,10 @@ struct VideoConverter: BlogService {
         while !Task.isCancelled {
             await Task.pause(for: .milliseconds(500))
             // The oldest upload comes first, but one user's uploads take turns with those of others.
-            let pending = index.read { $0.media.pending }.sorted {
-                ($0.value == lastOwner ? 1 : 0, $0.key) < ($1.value == lastOwner ? 1 : 0, $1.key)
+            let pending = index.read { $0.media.conversions }.sorted {
+                ($0.owner == lastOwner ? 1 : 0, $0.id) < ($1.owner == lastOwner ? 1 : 0, $1.id)
             }
-            left = pictures.videoCheck.allowsHDR ? [] : left.intersection(pending.map(\.key))
+            left = pictures.videoCheck.allowsHDR ? [] : left.intersection(pending.map(\.id))
             for (id, owner) in pending where canConvert(id) && !left.contains(id) {
                 if await log.attempt(to: "read a video", { try await lacksHDR(for: id) }) == true {
                     left.insert(id)
@@ -44,7 +44,7 @@ struct VideoConverter: BlogService {
     /// A small server leaves a large video to the servers that accept such files.
     func canConvert(_ id: TupleID) -> Bool {
         pictures.takesVideo
-            && index.read { $0.media.records[id].map { $0.width * $0.height } } ?? 0 <= pictures.videoPixels
+            && index.read { $0.media[id].map { $0.width * $0.height } } ?? 0 <= pictures.videoPixels
     }
 
     /// Whether the upload has HDR, which this server cannot convert. Its record does not say so.
@@ -69,7 +69,7 @@ struct VideoConverter: BlogService {
 
     /// Renews the claim. It returns if the upload was deleted or finished, or another server has taken it over.
     private func keep(_ claim: Claim, for id: TupleID) async {
-        while await Task.pause(for: lease / 3), index.read({ $0.media.pending[id] != nil }) {
+        while await Task.pause(for: lease / 3), index.read({ $0.media.awaitsConversion(id) }) {
             let isOurs = await log.attempt(to: "renew a claim") {
                 try await claim.renew(for: lease) ? true : try await claim.take(for: lease)
             }

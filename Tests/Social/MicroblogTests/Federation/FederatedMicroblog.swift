@@ -93,7 +93,7 @@ struct FederatedMicroblog {
         return try #require(Note(in: ["object": object]))
     }
 
-    func isLinked(_ name: String) -> Bool { blog.index.read { $0.federation.isLinked(AccountName(name)) } }
+    func isLinked(_ name: String) -> Bool { blog.index.read { $0.federation.follows.isLinked(AccountName(name)) } }
 
     /// Prunes as if so many days had passed.
     func prune(afterDays days: UInt64) async throws {

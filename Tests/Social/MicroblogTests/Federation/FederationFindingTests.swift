@@ -133,9 +133,9 @@ struct RemotePostTableTests {
             let isPresent = model[post] != nil
             #expect((table[post] != nil) == isPresent && (table.post(uri: uri(post.rawValue)) == post) == isPresent)
             #expect((table.post(at: "https://b.example/@bea/\(post)") == post) == isPresent)
-            #expect(table.isAnswer(post) == (model[post]?.answers != nil))
+            #expect(table.isReply(post) == (model[post]?.answers != nil))
             let answers = model.filter { $0.value.answers == uri(post.rawValue) }.keys.sorted()
-            #expect(table.answers(to: uri(post.rawValue)) == answers)
+            #expect(table.replies(to: uri(post.rawValue)) == answers)
         }
     }
 

@@ -73,15 +73,15 @@ struct FederationLoadTests {
             let (number, isPresent) = (Int.random(in: 0..<6, using: &random), Bool.random(using: &random))
             let name = people[number].name
             switch Int.random(in: 0..<3, using: &random) {
-            case 0: _ = index.want(AccountName(name), isPresent)
+            case 0: _ = index.setWanted(AccountName(name), isPresent)
             case 1: change(index, people[number].fields, UInt64(number) + 1, isPresent: isPresent)
             default:
                 let follow = RemoteFollow(of: "ada", by: name, id: "1")
                 change(index, follow.fields, UInt64(number) + 11, isPresent: isPresent)
             }
             for host in ["0.example", "1.example"] {
-                let isLinked = index.inboxes.groups(at: host).joined().contains { index.isLinked($0) }
-                #expect(index.isLinked(host: host) == isLinked)
+                let isLinked = index.actors.inboxes.groups(at: host).joined().contains { index.follows.isLinked($0) }
+                #expect(index.follows.isLinked(host: host) == isLinked)
             }
         }
     }

@@ -80,7 +80,7 @@ struct FederationRuleTests {
             let federation = site.federation
             try await federation.remember(Site.person("bea"))
             try await site.federationAdmin.change("friend.example", RuleChange(.allow), by: .user(site.alice))
-            let since = site.blog.index.read { $0.federation.setting?.id }
+            let since = site.blog.index.read { $0.federation.settingID }
             try await site.federationAdmin.changeSetting(by: .user(site.alice)) { $0.isOnlyForAllowed = true }
             try await eventually("the setting is known") { federation.isBlocked(host: "b.example") }
             #expect(!federation.isBlocked(host: "x.friend.example") && !federation.isBlocked(host: "blog.example"))
@@ -88,7 +88,7 @@ struct FederationRuleTests {
             #expect(!federation.refusesPictures(from: "pictures.example"), "it may store those of an allowed server")
             try await site.federationMaintenance.runMaintenance()
             #expect(federation.person("bea@b.example") != nil)
-            #expect(site.blog.index.read { $0.federation.setting?.id } == since, "it tells since when federation is on")
+            #expect(site.blog.index.read { $0.federation.settingID } == since, "it tells since when federation is on")
             #expect(federation.setting?.needsSignatures == true, "everybody could read everything otherwise")
             // The choice survives that federation is turned off and on.
             try await site.federationAdmin.turnOff(by: site.alice)
@@ -118,11 +118,11 @@ struct FederationRuleTests {
             let id = try #require(found.id)
             let confirmed = RuleImport.confirmed(id)
             try await site.blog.database.commit(BlogTransaction([.write(confirmed, to: FederationSpaces.rules)]))
-            try await eventually("the import is known") { !site.blog.index.read(\.federation.rules.imports).isEmpty }
+            try await eventually("the import is known") { !site.blog.index.read(\.federation.rules.unfinishedImports).isEmpty }
             try? await site.federationMaintenance.runMaintenance()
             try await eventually("all rules are there") { try await site.federationAdmin.storedRules().count == 1_003 }
             try await eventually("nothing of the import is left") {
-                site.blog.index.read(\.federation.rules.imports).isEmpty
+                site.blog.index.read(\.federation.rules.unfinishedImports).isEmpty
             }
             #expect(
                 try await site.federationAdmin.rule(for: "soft.example")?.rule

@@ -183,7 +183,7 @@ struct FederationSendingTests {
             try await federation.remember(Site.person("cy", at: "c.example"))
             try await site.federationAdmin.set(HostRule(.block, "c.example"), byOperator: "olga")
             try await eventually("cy is blocked") { federation.person("cy@c.example")?.blockedSince != nil }
-            #expect(site.blog.index.read(\.federation.suspensions.unsettled).isEmpty)
+            #expect(site.blog.index.read(\.federation.suspensions.unsettledActors).isEmpty)
             try await site.federationAdmin.removeRule(for: "c.example", byOperator: "olga")
             try await site.federationAdmin.removeRule(for: "b.example", by: site.alice)
             try await eventually("the rule is gone") { !federation.isBlocked(host: "b.example") }

@@ -28,7 +28,7 @@ struct RetentionLedgerTests {
             set {
                 all[id] = newValue
                 end = max(end, id + 1)
-                if ledger.isKept { ledger.changed.set(id, isPresent: true) }
+                if ledger.isInUse { ledger.noteChange(of: id) }
                 if let parent = newValue?.parent { replies[parent, default: []].insert(id) }
             }
         }
@@ -203,8 +203,7 @@ struct RetentionLedgerTests {
                     do { try await act(site, &posts, &random) } catch is BlogError {}
                     try await other.database.catchUp(.local)
                     other.index.change { state in
-                        let changed = state.ledger.changed.lowest(.max)
-                        for post in changed { state.ledger.changed.set(post, isPresent: false) }
+                        let changed = Array(AnyIterator(state.ledger.takeChanged))
                         for id in posts where state.retentionFacts.retention(of: id)?.post != known[id] {
                             #expect(changed.contains(id), "\(String(describing: known[id])) has changed")
                             known[id] = state.retentionFacts.retention(of: id)?.post

@@ -33,7 +33,7 @@ struct BackgroundTablesTests {
             #expect(before.totals.count == 1 && before.doomed.count == 1)
             process = try await IndexProcess(site.test.store, after: try await process.crash()).start()
             _ = IndexedRemotePosts(index: process.blog.index)
-            #expect(!process.hasBuilt && !process.blog.index.write { $0.ledger.update(upTo: 1, from: $0) })
+            #expect(!process.hasBuilt && !process.blog.index.write { $0.ledger.update(upTo: 1, from: $0.retentionFacts) })
             #expect(try await plan(process, at: late) == before)
 
             // A message stays only as long as its reader has an account.
@@ -61,8 +61,8 @@ struct BackgroundTablesTests {
             #expect(!process.hasBuilt && index.referredBlobs == [blob])
             #expect(IndexedBlobs(index: index).summary(ofFolder: blob.folder) == BlobSummary(of: [blob]))
             #expect(index.write { $0.searchBacklog.mark == mark && $0.searchBacklog.take(9) == [gone] })
-            #expect(index.read { $0.localPosts.ids.lowest(9) } == [stays])
-            #expect(index.read { $0.localPosts.removals.oldest(9, above: 0) } == [gone])
+            #expect(index.read { $0.localPosts.newest(9).sorted() } == [stays])
+            #expect(index.read { $0.localPosts.newestRemoved(9, below: nil) } == [gone])
             await process.stop()
             #expect(!IndexedBlobs(index: index).isUnused(BlobID(of: [1])), "an index that has stopped proves nothing")
         }

@@ -9,7 +9,8 @@ extension BlogIndex.State {
         var person = person(name) ?? BlogIndex.Person(name: name)
         // A rebuilt index has seen no withdrawal.
         person.attention.lastWithdrawn = 0
-        let ids = posts.places.oldest(.max, above: 0)
+        let ids = posts.oldest(.max, above: 0)
+        let reactions = Self.field("reactions", of: announcements, as: [TupleID: AnnouncementTable.Reactions].self)
         let tables: [String: Any] = [
             "records": person.records, "attention": person.attention, "following": person.following,
             "muted": person.muted, "blocked": person.blocked, "hosts": person.blockedHosts, "topics": person.topics,
@@ -17,14 +18,22 @@ extension BlogIndex.State {
             "closed posts": person.closedPosts,
             "personal": personal[name] as Any, "auto-deletion": autoDeletions[name] as Any,
             "waiting": requests.waiting, "accepting": requests.accepting, "successors": requests.successors,
-            "votes": polls.votes, "scheduled": Set(scheduledPosts.due(at: .distantFuture - 1).map { "\($0)" }),
-            "announcements": announcements.all,
-            "read": announcements.readers, "reactions": announcements.reactions.mapValues { $0.mapValues(\.members) },
-            "approvals": federation.approvals, "settings": settings, "access": members.access,
-            "topic rights": topicRights, "accounts": accounts, "moderation": moderation, "reports": openReports,
+            "votes": Self.field("votes", of: polls), "scheduled": Set(scheduledPosts.due(at: .distantFuture - 1).map { "\($0)" }),
+            "announcements": Self.field("all", of: announcements),
+            "read": Self.field("readers", of: announcements), "reactions": reactions.mapValues { $0.mapValues(\.members) },
+            "approvals": Self.field("approvals", of: federation), "settings": settings, "access": members.access,
+            "topic rights": topicRights, "accounts": accounts, "moderation": moderation, "reports": moderation.openReports.sorted { $0.id < $1.id },
             "quotes": ids.map { quotes[$0]?.count ?? 0 }, "shared posts": ids.map { sharedPosts[$0] ?? [] },
         ]
         return tables.mapValues(Self.text)
+    }
+
+    /// A private field of a table. It may hold left-over entries that no method shows.
+    private static func field<Field>(_ name: String, of table: Any, as type: Field.Type = Any.self) -> Field {
+        guard let child = Mirror(reflecting: table).descendant(name), let field = child as? Field else {
+            preconditionFailure("the table has no field \(name) of type \(type)")
+        }
+        return field
     }
 
     private static func text(of value: Any) -> String {

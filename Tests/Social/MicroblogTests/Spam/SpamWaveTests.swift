@@ -50,7 +50,7 @@ struct SpamWaveTests {
         let table = SuspensionTable()
         for number in 0..<BlogLimits.heldAccounts / 2 {
             let person = FederatedMicroblog.person("s\(number)")
-            table.reviews[AccountName(person.name)] = .held
+            table.set(.held, of: AccountName(person.name), isPresent: true)
             table.set(person, isPresent: true, HostRules())
         }
         #expect(!table.hasRoom(toHoldFrom: "b.example") && table.hasRoom(toHoldFrom: "c.example"))

@@ -4,7 +4,7 @@ import TupleSpace
 
 /// Subscriptions to relays.
 extension FederationAdmin {
-    package var relays: [Relay] { index.read { $0.federation.relays.values.sorted { $0.inbox < $1.inbox } } }
+    package var relays: [Relay] { index.read { $0.federation.relays.sorted { $0.inbox < $1.inbox } } }
 
     /// - Parameter address: the relay's inbox, or its actor.
     package func subscribe(toRelay address: String, by user: SignedInUser) async throws {

@@ -26,7 +26,7 @@ extension FederationAdmin {
         let host = try await checked(host)
         if let own = try await rule(for: host) { return own }
         let new = change.applied(to: nil, for: host)
-        return try await currentRules().all.values.first { $0.rule.holds(for: host) && !new.covers($0.rule) }
+        return try await currentRules().all.first { $0.rule.holds(for: host) && !new.covers($0.rule) }
     }
 
     /// For an admin who adds a rule, and may not know that the instance has one.
@@ -143,9 +143,9 @@ extension FederationAdmin {
     /// becomes the site's own counts, too, because a moderator could then remove it.
     private func overrulesList(_ new: HostRule) async throws -> Bool {
         guard !new.host.contains("@") else { return false }
-        let rules = try await currentRules().all
+        let rules = try await currentRules()
         if let old = rules[new.host]?.rule, old.isListed, old.kind == .block { return true }
-        return rules.values.lazy.map(\.rule).contains {
+        return rules.all.lazy.map(\.rule).contains {
             $0.isListed && !new.covers($0) && ($0.holds(for: new.host) || new.holds(for: $0.host))
         }
     }
@@ -216,9 +216,9 @@ extension FederationAdmin {
 
     /// Sorts the rules only after a change, and not while others wait for the index.
     private func sortedRules() -> [StoredRule] {
-        let rules = index.read { $0.federation.setting == nil ? HostRules() : $0.federation.rules }
+        let rules = index.read { $0.federation.rulesInForce }
         if let known = cachedRules.withLock({ $0 }), known.version == rules.version { return known.rules }
-        let sorted = rules.all.values.sorted { $0.rule.host < $1.rule.host }
+        let sorted = rules.all.sorted { $0.rule.host < $1.rule.host }
         cachedRules.withLock { $0 = (rules.version, sorted) }
         return sorted
     }

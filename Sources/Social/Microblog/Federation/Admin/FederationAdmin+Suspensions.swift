@@ -6,7 +6,7 @@ extension FederationAdmin {
     /// Tells local users of their lost follows, rejects suspended followers, and notes since when each actor is blocked.
     /// That note comes last, so all servers may do this at once, and an interrupted pass is repeated.
     func settleSuspensions() async throws {
-        let names = index.read(\.federation.suspensions.unsettled).sorted()
+        let names = index.read(\.federation.suspensions.unsettledActors).sorted()
 
         var losses: [Loss: (followers: Int, followed: Int)] = [:]
         for batch in names.batches(of: 500) { index.read { Self.addLosses(of: batch, to: &losses, in: $0) } }
@@ -17,17 +17,14 @@ extension FederationAdmin {
         }
         // An actor who was blocked together with its instance is settled, but still follows when the instance's block ends.
         let follows = index.read { state in
-            let suspensions = state.federation.suspensions
-            return Self.followsToReject(by: Array(
-                    suspensions.blockedAlone.subtracting(suspensions.unsettled.subtracting(names)).filter {
-                        state.federation.followed[$0] != nil
-                    })[...], in: state)
+            let blocked = state.federation.suspensions.blockedAlone(settling: names)
+            return Self.followsToReject(by: blocked.filter { !state.federation.follows.users(followedBy: $0).isEmpty }, in: state)
         }
         for batch in follows.batches(of: 100) { try await database.reject(batch) }
         try await Array(names).forEachConcurrently { [self] name in
             let unsettled = index.read { state in
-                state.federation.suspensions.unsettled.contains(name)
-                    ? state.federation.people[name]?.account.remote : nil
+                state.federation.suspensions.isUnsettled(name)
+                    ? state.federation.actors[name] : nil
             }
             guard var person = unsettled else { return }
             // The step fails if another server has just changed the actor.
@@ -46,18 +43,18 @@ extension FederationAdmin {
         // A restore may have brought back a block that was lifted, so it starts the 30 days again.
         guard await federation.isRealSite() else { return }
         let restored = index.read { $0.settings.origin.value?.restored } ?? .epoch
-        for name in index.read(\.federation.suspensions.hidden).sorted() {
+        for name in index.read(\.federation.suspensions.hiddenActors).sorted() {
             let isDue = index.read { state in
-                guard let person = state.federation.people[name]?.account.remote, let since = person.blockedSince else {
+                guard let person = state.federation.actors[name], let since = person.blockedSince else {
                     return false
                 }
                 // The rule for a handle may be meant for another account that has it.
-                if !state.federation.rules.blocks(person.host), state.federation.isShared(handle: person.handle) {
+                if !state.federation.rules.blocks(person.host), state.federation.actors.isShared(handle: person.handle) {
                     return false
                 }
                 return max(WallTime(milliseconds: since), restored) + .milliseconds(FederationLimits.suspensionMilliseconds) <= permit.time
                     && state.federation.rules.blocks(person)
-                    && (state.hasPosts(by: name) || state.hasReacted(name) || state.federation.isLinked(name))
+                    && (state.hasPosts(by: name) || state.hasReacted(name) || state.federation.follows.isLinked(name))
             }
             guard isDue else { continue }
             try await log.leftOut.skipIfRefused("actor", of: name, from: .job) {
@@ -76,12 +73,12 @@ private struct Loss: Hashable {
 
 extension FederationAdmin {
     private static func addLosses(of names: ArraySlice<AccountName>, to losses: inout [Loss: (followers: Int, followed: Int)], in state: BlogIndex.State) {
-        for name in names where state.federation.isLinked(name) {
-            guard let block = state.federation.people[name]?.account.remote.flatMap(state.federation.rules.block) else { continue }
+        for name in names where state.federation.follows.isLinked(name) {
+            guard let block = state.federation.actors[name].flatMap(state.federation.rules.block) else { continue }
             func loss(of user: AccountName) -> Loss {
                 Loss(user: user, target: block.rule.host, rule: block.id)
             }
-            for user in state.federation.followed[name] ?? [] where state.followers[user]?[name] != nil {
+            for user in state.federation.follows.users(followedBy: name) where state.followers[user]?[name] != nil {
                 losses[loss(of: user), default: (0, 0)].followers += 1
             }
             for user in (state.followers[name] ?? [:]).keys { losses[loss(of: user), default: (0, 0)].followed += 1 }
@@ -89,23 +86,21 @@ extension FederationAdmin {
     }
 
     /// An instance that still gets posts for its other users would show them to a suspended follower, too.
-    private static func followsToReject(by names: ArraySlice<AccountName>, in state: BlogIndex.State) -> [BlogDatabase.IncomingFollow] {
-        names.flatMap { name -> [BlogDatabase.IncomingFollow] in
-            guard let person = state.federation.people[name]?.account.remote, state.federation.rules.blocks(person),
+    private static func followsToReject(by names: Set<AccountName>, in state: BlogIndex.State) -> [RemoteFollowTable.Incoming] {
+        names.flatMap { name -> [RemoteFollowTable.Incoming] in
+            guard let person = state.federation.actors[name], state.federation.rules.blocks(person),
                 !state.federation.rules.blocks(person.host)
             else { return [] }
-            return (state.federation.followed[name] ?? []).compactMap { user in
-                state.federation.followers[user]?[name].map { (user, name, $0) }
+            return state.federation.follows.users(followedBy: name).compactMap { user in
+                state.federation.follows.follow(of: user, by: name).map { (user, name, $0) }
             }
         }
     }
 }
 
 extension BlogDatabase {
-    typealias IncomingFollow = (followed: AccountName, follower: AccountName, follow: FederationIndex.Follow)
-
     /// Ends follows by remote actors, and sends each of them a `Reject`.
-    func reject(_ follows: some Sequence<IncomingFollow>) async throws {
+    func reject(_ follows: some Sequence<RemoteFollowTable.Incoming>) async throws {
         var transaction = BlogTransaction(federating: .nothing)
         for (name, follower, follow) in follows {
             let fact = Fact.follow(by: follower, name)

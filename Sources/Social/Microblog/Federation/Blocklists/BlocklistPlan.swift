@@ -19,8 +19,8 @@ package struct BlocklistPlan: Sendable {
     init(_ entries: [HostRule], beside rules: HostRules) {
         result = rules
         let wanted = Dictionary(entries.map { ($0.host, $0) }) { $0.combined(with: $1) }
-        for host in Set(wanted.keys).union(rules.all.filter(\.value.rule.isListed).keys).sorted() {
-            let (old, new) = (rules.all[host], wanted[host])
+        for host in Set(wanted.keys).union(rules.listedHosts).sorted() {
+            let (old, new) = (rules[host], wanted[host])
             if new != nil, rules.rule(for: host)?.isListed == false {
                 overruled.add(host)
                 continue

@@ -12,7 +12,7 @@ extension InboxService {
             guard interaction == .quote else { return state.replyRules.permission(toReplyTo: post, for: name) == .given }
             // The author may have withdrawn the post from this very quote.
             return state.quoteRules.mayQuote(post, name)
-                && state.federation.post(uri: uri).flatMap(state.quoteRules.refusal(ofQuotesOf: post)) == nil
+                && state.federation.posts.post(uri: uri).flatMap(state.quoteRules.refusal(ofQuotesOf: post)) == nil
         }
     }
 
@@ -103,7 +103,7 @@ extension InboxService {
     /// Whether a stored note claims to quote a post that it does not show yet.
     package func lacksQuote(_ note: Note) -> Bool {
         note.quote != nil
-            && index.read { state in state.federation.post(uri: note.id).map { state.quoted(by: $0) == nil } ?? false }
+            && index.read { state in state.federation.posts.post(uri: note.id).map { state.quoted(by: $0) == nil } ?? false }
     }
 
     /// Lets a stored note show the post that it quotes.
@@ -136,7 +136,7 @@ extension InboxService {
     func record(_ approval: Approval, _ transaction: inout BlogTransaction) -> Bool {
         let key = approval.key
         let (former, hasRule) = index.read {
-            ($0.federation.approvals[key], $0.details(of: key.target)?.replyRule != nil)
+            ($0.federation.approval(for: key), $0.details(of: key.target)?.replyRule != nil)
         }
         guard former != approval.id, key.interaction == .quote || hasRule else { return false }
         transaction.add(contentsOf: approval.steps)

@@ -68,7 +68,7 @@ extension InboxService {
             Readers(
                 people: here.filter(state.isLocal).sorted(),
                 remote: Array(
-                    ids.compactMap { state.federation.person(id: $0).map { AccountName($0.name) } }
+                    ids.compactMap { state.federation.actors.person(id: $0).map { AccountName($0.name) } }
                         .filter { $0 != author }.sorted().prefix(Self.remoteReaderLimit)),
                 areFollowers: state.follows.isWanted(author))
         }

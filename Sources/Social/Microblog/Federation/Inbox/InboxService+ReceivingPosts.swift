@@ -54,7 +54,7 @@ extension InboxService {
     func edit(_ note: Note, by author: RemotePerson, _ transaction: inout BlogTransaction) async throws -> Bool {
         let name = AccountName(author.name)
         let known = index.read { state -> (id: TupleID, tuple: TupleID, parent: KnownPost?)? in
-            guard let id = state.federation.post(uri: note.id), state.author(ofPost: id) == name,
+            guard let id = state.federation.posts.post(uri: note.id), state.author(ofPost: id) == name,
                 let tuple = state.limited[id]?.tuple
             else { return nil }
             let parent = state.parent(of: id)
@@ -143,7 +143,7 @@ extension InboxService {
     /// Takes a post with the facts about it, and remembers that it is deleted: instances may send it again later.
     func delete(_ uri: String, by name: AccountName, _ transaction: inout BlogTransaction) async throws {
         let known = index.read { state -> (id: TupleID, tuple: TupleID)? in
-            guard let id = state.federation.post(uri: uri), state.author(ofPost: id) == name else { return nil }
+            guard let id = state.federation.posts.post(uri: uri), state.author(ofPost: id) == name else { return nil }
             return state.limited[id].map { (id, $0.tuple) }
         }
         if let known {

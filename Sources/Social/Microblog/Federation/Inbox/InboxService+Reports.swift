@@ -16,9 +16,9 @@ extension InboxService {
             people.append(name)
         }
         let (isIgnored, known) = index.read { state in
-            let others = state.openReports.values.count { $0.reporter.reportingServer != nil }
+            let others = state.moderation.openReports.count { $0.reporter.reportingServer != nil }
             return (
-                state.federation.refusesReports(from: sender) || others >= BlogLimits.remoteReports,
+                state.federation.rules.refusesReports(from: sender) || others >= BlogLimits.remoteReports,
                 people.filter { state.isLocal($0) || $0.isRemote && posts[$0] != nil }
             )
         }

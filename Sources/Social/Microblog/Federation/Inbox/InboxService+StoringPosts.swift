@@ -60,7 +60,7 @@ extension InboxService {
                 try await database.catchUp(.local)
             }
         }
-        return index.read { $0.federation.post(uri: note.id) }
+        return index.read { $0.federation.posts.post(uri: note.id) }
     }
 
     /// Updates a stored post from a copy that was just fetched.
@@ -92,13 +92,13 @@ extension InboxService {
     }
 
     func presence(of uri: String) async throws(Failure) -> Presence {
-        if let id = index.read({ $0.federation.post(uri: uri) }) { return .stored(id) }
+        if let id = index.read({ $0.federation.posts.post(uri: uri) }) { return .stored(id) }
         let mark = FederationMark.template(FederationMark.digest(ofPost: uri))
         let found = try await server.read(mark, from: FederationSpaces.marks, timeout: .none, consistency: .local)
         guard found.tuple != nil else { return .unknown }
         // Another server may have stored the post a moment ago.
         try await database.catchUp(.local)
-        return index.read { $0.federation.post(uri: uri) }.map { .stored($0) } ?? .gone
+        return index.read { $0.federation.posts.post(uri: uri) }.map { .stored($0) } ?? .gone
     }
 
     // MARK: - Seen posts

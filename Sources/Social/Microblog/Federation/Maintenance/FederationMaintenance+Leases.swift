@@ -25,7 +25,7 @@ extension FederationMaintenance {
             last = newest
         }
         try await removeLeases(
-            of: index.read(\.federation.people).values.map { ($0.tuple, FederationSpaces.people) })
+            of: index.read(\.federation.actors.all).map { ($0.tuple, FederationSpaces.people) })
         try await database.commitUnlessChanged(
             BlogTransaction([.absent(space: space, .init(mark)), .write(Self.leasesRemoved, to: space, lease: lease)]))
     }

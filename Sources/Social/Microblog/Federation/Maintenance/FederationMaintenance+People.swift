@@ -7,8 +7,8 @@ import TupleSpace
 extension FederationMaintenance {
     func sweepPeople(_ permit: JobPermit) async throws {
         let named = await namesInLocalData()
-        var loose: [(known: FederationIndex.Known, hasReacted: Bool, seen: WallTime)] = []
-        for batch in Array(index.read(\.federation.people).values).batches(of: 1_000) {
+        var loose: [(known: RemoteActorTable.Entry, hasReacted: Bool, seen: WallTime)] = []
+        for batch in Array(index.read(\.federation.actors.all)).batches(of: 1_000) {
             index.read { state in
                 for known in batch where !named.contains(known.account.name) && !Self.isNeeded(known.account, in: state) {
                     let seen = max(clock.time(of: known.tuple), WallTime(milliseconds: known.account.remote?.fetched ?? 0))
@@ -44,7 +44,7 @@ extension FederationMaintenance {
     /// The names in the blocks, mutes, notes and messages of local users, and in open reports.
     private func namesInLocalData() async -> Set<AccountName> {
         var names = Set(index.read(\.limited.addressees))
-        names.formUnion(index.read { $0.openReports.values.map(\.about) })
+        names.formUnion(index.read { $0.moderation.openReports.map(\.about) })
         for user in index.read({ $0.accounts.values.map(\.name) }) {
             let own = index.read { $0.person(user).map { (muted: $0.muted, blocked: $0.blocked, records: $0.records) } }
             guard let person = own else { continue }
@@ -64,8 +64,8 @@ extension FederationMaintenance {
     }
 
     private static func isNeeded(_ account: Account, in state: BlogIndex.State) -> Bool {
-        state.hasPosts(by: account.name) || state.federation.isLinked(account.name) || blocksAnybody(account.name, in: state)
-            || state.federation.relays.values.contains { $0.actor == account.remoteID }
-            || state.federation.rules.all[account.handle.text.lowercased()] != nil
+        state.hasPosts(by: account.name) || state.federation.follows.isLinked(account.name) || blocksAnybody(account.name, in: state)
+            || state.federation.relays.contains { $0.actor == account.remoteID }
+            || state.federation.rules[account.handle.text.lowercased()] != nil
     }
 }

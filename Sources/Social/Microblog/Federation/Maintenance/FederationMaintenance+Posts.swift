@@ -54,7 +54,7 @@ extension FederationMaintenance {
         let thread = BackgroundThread(named: "retention", limit: 1, niceness: 0)
         return try await thread.run {
             try federation.memory.sweeping.withLock { _ in
-                try RetentionSweep(IndexedRemotePosts(index: index), limits, swept: swept, now: now).plan()
+                try index.planRetention(within: limits, swept: swept, now: now)
             }
         }
     }

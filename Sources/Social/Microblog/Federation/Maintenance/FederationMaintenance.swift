@@ -17,7 +17,7 @@ struct FederationMaintenance: BlogService {
         let isRealSite = await federation.isRealSite()
         if isRealSite, federation.setting?.state == .on { _ = try await makeKey() }
         if isRealSite, federation.setting?.state == .off { try await dismissFollowers() }
-        for id in index.read(\.federation.rules.imports) { try await federationAdmin.finishImport(id) }
+        for id in index.read(\.federation.rules.unfinishedImports) { try await federationAdmin.finishImport(id) }
         try await federationAdmin.settleSuspensions()
         try await releaseFollowed()
         if isRealSite, federation.setting?.state == .on {
@@ -69,11 +69,7 @@ struct FederationMaintenance: BlogService {
 
     /// Ends the follows by remote actors, and sends each of them a `Reject`.
     private func dismissFollowers() async throws {
-        let follows = index.read { state in
-            state.federation.followers.lazy.flatMap { name, followers in
-                followers.map { (followed: name, follower: $0, follow: $1) }
-            }.prefix(Self.followsAtOnce)
-        }
+        let follows = index.read { $0.federation.follows.incoming(upTo: Self.followsAtOnce) }
         try await database.reject(follows)
     }
 

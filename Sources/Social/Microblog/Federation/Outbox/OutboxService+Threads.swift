@@ -13,7 +13,7 @@ extension OutboxService {
             guard state.federatedPosts.isPublic(post) else { return nil }
             let visitor = state.access(for: nil)
             var (answers, rest) = ([TupleID](), Self.examinedAnswers)
-            state.marks.forEachAnswer(to: post, newestFirst: false) { answer in
+            state.marks.forEachReply(to: post, newestFirst: false) { answer in
                 if visitor.allows(answer), !state.threads.isUnwelcome(answer, below: post) {
                     answers.append(answer)
                 }

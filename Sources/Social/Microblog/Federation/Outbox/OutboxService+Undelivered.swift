@@ -60,6 +60,6 @@ extension OutboxService {
 
     private static func isMessage(_ entry: OutboxEntry, to host: String, in state: BlogIndex.State) -> Bool {
         isMessage(entry, in: state)
-            && (state.limited.audiences[entry.object] ?? []).contains { state.federation.account(named: $0)?.remote?.host == host }
+            && state.limited.audience(of: entry.object).contains { state.federation.account(named: $0)?.remote?.host == host }
     }
 }

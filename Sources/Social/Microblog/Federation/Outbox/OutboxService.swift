@@ -219,7 +219,7 @@ package struct OutboxService: BlogService {
         index.read { state in
             guard state.federatedPosts.isSent(post) else { return [] }
             let site = state.federation.site
-            return (state.federation.mentions[post] ?? []).filter { name in
+            return state.federation.handles(mentionedIn: post).filter { name in
                 state.federation.account(named: name) == nil && !state.federation.isBlocked(name.text)
                     && name.host.map { site?.owns($0) != true } ?? false
             }
@@ -229,7 +229,7 @@ package struct OutboxService: BlogService {
     /// The unknown names in a post, without those that are other names of known people, such as `bea@www.b.example`.
     package func unreachedPeople(in post: TupleID) -> [AccountName] {
         unknownPeople(in: post).filter { name in
-            !index.read { $0.federation.people.keys.contains { name.isVariant(of: $0) } }
+            !index.read { $0.federation.actors.names.contains { name.isVariant(of: $0) } }
         }
     }
 }

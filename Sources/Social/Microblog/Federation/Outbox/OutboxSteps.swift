@@ -36,7 +36,7 @@ struct OutboxSteps {
             // Nobody else may learn that there was such a post. Its id tells when it was written.
             if let visibility = state.limited.visibility(of: id), visibility.isClosed {
                 // Former followers still have their copies.
-                let holders = state.reactions.reactors(to: id) + (state.sharedPosts[id] ?? [])
+                let holders = state.reactions.reactors(to: id) + state.federatedPosts.addressees(ofShared: id)
                 entry.to = Set(state.federatedPosts.remoteUsers(whoHave: id) + holders).sorted().map(\.text)
                 entry.isForFollowers = state.federatedPosts.reachesRemoteFollowers(id)
                 if entry.to.isEmpty, !entry.isForFollowers { return [] }
@@ -67,7 +67,7 @@ struct OutboxSteps {
             guard name.isRemote, let person else { return [] }
             var entry = makeEntry(.accept)
             entry.to = [name.text]
-            entry.uri = state.federation.followers[person]?[name]?.id
+            entry.uri = state.federation.follows.follow(of: person, by: name)?.id
             return [entry.step(object: follow.id)]
         case .move(let record):
             guard let person else { return [] }
@@ -94,7 +94,7 @@ struct OutboxSteps {
         case .favourite(_, let post, _), .boost(_, let post, _): entry.post = post
         case .follow(let follower, let name) where follower.isRemote:
             entry.to = [follower.text]
-            entry.uri = state.federation.followers[name]?[follower]?.id
+            entry.uri = state.federation.follows.follow(of: name, by: follower)?.id
             let record = RemoteFollow.template(of: name.text, by: follower.text)
             more.append(.takeIfAny(space: FederationSpaces.people, .init(record)))
         case .block(_, let other), .follow(_, let other): entry.to = [other.text]

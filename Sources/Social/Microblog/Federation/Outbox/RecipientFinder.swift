@@ -27,16 +27,16 @@ struct RecipientFinder {
             }
             if let limited = state.limited[post], limited.visibility.isClosed {
                 guard state.federatedPosts.isSent(post) else { return Audience() }
-                let holders = entry.action == .post ? [] : state.sharedPosts[post] ?? []
+                let holders = entry.action == .post ? [] : state.federatedPosts.addressees(ofShared: post)
                 return Audience(hasFollowers: state.federatedPosts.reachesRemoteFollowers(post), names: limited.audience + holders)
             }
             let claims = state.claims.all(of: post)
             let others = [claims?.parent?.author, claims?.quoted.flatMap(state.author(ofPost:))].compactMap { $0 }
-            let mentioned = (state.federation.mentions[post] ?? []).compactMap { state.federation.account(handle: $0)?.name }
+            let mentioned = state.federation.handles(mentionedIn: post).compactMap { state.federation.account(handle: $0)?.name }
             let relays =
                 state.everything.contains(post) && state.federatedPosts.isPublic(post)
-                ? state.federation.relays.values.filter { $0.state == .accepted } : []
-            let relayActors = relays.compactMap { $0.actor.flatMap(state.federation.person(id:)) }.map {
+                ? state.federation.relays.filter { $0.state == .accepted } : []
+            let relayActors = relays.compactMap { $0.actor.flatMap(state.federation.actors.person(id:)) }.map {
                 AccountName($0.name)
             }
             return Audience(
@@ -47,7 +47,7 @@ struct RecipientFinder {
             return Audience(hasFollowers: true, names: [state.author(ofPost: entry.post)].compactMap { $0 })
         // Programs may write these entries, too.
         case .vote
-        where state.polls.votes[entry.post]?[AccountName(entry.person)] == nil
+        where state.polls.vote(in: entry.post, by: AccountName(entry.person)) == nil
             || state.details(of: entry.post)?.poll?.options.contains(entry.subject ?? "") != true,
             .pin where state.author(ofPost: entry.object)?.text != entry.person:
             return Audience()
@@ -101,11 +101,11 @@ struct RecipientFinder {
 
     func resolvedAudience(of entry: OutboxEntry) -> ResolvedAudience {
         let audience = named(by: entry).map { Audience(names: $0) } ?? audience(of: entry)
-        let followers = audience.hasFollowers ? state.federation.followerInboxes[AccountName(entry.person)] : nil
+        let followers = audience.hasFollowers ? state.federation.follows.inboxes(ofFollowersOf: AccountName(entry.person)) : nil
         return ResolvedAudience(
             named: Dictionary(
                 grouping: audience.names.compactMap { state.federation.account(named: $0)?.remote }, by: \.host),
-            inboxes: audience.isEverybody ? state.federation.inboxes : followers ?? InboxTable(),
+            inboxes: audience.isEverybody ? state.federation.actors.inboxes : followers ?? InboxTable(),
             isEverybody: audience.isEverybody)
     }
 
@@ -119,7 +119,7 @@ struct RecipientFinder {
     {
         guard !state.federation.isBlocked(host) else { return [] }
         if entry.action == .forward,
-            entry.to.contains(where: { state.federation.people[AccountName($0)]?.account.remote?.host == host })
+            entry.to.contains(where: { state.federation.actors[AccountName($0)]?.host == host })
         {
             return []
         }
@@ -129,8 +129,8 @@ struct RecipientFinder {
             for name in group {
                 guard
                     audience.isEverybody
-                        ? (state.federation.people[name]?.tuple ?? .max) < entry.id : isFollower(name, before: entry),
-                    let person = state.federation.people[name]?.account.remote, isReached(person, by: entry)
+                        ? (state.federation.actors.tuple(of: name) ?? .max) < entry.id : isFollower(name, before: entry),
+                    let person = state.federation.actors[name], isReached(person, by: entry)
                 else { continue }
                 found.append(person)
                 break

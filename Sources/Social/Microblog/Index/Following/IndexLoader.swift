@@ -201,7 +201,7 @@ struct IndexLoader {
         else { return false }
         state.facts.add(reply: id, in: post, by: person, to: parent, author: author)
         state.marks.set(.parent, id, by: person, on: post, isPresent: true)
-        state.marks.set(answer: post, to: parent, isPresent: true)
+        state.marks.set(reply: post, to: parent, isPresent: true)
         state.replies.set(post, isPresent: true)
         let reader = state.posts[parent]?.author ?? author
         if isNotified(reader, of: post, by: person) {

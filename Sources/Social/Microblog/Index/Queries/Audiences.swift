@@ -7,7 +7,7 @@ struct Audiences {
 
     /// Whether somebody boosted a post for their followers only.
     func isClosedBoost(of post: TupleID, by name: AccountName) -> Bool {
-        state.federation.closedBoosts[post]?.contains(name) ?? false
+        state.federation.isClosedBoost(of: post, by: name)
     }
 
     /// The person's newest post that all members may read.

@@ -65,9 +65,12 @@ struct FederatedPosts {
         return state.topicRights.isEmpty || !state.topicRules.isPrivate(topic: TopicTable.key(post.topic))
     }
 
+    /// The remote followers to whose inboxes a followers-only post was sent.
+    func addressees(ofShared post: TupleID) -> [AccountName] { state.sharedPosts[post] ?? [] }
+
     /// One follower for each inbox that gets a new followers-only post of this user.
     func remoteAddressees(ofPostBy author: AccountName) -> [AccountName] {
-        guard let inboxes = state.federation.followerInboxes[author] else { return [] }
+        guard let inboxes = state.federation.follows.inboxes(ofFollowersOf: author) else { return [] }
         let groups = inboxes.hosts.lazy.filter { !state.federation.isBlocked($0) }.flatMap { inboxes.groups(at: $0) }
         let names = groups.compactMap { group in group.first { state.followers[author]?[$0] != nil } }
         return names.prefix(FederationLimits.rememberedInboxes).sorted()
@@ -91,7 +94,7 @@ struct FederatedPosts {
         // Somebody may have written another name of the same person, such as `bea@www.b.example`.
         let others = audience.filter { state.federation.account(named: $0) == nil }
         if !others.isEmpty {
-            people.formUnion(state.federation.people.keys.filter { name in others.contains { $0.isVariant(of: name) } })
+            people.formUnion(state.federation.actors.names.filter { name in others.contains { $0.isVariant(of: name) } })
         }
         return people.sorted()
     }
@@ -110,14 +113,14 @@ struct FederatedPosts {
 
     /// Whether somebody at another instance may read a post or boost, so that its moderators may report it.
     func isKnown(_ id: TupleID, at host: String) -> Bool {
-        let post = state.boosts[id]?.post ?? id
+        let post = state.facts.original(of: id)
         guard state.posts[post] != nil, let author = state.author(ofPost: post) else { return false }
         if state.audiences.isForAll(post) { return true }
         // Some posts never leave this site, whoever they mention. Another instance could only guess their ids.
         guard mayBeFederated(post), let limited = state.limited[post] else { return false }
         func isPresent(_ name: AccountName) -> Bool { state.federation.account(named: name)?.remote?.host == host }
         return limited.audience.contains(where: isPresent)
-            || reachesRemoteFollowers(post) && (state.federation.followers[author] ?? [:]).keys.contains(where: isPresent)
+            || reachesRemoteFollowers(post) && state.federation.follows.followers(of: author).contains(where: isPresent)
     }
 }
 

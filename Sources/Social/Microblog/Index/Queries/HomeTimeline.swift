@@ -38,8 +38,8 @@ struct HomeTimeline {
         // The two ways take about the same time if there are as many posts to look at as followed users.
         let limit = min(person.followed.count, 400)
         guard limit >= 2 * page.limit, page.minID == nil, person.topics.isEmpty else { return nil }
-        let written = state.posts.places.newest(limit, above: page.sinceID, below: page.maxID)
-        let boosted = state.facts.boosts.newest(limit, above: page.sinceID, below: page.maxID)
+        let written = state.posts.newest(limit, above: page.sinceID, below: page.maxID)
+        let boosted = state.facts.newestBoosts(limit, above: page.sinceID, below: page.maxID)
         var found = PageIDs(isUpwards: false)
         var post = 0
         var boost = 0
@@ -78,9 +78,9 @@ struct HomeTimeline {
     /// Whether somebody else's post mentions a user whom the reader mutes or blocks.
     private func mentionsHidden(_ id: TupleID, by reader: BlogIndex.Person) -> Bool {
         guard !reader.blocked.isEmpty || !reader.muted.isEmpty, state.publisher(of: id) != reader.name else { return false }
-        let post = state.boosts[id]?.post ?? id
-        let remote = (state.federation.mentions[post] ?? []).map { state.federation.account(handle: $0)?.name ?? $0 }
-        return (state.mentions.notifiedUsers(of: post) + remote + Array(state.limited.audiences[post] ?? [])).contains {
+        let post = state.facts.original(of: id)
+        let remote = state.federation.handles(mentionedIn: post).map { state.federation.account(handle: $0)?.name ?? $0 }
+        return (state.mentions.notifiedUsers(of: post) + remote + Array(state.limited.audience(of: post))).contains {
             reader.blocked[$0] != nil || reader.muted[$0] != nil
         }
     }
@@ -102,7 +102,7 @@ struct HomeTimeline {
     /// Whether a boost shows a post that came to somebody's home timeline not long before: by itself, or by an earlier boost. Pages name all who boosted
     /// a post, but apps would show it once for each of them.
     private func isRepeated(_ id: TupleID, for person: BlogIndex.Person, _ tests: HomeTests) -> Bool {
-        guard let boost = state.boosts[id], let reader = state.numbers[person.name] else { return false }
+        guard let boost = state.facts.boost(id), let reader = state.numbers[person.name] else { return false }
         let post = boost.post
         func cameBefore(_ other: TupleID, by publisher: PersonID) -> Bool {
             other < id && state.clock.time(of: id) < state.clock.time(of: other) + Self.rememberedPost
@@ -132,7 +132,7 @@ struct HomeTimeline {
 
     /// False if the only reason to show the post is a `#word` whose topic its author may not post to, or if an admin limits that author.
     private func isMeantForHome(_ id: TupleID, of person: BlogIndex.Person) -> Bool {
-        if !person.topics.isEmpty, state.boosts[id] == nil, state.listings.isLimited(id, for: person) { return false }
+        if !person.topics.isEmpty, state.facts.boost(id) == nil, state.listings.isLimited(id, for: person) { return false }
         guard person.topics.keys.contains(where: { state.topicRights[$0]?.isRestricted ?? false }),
             let author = state.author(ofPost: id), author != person.name, person.following[author] == nil
         else { return true }
@@ -150,7 +150,7 @@ struct HomeTimeline {
         let (followOptions, listedAlone) = (personal.followOptions, atHome ? personal.listedAlone : [])
         guard !followOptions.isEmpty || !listedAlone.isEmpty else { return nil }
         return { id in
-            let boost = state.boosts[id]
+            let boost = state.facts.boost(id)
             guard let publisher = state.publisher(of: id), publisher != name else { return true }
             if listedAlone.contains(publisher) { return false }
             guard let followOptions = followOptions[publisher]?.followOptions else { return true }

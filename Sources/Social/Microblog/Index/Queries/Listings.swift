@@ -9,7 +9,7 @@ struct Listings {
     /// Whether lists leave out a post or boost, because a rule limits the author. People who follow the author see it, and so do those who wanted
     /// notifications about them.
     func isLimited(_ id: TupleID, for reader: BlogIndex.Person?) -> Bool {
-        guard state.hasLimits, let author = state.author(ofPost: state.boosts[id]?.post ?? id),
+        guard state.hasLimits, let author = state.author(ofPost: state.facts.original(of: id)),
             state.isLimited(author), author != reader?.name
         else { return false }
         return reader.map { $0.following[author] == nil && $0.attention.accepted[author] == nil } ?? true
@@ -40,7 +40,7 @@ struct Listings {
     /// Whether the reader mutes or blocks the author or the booster.
     func isHidden(_ id: TupleID, from reader: BlogIndex.Person) -> Bool {
         if reader.muted.isEmpty, reader.blocked.isEmpty { return false }
-        let boost = state.boosts[id]
+        let boost = state.facts.boost(id)
         let authors = [boost.map { state.people[$0.by].name }, state.author(ofPost: boost?.post ?? id)]
         return authors.contains { $0.map { reader.muted[$0] != nil || reader.blocked[$0] != nil } ?? false }
     }

@@ -52,7 +52,7 @@ struct Mentions {
         if let mentions = post.limited?.details.remote?.tags.mentions {
             return mentions.compactMap { mention in
                 guard mention.name.contains("@") else { return state.accounts[AccountName(mention.name).key] }
-                return state.federation.person(id: mention.id).flatMap { state.federation.account(of: AccountName($0.name)) }
+                return state.federation.actors.person(id: mention.id).flatMap { state.federation.account(of: AccountName($0.name)) }
             }
         }
         let isClosed = post.visibility.isClosed && post.limited?.remote == nil && !post.isBackfilled

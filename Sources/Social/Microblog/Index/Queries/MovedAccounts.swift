@@ -31,7 +31,7 @@ struct MovedAccounts {
             return state.isActiveLocal(AccountName(here)) && aliases(of: AccountName(here)).contains { $0.account == old }
                 ? AccountName(here) : nil
         }
-        guard let person = state.federation.person(id: id), person.aliases.contains(old) else { return nil }
+        guard let person = state.federation.actors.person(id: id), person.aliases.contains(old) else { return nil }
         return AccountName(person.name)
     }
 

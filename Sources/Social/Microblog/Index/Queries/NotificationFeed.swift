@@ -48,7 +48,7 @@ struct NotificationFeed {
             else { return false }
             // Moderators see a report until one of them has resolved it.
             if notification.kind == .report {
-                guard hearsOfReports, account.isModerating, let report = state.openReports[notification.id.tuple],
+                guard hearsOfReports, account.isModerating, let report = state.moderation.openReport(notification.id.tuple),
                     state.reportRules.handlesReports(about: report.about, account)
                 else { return false }
             }

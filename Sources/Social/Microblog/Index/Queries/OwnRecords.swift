@@ -20,7 +20,7 @@ struct OwnRecords {
 
     private func scheduled(_ id: TupleID, _ record: PersonalRecord) -> ScheduledPost? {
         guard var later = ScheduledPost(record, id: id) else { return nil }
-        later.awaitsConversion = later.draft.details.images.contains { state.media.pending[$0.id] != nil }
+        later.awaitsConversion = later.draft.details.images.contains { state.media.awaitsConversion($0.id) }
         return later
     }
 

@@ -69,14 +69,14 @@ struct PictureAccess {
         let id = image.id
         let isForAll = isPublic(picture: id, of: owner)
         return shown(
-            image, record ?? state.media.records[id], of: owner,
+            image, record ?? state.media[id], of: owner,
             signedFor: isForAll ? nil : reader == owner ? .owner : .readers)
     }
 
     /// An image of a reported post with its address, for a moderator. It works as long as the report is open, even if the post is deleted.
     func shown(_ image: AttachedPicture, inReportedPostOf owner: AccountName) -> ShownPicture {
         // A picture that was not kept can be seen until its post is deleted.
-        guard let record = state.media.reported[image.id]?.values.first else {
+        guard let record = state.media.reportedCopy(of: image.id) else {
             return shown(image, of: owner, for: nil)
         }
         return shown(image, record, of: owner, signedFor: .moderators)
@@ -119,7 +119,7 @@ struct PictureAccess {
 
     /// The image of a reported post, if the signature was made for moderators.
     func reportedPicture(_ image: TupleID, key: String) -> PictureRecord? {
-        guard let record = state.media.reported[image]?.values.first, let secret = state.settings.currentSecret else { return nil }
+        guard let record = state.media.reportedCopy(of: image), let secret = state.settings.currentSecret else { return nil }
         let right = Self.key(ofPicture: image, of: record.owner, for: .moderators, secret)
         return ConstantTime.areEqual(key.utf8, right.utf8) ? record : nil
     }

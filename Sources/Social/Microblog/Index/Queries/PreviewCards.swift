@@ -9,7 +9,7 @@ struct PreviewCards {
     func previewedLink(among addresses: [Substring]) -> PreviewedLink? {
         for address in addresses {
             guard let link = PreviewedLink(address) else { continue }
-            if !state.settings.addresses.values.contains(where: { PreviewedLink.host(of: $0.address) == link.host }) {
+            if !state.settings.servedAddresses.contains(where: { PreviewedLink.host(of: $0.address) == link.host }) {
                 return link
             }
         }
@@ -18,7 +18,7 @@ struct PreviewCards {
 
     /// The preview that a post shows; nil if it has none.
     func card(of post: TupleID) -> PreviewCard? {
-        guard let link = state.previews.links[post], let (id, card) = state.previews.cards[link].map({ ($0.id, $0.card) }),
+        guard let link = state.previews.link(of: post), let (id, card) = state.previews.entry(for: link).map({ ($0.id, $0.card) }),
             !card.title.isEmpty, makesPreviews, !isQuote(post)
         else { return nil }
         return shown(card, id)
@@ -29,19 +29,19 @@ struct PreviewCards {
     func isQuote(_ post: TupleID) -> Bool { state.quoted(by: post) != nil }
 
     func hasCard(of link: String) -> Bool {
-        PreviewedLink(link[...]).flatMap { state.previews.cards[$0.digest] }.map { !$0.card.title.isEmpty } ?? false
+        PreviewedLink(link[...]).flatMap { state.previews.entry(for: $0.digest) }.map { !$0.card.title.isEmpty } ?? false
     }
 
     /// Whether a new post may get a preview within seconds.
     func awaitsCard(_ post: TupleID) -> Bool {
-        guard let link = state.previews.links[post], state.previews.cards[link] == nil, maySendLink(of: post) else { return false }
+        guard let link = state.previews.link(of: post), state.previews.entry(for: link) == nil, maySendLink(of: post) else { return false }
         return state.clock.time(of: post) + .seconds(20) > state.clock.now
     }
 
     /// The card with its picture.
     /// - Parameter id: the id of the card's tuple.
     func shown(_ card: PreviewCard, _ id: TupleID) -> PreviewCard {
-        guard let record = state.media.records[id] else { return card }
+        guard let record = state.media[id] else { return card }
         var shown = card
         let picture = AttachedPicture(
             id: id, description: card.pictureDescription, width: record.width, height: record.height)
@@ -62,16 +62,16 @@ struct PreviewCards {
 
     /// Whether the preview of a post's link has to be made.
     func lacksPreview(_ post: TupleID, _ link: PreviewedLink) -> Bool {
-        state.previews.links[post] == link.digest && maySendLink(of: post) && lacksPreview(link)
+        state.previews.link(of: post) == link.digest && maySendLink(of: post) && lacksPreview(link)
     }
 
     /// Whether the preview of a link is missing or old.
     func lacksPreview(_ link: PreviewedLink) -> Bool {
-        guard let id = state.previews.cards[link.digest]?.id else { return true }
+        guard let id = state.previews.entry(for: link.digest)?.id else { return true }
         return state.clock.time(of: id) + PreviewCard.refreshInterval < state.clock.now
     }
 
     var makesPreviews: Bool {
-        PreviewChoice.makesPreviews(state.previews.choice.value, at: state.settings.addresses.values.lazy.map(\.address))
+        PreviewChoice.makesPreviews(state.previews.choice.value, at: state.settings.servedAddresses.lazy.map(\.address))
     }
 }

@@ -8,12 +8,12 @@ struct Reactions {
     /// The remote actors who reacted to a post. A few of each instance are enough.
     func reactors(to post: TupleID) -> [AccountName] {
         var names = (state.marks.all(.boost, on: post) + state.marks.all(.favourite, on: post)).map { state.people[$0.person].name }
-        names += (state.polls.votes[post] ?? [:]).keys.sorted()
+        names += state.polls.voters(in: post).sorted()
         state.quotes[post]?.forEach(newestFirst: false) { quote in
             if let name = state.author(ofPost: quote) { names.append(name) }
             return true
         }
-        state.marks.forEachAnswer(to: post, newestFirst: false) { reply in
+        state.marks.forEachReply(to: post, newestFirst: false) { reply in
             if let name = state.author(ofPost: reply) { names.append(name) }
             return true
         }

@@ -73,7 +73,7 @@ struct ReadAccess {
     /// - Parameter id: the id of a post or boost.
     func verdict(on id: TupleID) -> Verdict {
         if state.members.access == .closed, !isMember { return .denied }
-        let boost = state.facts.boosts[id]
+        let boost = state.facts.boost(id)
         let post = boost?.post ?? id
         guard let header = state.posts[post] else { return .unknown }
         if isBlocked(header.author) { return .denied }

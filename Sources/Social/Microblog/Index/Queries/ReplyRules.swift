@@ -21,9 +21,9 @@ struct ReplyRules {
     /// The people whom a post mentions or replies to may always reply.
     func permission(toReplyTo post: TupleID, for name: AccountName) -> Permission {
         guard let rule = state.details(of: post)?.replyRule, let author = state.author(ofPost: post) else { return .given }
-        let remote = (state.federation.mentions[post] ?? []).compactMap { state.federation.account(handle: $0)?.name }
+        let remote = state.federation.handles(mentionedIn: post).compactMap { state.federation.account(handle: $0)?.name }
         let isNamed =
-            (state.mentions.notifiedUsers(of: post) + remote).contains(name) || state.limited.audiences[post]?.contains(name) == true
+            (state.mentions.notifiedUsers(of: post) + remote).contains(name) || state.limited.audience(of: post).contains(name)
             || state.parent(of: post)?.author == name
         return isNamed ? .given : permission(by: rule, of: author, for: name)
     }
@@ -43,7 +43,7 @@ struct ReplyRules {
 
     /// See `Approval.id`; nil if the author has not responded.
     func approval(of interaction: Interaction, _ post: TupleID, by author: AccountName) -> String? {
-        key(of: interaction, post, by: author).flatMap { state.federation.approvals[$0] }
+        key(of: interaction, post, by: author).flatMap { state.federation.approval(for: $0) }
     }
 
     /// Nil unless the post quotes or replies to this author.

@@ -24,7 +24,7 @@ struct ReportRules {
         guard state.isPresent(id) else { return false }
         if let host = reader.reportingServer { return state.federatedPosts.isKnown(id, at: host) }
         if state.access(for: .member(reader)).ignoringBlocks.allows(id) { return true }
-        let post = state.boosts[id]?.post ?? id
+        let post = state.facts.original(of: id)
         // A block also removes the follower, who could read this post until then.
         guard let limited = state.limited[post], limited.visibility == .private, state.topicRules.isVisible(limited.topic, to: reader),
             let author = state.posts[post]?.author

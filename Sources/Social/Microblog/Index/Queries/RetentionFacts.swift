@@ -10,7 +10,7 @@ struct RetentionFacts: RetentionSource {
 
     func retention(of id: TupleID) -> (post: RetentionPlan.Post, replies: [TupleID])? { retention(of: id, chosenBy: []) }
 
-    /// Whatever this reads must be noted in `RetentionLedger.changed` when it changes. `RetentionLedgerTests` checks that.
+    /// Whatever this reads must be noted by the `ChangeTracker` when it changes. `RetentionLedgerTests` checks that.
     /// - Parameter readers: further users who count as choosers.
     func retention(of id: TupleID, chosenBy readers: [AccountName]) -> (post: RetentionPlan.Post, replies: [TupleID])? {
         guard let row = state.federation.posts[id], let limited = state.limited[id], let author = state.author(ofPost: id) else {
@@ -23,7 +23,7 @@ struct RetentionFacts: RetentionSource {
             if state.federation.posts[post] == nil, let name = state.author(ofPost: post) { names.append(name) }
             return true
         }
-        state.marks.forEachAnswer(to: id, newestFirst: false) { reply in
+        state.marks.forEachReply(to: id, newestFirst: false) { reply in
             replies.append(reply)
             return addAuthor(of: reply)
         }

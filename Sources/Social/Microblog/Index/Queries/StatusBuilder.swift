@@ -80,7 +80,7 @@ struct StatusBuilder {
         if state.marks.contains(post.id) {
             view.replies = state.threads.replyCount(of: post.id, for: reader.name)
             view.boosts = max(
-                0, state.reactions.shownCount(.boost, on: post.id) - (state.federation.closedBoosts[post.id]?.count ?? 0))
+                0, state.reactions.shownCount(.boost, on: post.id) - state.federation.closedBoostCount(of: post.id))
             view.favourites = state.reactions.shownCount(.favourite, on: post.id)
             view.isFavourite = reader.name.map { state.reactions.isMarked(post.id, .favourite, by: $0) } ?? false
             view.isBoosted = reader.name.map { state.reactions.isMarked(post.id, .boost, by: $0) } ?? false

@@ -74,12 +74,12 @@ struct Threads {
     }
 
     /// Whether a post replies to a remote post that has not been stored since.
-    func lacksParent(_ post: TupleID) -> Bool { state.federation.posts.isAnswer(post) && state.parent(of: post) == nil }
+    func lacksParent(_ post: TupleID) -> Bool { state.federation.posts.isReply(post) && state.parent(of: post) == nil }
 
     /// The replies to a remote post that is not stored, or no longer.
     /// - Returns: the lowest ids first.
     func repliesWithoutParent(to uri: String) -> [(id: TupleID, author: AccountName)] {
-        state.federation.posts.answers(to: uri).compactMap { answer in
+        state.federation.posts.replies(to: uri).compactMap { answer in
             if let parent = state.parent(of: answer), state.posts[parent.post] != nil { return nil }
             return state.author(ofPost: answer).map { (answer, $0) }
         }
@@ -91,7 +91,7 @@ struct Threads {
         var waiting = [post]
         while let next = waiting.popLast(), descendants.count < limit {
             // If there are too many replies, the newest are shown, so that people see the reply that they just wrote.
-            state.marks.forEachAnswer(to: next, newestFirst: true) { reply in
+            state.marks.forEachReply(to: next, newestFirst: true) { reply in
                 guard descendants.count < limit else { return false }
                 guard isReply(reply, to: next) else { return true }
                 descendants.append(reply)
@@ -121,11 +121,11 @@ struct Threads {
     {
         let (isListed, access) = (state.listings.isListed(for: reader), state.access(for: reader))
         // A thread that does not branch fills the page.
-        let room = max(Self.shownBelow, limit / max(1, state.marks.count(.answer, on: post)))
+        let room = max(Self.shownBelow, limit / max(1, state.marks.count(.reply, on: post)))
         var page = BlogIndex.AnswerPage()
         var last = last
         var rest = StatusPage.lookedAt
-        state.marks.forEachAnswer(to: post, below: last, newestFirst: true) { answer in
+        state.marks.forEachReply(to: post, below: last, newestFirst: true) { answer in
             guard page.ids.count < limit, rest > 0 else {
                 // The next page can begin anywhere between two replies. The id of a hidden one would tell when it was
                 // written.
@@ -157,7 +157,7 @@ struct Threads {
         while place < ids.count {
             let rest = room + 1 - ids.count
             let answers = listedReplies(to: ids[place], upTo: rest + 1, lookingAt: &maximum, isListed)
-            if answers.count > rest || maximum == 0 && state.marks.count(.answer, on: ids[place]) > answers.count {
+            if answers.count > rest || maximum == 0 && state.marks.count(.reply, on: ids[place]) > answers.count {
                 cut.append(ids[place])
             }
             ids += answers.prefix(rest)
@@ -172,7 +172,7 @@ struct Threads {
     ) -> [TupleID] {
         var (listed, waiting) = ([TupleID](), [post])
         while rest > 0, listed.count < limit, let next = waiting.popLast() {
-            state.marks.forEachAnswer(to: next, newestFirst: true) { reply in
+            state.marks.forEachReply(to: next, newestFirst: true) { reply in
                 guard listed.count < limit, rest > 0 else { return false }
                 rest -= 1
                 guard isReply(reply, to: next) else { return true }
@@ -315,7 +315,7 @@ struct Threads {
 
     /// The number of replies that everybody may read. For a signed-in reader, members-only replies count, too.
     func replyCount(of post: TupleID, for reader: AccountName?) -> Int {
-        let all = state.marks.count(.answer, on: post)
+        let all = state.marks.count(.reply, on: post)
         guard all > 0 else { return 0 }
         let hasBlocks = state.posts[post].map { !state.people[$0.author].blocked.isEmpty } ?? false
         guard
@@ -324,7 +324,7 @@ struct Threads {
         else { return all }
         let everybody = state.commonAccess(amongMembers: reader != nil)
         var (count, rest) = (0, Self.countedReplies)
-        state.marks.forEachAnswer(to: post, newestFirst: true) { reply in
+        state.marks.forEachReply(to: post, newestFirst: true) { reply in
             if everybody.allows(reply), !isUnwelcome(reply, below: post) { count += 1 }
             rest -= 1
             return rest > 0

@@ -37,7 +37,7 @@ struct Timelines {
         }
         return page.merge(lists) { id in
             if places == nil, conditions.links == nil, state.threads.isReplyToOther(id) { return false }
-            if let links = conditions.links, !(state.previews.links[id].map(links.contains) ?? false) { return false }
+            if let links = conditions.links, !(state.previews.link(of: id).map(links.contains) ?? false) { return false }
             return isListed(id) && places.map { isUnder(id, $0) } ?? true && all.allSatisfy { isUnder(id, $0) }
                 && !none.contains { isUnder(id, $0) } && (!conditions.hasImages || hasImages(id))
         }
@@ -58,7 +58,7 @@ struct Timelines {
             if without.contains(.replies), state.threads.isReplyToOther(id) { return false }
             if without.contains(.direct), state.limited.visibility(of: id) == .direct { return false }
             if without.contains(.plain), !hasImages(id) { return false }
-            if without.contains(.sensitive), let details = state.details(of: state.boosts[id]?.post ?? id) {
+            if without.contains(.sensitive), let details = state.details(of: state.facts.original(of: id)) {
                 guard !details.isSensitive, details.warning.isEmpty else { return false }
             }
             return keys?.contains { state.hashtags.hasHashtag(id, $0) } ?? true
@@ -74,5 +74,5 @@ struct Timelines {
     }
 
     /// False for a boost of a deleted post.
-    func isWhole(_ id: TupleID) -> Bool { state.boosts[id].map { state.posts[$0.post] != nil } ?? true }
+    func isWhole(_ id: TupleID) -> Bool { state.facts.boost(id).map { state.posts[$0.post] != nil } ?? true }
 }

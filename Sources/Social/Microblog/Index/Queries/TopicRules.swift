@@ -11,7 +11,7 @@ struct TopicRules {
     func ownName(ofTopic name: String) -> String {
         let plain = PostRules.plain(topic: name)
         // A topic that an admin closed as `#board` keeps this name.
-        return state.topicRights.names[TopicTable.key(name)] ?? state.topicRights.names[TopicTable.key(plain)] ?? plain
+        return state.topicRights.name(ofKey: TopicTable.key(name)) ?? state.topicRights.name(ofKey: TopicTable.key(plain)) ?? plain
     }
 
     /// The name of a topic to read: `#tea` means tea, unless there are posts whose topic is literally `#tea`.

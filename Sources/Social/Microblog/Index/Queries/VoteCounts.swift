@@ -23,14 +23,14 @@ struct VoteCounts {
         let (author, isCounted) = (state.author(ofPost: post), isCounted(in: poll, of: post))
         let count = {
             var results = PollResults(poll)
-            for vote in (state.polls.votes[post] ?? [:]).values where isCounted(vote) {
+            for vote in state.polls.votes(in: post) where isCounted(vote) {
                 results.voters += 1
                 for choice in vote.choices { results.votes[choice] += 1 }
             }
             return results
         }
-        var results = state.audiences.isForAllMembers(post) ? state.polls.known.results(of: poll, in: post, by: author, count) : count()
-        if let reader, let own = state.polls.votes[post]?[reader], isCounted(own) { results.ownChoices = own.choices }
+        var results = state.audiences.isForAllMembers(post) ? state.polls.cache.results(of: poll, in: post, by: author, count) : count()
+        if let reader, let own = state.polls.vote(in: post, by: reader), isCounted(own) { results.ownChoices = own.choices }
         results.isOpenToReader = reader != nil && reader != author && results.ownChoices.isEmpty
         return results
     }
@@ -40,7 +40,7 @@ struct VoteCounts {
         guard origin.totals.count == results.votes.count + 1, let counted = origin.counted else { return }
         var totals = origin.totals
         let isCounted = isCounted(in: results.poll, of: post)
-        for vote in (state.polls.votes[post] ?? [:]).values where state.clock.time(of: vote.id) > counted && isCounted(vote) {
+        for vote in state.polls.votes(in: post) where state.clock.time(of: vote.id) > counted && isCounted(vote) {
             for index in [0] + vote.choices.map({ $0 + 1 }) { totals[index] += 1 }
         }
         (results.voters, results.votes) = (
@@ -50,7 +50,7 @@ struct VoteCounts {
 
     /// The user's posts with polls in which others voted.
     func polls(by name: AccountName) -> [TupleID] {
-        state.polls.votes.keys.filter { state.author(ofPost: $0) == name }
+        state.polls.postsWithVotes.filter { state.author(ofPost: $0) == name }
     }
 }
 
@@ -58,7 +58,7 @@ extension BlogIndex {
     /// Notifies people of the polls that have ended by now.
     package func endPolls(upTo now: WallTime) {
         // This runs every second, and a change would have to wait for readers of the disk.
-        guard read({ !$0.polls.ends.due(at: now, limit: 1).isEmpty }) else { return }
+        guard read({ !$0.polls.due(at: now, limit: 1).isEmpty }) else { return }
         change { $0.notifier.endPolls(upTo: now) }
     }
 }

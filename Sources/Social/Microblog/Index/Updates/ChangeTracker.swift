@@ -6,7 +6,7 @@ struct ChangeTracker {
 
     /// Notes that something has changed for which a remote post may be kept.
     func noteChange(of post: TupleID) {
-        if state.ledger.isKept, !state.isReopening, state.federation.posts[post] != nil { state.ledger.changed.set(post, isPresent: true) }
+        if state.ledger.isInUse, !state.isReopening, state.federation.posts[post] != nil { state.ledger.noteChange(of: post) }
     }
 
     /// Notes a post that was just added to `posts` or removed from it. A remote post must be in `federation.posts` in both cases.
@@ -17,14 +17,14 @@ struct ChangeTracker {
         }
         noteChange(of: post)
         // A remote post that quotes a local one stays for good.
-        if state.ledger.isKept, state.quotes[post] != nil { state.fanOut.schedule(.retentionOfQuotes(of: post)) }
+        if state.ledger.isInUse, state.quotes[post] != nil { state.fanOut.schedule(.retentionOfQuotes(of: post)) }
     }
 
     func noteChanges(of posts: StoredList?) {
-        guard state.ledger.isKept, !state.isReopening else { return }
+        guard state.ledger.isInUse, !state.isReopening else { return }
         posts?.forEach(newestFirst: false) { post in
             // The sweep ignores local posts. To look each one up here would read the disk under the lock.
-            state.ledger.changed.set(post, isPresent: true)
+            state.ledger.noteChange(of: post)
             return true
         }
     }
@@ -45,7 +45,7 @@ struct ChangeTracker {
             noteChange(of: post)
             // A transaction may write the fact while it moves the post to another space.
             let counts = isPresent && !name.isRemote && state.author(ofPost: post) ?? name == name
-            state.localPosts.edits[id] = counts ? FlatID(wrappedValue: post) : nil
+            state.localPosts.set(edit: id, of: post, isPresent: counts)
         case .record(let record):
             if record.kind == .pin, let post = record[.post].tupleID { noteChange(of: post) }
         // `FollowRequests` notes the posts of an author who gains the first follower, or loses the last.

@@ -140,7 +140,7 @@ struct FactIndexer {
     private func connect(
         answer post: TupleID, by name: AccountName, to parent: (post: TupleID, author: AccountName)
     ) {
-        state.marks.set(answer: post, to: parent.post, isPresent: true)
+        state.marks.set(reply: post, to: parent.post, isPresent: true)
         state.changeTracker.noteChange(of: parent.post)
         state.replies.set(post, isPresent: true)
         if state.limited[post]?.isBackfilled ?? false { return }
@@ -149,7 +149,7 @@ struct FactIndexer {
     }
 
     private func disconnect(answer post: TupleID, from parent: (post: TupleID, author: AccountName)) {
-        state.marks.set(answer: post, to: parent.post, isPresent: false)
+        state.marks.set(reply: post, to: parent.post, isPresent: false)
         state.changeTracker.noteChange(of: parent.post)
         state.replies.set(post, isPresent: false)
         state.notifier.retract(state.author(ofPost: parent.post) ?? parent.author, post, only: .mention)

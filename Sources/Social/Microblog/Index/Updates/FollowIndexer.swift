@@ -13,7 +13,7 @@ struct FollowIndexer {
     func recountHiddenFollows() {
         for name in state.federation.suspensions.takeChanged() {
             state.followers.setHidden(
-                name, state.federation.suspensions.hidden.contains(name), following: (state.person(name)?.following ?? [:]).keys)
+                name, state.federation.suspensions.isHidden(name), following: (state.person(name)?.following ?? [:]).keys)
         }
     }
 
@@ -41,7 +41,7 @@ struct FollowIndexer {
         }
         setFollow(pair, counting, isNews: isNews)
         setRequest(pair, counting == nil ? latest : nil, isNews: isNews)
-        if pair.followed.isRemote, state.federation.want(pair.followed, state.follows.isWanted(pair.followed)), !state.isReopening {
+        if pair.followed.isRemote, state.federation.setWanted(pair.followed, state.follows.isWanted(pair.followed)), !state.isReopening {
             state.fanOut.schedule(.retentionOfPosts(by: pair.followed))
         }
     }

@@ -114,7 +114,7 @@ struct Notifier {
     /// Notifies a new moderator of the open reports. These are not reported as new.
     func notifyOfOpenReports(_ account: Account) {
         guard account.isModerating else { return }
-        for (id, report) in state.openReports { notify(account.name, .init(id: NotificationID(id), kind: .report, from: report.reporter)) }
+        for report in state.moderation.openReports { notify(account.name, .init(id: NotificationID(report.id), kind: .report, from: report.reporter)) }
         state.newNotifications.drop { $0.name == account.name }
     }
 
@@ -163,7 +163,7 @@ struct Notifier {
     func endPolls(upTo now: WallTime) {
         state.polls.forgetEnds(upTo: now - BlogLimits.finalTotalsWindow)
         // All polls are handled now. If some were left over when the index is built, they would count as news a second later.
-        while case let due = state.polls.ends.due(at: now), !due.isEmpty {
+        while case let due = state.polls.due(at: now), !due.isEmpty {
             for (post, end) in due {
                 state.polls.schedule(end: end, of: post, isPresent: false)
                 notifyOfEnd(end, ofPollIn: post)
@@ -179,7 +179,7 @@ struct Notifier {
         let id = NotificationID(pollEnd: state.clock.firstID(at: end), post: post)
         let notification = BlogNotification(id: id, kind: .poll, from: author, post: post, pollEnd: end)
         // Whether a voter may still see the post is checked when the notification is read.
-        let voters = (state.polls.votes[post] ?? [:]).values.filter(state.voteCounts.isGiven(in: poll, of: post)).map(\.by)
+        let voters = state.polls.votes(in: post).filter(state.voteCounts.isGiven(in: poll, of: post)).map(\.by)
         for name in [author] + voters { notify(name, notification) }
     }
 

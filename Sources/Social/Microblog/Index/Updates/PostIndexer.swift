@@ -74,7 +74,7 @@ struct PostIndexer {
         for word in words where post.visibility != .public { state.hashtagsOutsideTimelines.insert(id, underWord: word) }
         if post.isMembersOnly, post.visibility == .public { state.members.insert(id, under: [post.topic] + words) }
         if isRemote, post.visibility == .public { state.federation.timeline.insert(id, under: words) }
-        for name in references.handles where !post.isBackfilled && !isRemote { state.federation.note(name, in: id) }
+        for name in references.handles where !post.isBackfilled && !isRemote { state.federation.addMention(of: name, in: id) }
         for key in references.users where !post.isBackfilled {
             guard let account = state.accounts[key], account.name != post.user else { continue }
             state.notifier.notify(account.name, .init(id: NotificationID(id), kind: .mention, from: post.user, post: id))
@@ -97,7 +97,7 @@ struct PostIndexer {
 
     private func add(_ new: LimitedPost, _ post: Post) {
         let id = post.id
-        if let remote = new.remote { state.federation.add(id, remote, bytes: Value.list(post.fields).encodedByteCount) }
+        if let remote = new.remote { state.federation.posts.add(id, remote, bytes: Value.list(post.fields).encodedByteCount) }
         if new.isShared { state.sharedPosts[id] = new.addressees }
         let details = new.remote == nil ? new.details : new.details.outline
         state.limited[id] = .init(
@@ -121,7 +121,7 @@ struct PostIndexer {
         state.sharedPosts[id] = nil
         let author = state.people[header.author].name
         state.list(post: id, by: header.author, isPresent: false)
-        let old = state.limited.removeValue(forKey: id)
+        let old = state.limited.remove(id)
         let isClosed = old?.visibility.isClosed ?? false
         if isClosed || !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: old?.topic ?? state.topics.key(of: header.topic)) {
             state.countClosedPosts(-1, of: header.author)

@@ -31,46 +31,39 @@ struct RetentionSweep<Access: RetentionAccess> {
     }
 
     func plan() throws -> RetentionPlan {
-        try forEach(in: \.agenda, 0...now.milliseconds) { ledger, post, entry in
+        try forEach(by: .expiry, 0...now.milliseconds) { ledger, post, entry in
             // Whether these were kept beyond their time may have changed.
             ledger.unsettle(entry)
-            ledger.changed.set(post, isPresent: true)
+            ledger.noteChange(of: post)
         }
         while try access.step({ $0.update(upTo: Self.postsAtOnce, from: $1) }) {}
         var plan = RetentionPlan(totals: try settle())
         var doomedBytes = 0
-        try forEach(in: \.agenda, 0...now.milliseconds) { ledger, post, entry in
+        try forEach(by: .expiry, 0...now.milliseconds) { ledger, post, entry in
             if entry.place == .outside {
                 plan.doomed[post] = entry.fingerprint
                 doomedBytes += Int(entry.bytes)
             } else if entry.end > swept {
                 plan.keepsMore = true
             } else {
-                ledger.agenda.remove(Row(order: entry.end.milliseconds, post: post))
+                ledger.keep(post, entry)
             }
         }
-        let (count, bytes) = try access.step { ledger, _ in (ledger.entries.count, ledger.bytes) }
+        let (count, bytes) = try access.step { ledger, _ in (ledger.count, ledger.bytes) }
         try evict(
             count: count - plan.totals.count - plan.doomed.count, bytes: bytes - plan.totals.bytes - doomedBytes, &plan)
         return plan
     }
 
     private func forEach(
-        in table: KeyPath<RetentionLedger, StoredTable<Row>>, _ range: ClosedRange<UInt64>,
+        by order: RetentionLedger.Order, _ range: ClosedRange<UInt64>,
         _ visit: (RetentionLedger, _ post: TupleID, Entry) -> Void
     ) throws {
+        let last = Row(order: range.upperBound, post: .max)
         var next: Row? = Row(order: range.lowerBound, post: .zero)
         while let first = next {
             next = try access.step { ledger, _ in
-                var rows: [Row] = []
-                ledger[keyPath: table].forEach(from: first, to: Row(order: range.upperBound, post: .max)) { row in
-                    rows.append(row)
-                    return rows.count <= Self.postsAtOnce
-                }
-                for row in rows.prefix(Self.postsAtOnce) {
-                    if let entry = ledger.entries[row.post] { visit(ledger, row.post, entry) }
-                }
-                return rows.dropFirst(Self.postsAtOnce).first
+                ledger.forEach(by: order, from: first, to: last, limit: Self.postsAtOnce) { visit(ledger, $0, $1) }
             }
         }
     }
@@ -81,10 +74,10 @@ struct RetentionSweep<Access: RetentionAccess> {
             (ledger.quotas(ofSize: limits.quota), ledger.firstUnsettled(quota: limits.quota))
         }
         if let first = first.take(), !quotas.isRoomy {
-            try forEach(in: \.queue, first...UInt64.max) { ledger, _, entry in
+            try forEach(by: .arrival, first...UInt64.max) { ledger, _, entry in
                 for sum in ledger.sums(of: entry, isPresent: false) { quotas.add(sum) }
             }
-            try forEach(in: \.queue, first...UInt64.max) { ledger, post, entry in
+            try forEach(by: .arrival, first...UInt64.max) { ledger, post, entry in
                 let place = quotas.place(
                     for: ledger.claim(of: entry), bytes: Int(entry.bytes), wasKept: entry.end <= swept)
                 for sum in ledger.sums(of: ledger.move(post, entry, to: place), isPresent: true) { quotas.add(sum) }
@@ -101,7 +94,7 @@ struct RetentionSweep<Access: RetentionAccess> {
         guard count > limits.count || bytes > limits.bytes else { return }
         var (count, bytes) = (count, bytes)
         var expiring: [(post: TupleID, entry: Entry, host: String, isFollowed: Bool)] = []
-        try forEach(in: \.agenda, 0...UInt64.max) { ledger, post, entry in
+        try forEach(by: .expiry, 0...UInt64.max) { ledger, post, entry in
             guard entry.place == .outside, plan.doomed[post] == nil else { return }
             let claim = ledger.claim(of: entry)
             expiring.append((post, entry, claim.host, claim.isFollowed))

@@ -50,9 +50,7 @@ extension DecisionService {
             return try await database.decisions(about: nil).filter(\.hasOpenAppeal).reversed()
         }
         return index.read { state in
-            state.moderation.appeals.compactMap { id, name in
-                state.reportRules.mayDecide(about: name, user.account) ? state.moderation.decisions[id] : nil
-            }
+            state.moderation.appealedDecisions.filter { state.reportRules.mayDecide(about: $0.name, user.account) }
         }.sorted { $0.id < $1.id }
     }
 

@@ -5,8 +5,7 @@ extension DecisionService {
     func endDecisions(_ permit: JobPermit) async throws {
         let now = permit.clockTime
         let due = index.read { state in
-            state.moderation.ends.compactMap { id, end -> Decision? in
-                guard end <= now, let decision = state.moderation.decisions[id] else { return nil }
+            state.moderation.expiredDecisions(at: now).compactMap { decision, end -> Decision? in
                 // A decision from after a jump of the clock began by the same clock, so it has lasted its time.
                 let isAfterJump = permit.time > .epoch && clock.time(of: decision.id) > permit.time + .days(1)
                 return end <= permit.time || isAfterJump ? decision : nil
@@ -26,7 +25,7 @@ extension DecisionService {
 
     /// Deletes finished decisions after a year, or sooner if an account has too many.
     func prune(_ permit: JobPermit) async throws {
-        let finished = index.read { $0.moderation.decisions.values.filter { !$0.isInForce && !$0.hasOpenAppeal } }
+        let finished = index.read { $0.moderation.allDecisions.filter { !$0.isInForce && !$0.hasOpenAppeal } }
         for decisions in Dictionary(grouping: finished, by: \.name).values {
             // The notices of a bulk deletion must not push the account's warnings and suspensions out of its history.
             let newest = decisions.sorted { $0.id > $1.id }

@@ -40,7 +40,7 @@ package struct DecisionService: BlogService {
 
     /// The content of a `moderation_warning`; nil for other notifications.
     package func decision(of notification: BlogNotification) -> Decision? {
-        notification.kind == .moderationWarning ? index.read { $0.moderation.decisions[notification.id.tuple] } : nil
+        notification.kind == .moderationWarning ? index.read { $0.moderation.decision(notification.id.tuple) } : nil
     }
 
     // MARK: - Deciding

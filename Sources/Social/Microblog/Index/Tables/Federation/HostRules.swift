@@ -2,6 +2,9 @@ import Federation
 import TupleSpace
 
 /// The rules for other instances and for single remote actors, in a form for quick look-ups. There may be 50,000.
+///
+/// It is a value, so a service may try changes on a copy. Each host or actor has at most one rule: that of the tuple
+/// that was written last.
 struct HostRules: Sendable {
     /// Tells whether a list that was made of the rules is still up to date.
     struct Version: Hashable, Sendable {
@@ -11,16 +14,22 @@ struct HostRules: Sendable {
     }
 
     /// The rules by host or full name in lower case.
-    private(set) var all: [String: StoredRule] = [:]
+    private var byTarget: [String: StoredRule] = [:]
     private(set) var version = Version()
     /// The number of rules that limit an instance or person. Most sites have none, so that most checks end there.
-    private(set) var limits = 0
+    private var limits = 0
     /// The number of rules that refuse pictures.
-    private(set) var closedPictures = 0
+    private var closedPictures = 0
     /// The lists of rules that an admin has confirmed, and that are still being applied: see `RuleImport`.
-    private(set) var imports: Set<String> = []
+    private(set) var unfinishedImports: Set<String> = []
 
-    var isEmpty: Bool { all.isEmpty }
+    var isEmpty: Bool { byTarget.isEmpty }
+    var count: Int { byTarget.count }
+    var all: [String: StoredRule].Values { byTarget.values }
+    var limitsAnybody: Bool { limits > 0 }
+    var refusesAnyPictures: Bool { closedPictures > 0 }
+    /// The hosts whose rules come from shared blocklists.
+    var listedHosts: [String] { byTarget.compactMap { $0.value.rule.isListed ? $0.key : nil } }
 
     init(_ rules: [HostRule] = []) {
         for rule in rules { change(rule, .zero, isPresent: true, upTo: .max) }
@@ -28,15 +37,18 @@ struct HostRules: Sendable {
 
     // MARK: - Reading
 
+    /// The rule for exactly this host or full name, in lower case.
+    subscript(target: String) -> StoredRule? { byTarget[target] }
+
     /// The rule for an instance: its own, or else that of the nearest domain above it. Rules from shared blocklists
     /// count only if the site has made none, and then the strictest does.
     /// - Parameter host: in lower case. It may have a port.
     func rule(for host: some StringProtocol) -> HostRule? {
-        guard !all.isEmpty else { return nil }
+        guard !isEmpty else { return nil }
         var domain = host.prefix { $0 != ":" }
         var listed: HostRule?
         while !domain.isEmpty {
-            if let rule = all[String(domain)]?.rule {
+            if let rule = byTarget[String(domain)]?.rule {
                 guard rule.isListed else { return rule }
                 listed = listed?.combined(with: rule) ?? rule
             }
@@ -48,9 +60,9 @@ struct HostRules: Sendable {
     /// Whether a rule blocks an instance, or a person by their full name.
     /// - Parameter name: in lower case.
     func blocks(_ name: String) -> Bool {
-        guard !all.isEmpty else { return false }
+        guard !isEmpty else { return false }
         let domain = Self.domain(of: name)
-        if domain.count < name.count, all[name]?.rule.kind == .block { return true }
+        if domain.count < name.count, byTarget[name]?.rule.kind == .block { return true }
         return rule(for: domain)?.kind == .block
     }
 
@@ -60,15 +72,22 @@ struct HostRules: Sendable {
 
     /// The rule that blocks the actor.
     func block(of person: RemotePerson) -> StoredRule? {
-        guard !all.isEmpty else { return nil }
+        guard !isEmpty else { return nil }
         let handle = person.handle.lowercased()
-        let rules = [rule(for: person.host), rule(for: Self.domain(of: handle)), all[handle]?.rule]
-        return rules.compactMap { $0 }.first { $0.kind == .block }.flatMap { all[$0.host.lowercased()] }
+        let rules = [rule(for: person.host), rule(for: Self.domain(of: handle)), byTarget[handle]?.rule]
+        return rules.compactMap { $0 }.first { $0.kind == .block }.flatMap { byTarget[$0.host.lowercased()] }
     }
 
     /// Whether an instance is on the allowlist.
     /// - Parameter name: as for `blocks`.
     func allows(_ name: String) -> Bool { rule(for: Self.domain(of: name))?.kind == .allow }
+
+    /// Whether reports from the sender's instance are ignored.
+    func refusesReports(from sender: RemotePerson) -> Bool {
+        [sender.host, String(Self.domain(of: sender.name.lowercased()))].contains {
+            rule(for: $0)?.refusesReports ?? false
+        }
+    }
 
     /// The host in a full name, or the whole text if it is a host.
     static func domain(of name: String) -> Substring { name.split(separator: "@").last ?? "" }
@@ -79,58 +98,21 @@ struct HostRules: Sendable {
         let host = rule.host.lowercased()
         version.changes += 1
         // The former tuple may go after the new one has come.
-        if let former = all[host], isPresent || former.id == id {
-            count(former.rule, -1)
-            all[host] = nil
+        if let former = byTarget[host], isPresent || former.id == id {
+            tally(former.rule, -1)
+            byTarget[host] = nil
         }
-        guard isPresent, all.count < limit else { return }
-        all[host] = StoredRule(id: id, rule: rule)
-        count(rule, 1)
+        guard isPresent, count < limit else { return }
+        byTarget[host] = StoredRule(id: id, rule: rule)
+        tally(rule, 1)
     }
 
-    private mutating func count(_ rule: HostRule, _ step: Int) {
+    private mutating func tally(_ rule: HostRule, _ step: Int) {
         if rule.kind == .limit { limits += step }
         if rule.refusesPictures { closedPictures += step }
     }
 
     mutating func change(import id: String, isPresent: Bool) {
-        if isPresent { imports.insert(id) } else { imports.remove(id) }
-    }
-}
-
-extension FederationIndex {
-    /// Whether any rule limits somebody.
-    var hasLimits: Bool { rules.limits > 0 && setting != nil }
-
-    /// Whether only followers see the posts of this remote user.
-    func isLimited(_ name: AccountName) -> Bool { hasLimits && rules(for: name).contains { $0.kind == .limit } }
-
-    func refusesPictures(of name: AccountName) -> Bool {
-        rules.closedPictures > 0 && setting != nil && rules(for: name).contains(where: \.refusesPictures)
-    }
-
-    /// Whether no picture may be fetched from a host. It may only store the pictures of other instances, so it need not
-    /// be on the allowlist.
-    func refusesPictures(from host: String) -> Bool {
-        guard setting != nil, let rule = rules.rule(for: host.lowercased()) else { return false }
-        return rule.kind == .block || rule.refusesPictures
-    }
-
-    /// The rules for a remote user: their own, and those for the hosts in their name and in their id.
-    private func rules(for name: AccountName) -> [HostRule] {
-        guard name.isRemote else { return [] }
-        let text = handle(of: name).text.lowercased()
-        return [
-            rules.all[text]?.rule, rules.rule(for: HostRules.domain(of: text)),
-            people[name]?.account.remote.flatMap { rules.rule(for: $0.host) },
-        ].compactMap { $0 }
-    }
-
-    /// The account as people see it: suspended, or without pictures if a rule refuses them.
-    func shown(_ account: Account?) -> Account? {
-        guard var account else { return nil }
-        if isCutOff(account.name) { account.standing = .suspended }
-        if account.standing == .suspended || refusesPictures(of: account.name) { account.hideRemotePictures() }
-        return account
+        if isPresent { unfinishedImports.insert(id) } else { unfinishedImports.remove(id) }
     }
 }

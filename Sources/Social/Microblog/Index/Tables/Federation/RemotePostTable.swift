@@ -13,7 +13,7 @@ struct RemotePostTable {
         /// 0 if the post's page has no other address.
         fileprivate var page: UInt64
         /// The hash of the parent's address; 0 unless the parent is remote, too.
-        fileprivate var answered: UInt64
+        fileprivate var parent: UInt64
         /// The estimated memory of the post, in bytes.
         var memory: UInt32
         var isRelayed: Bool
@@ -62,10 +62,10 @@ struct RemotePostTable {
     }
 
     /// Whether the post replies to another remote post, which need not be stored.
-    func isAnswer(_ post: TupleID) -> Bool { rows[post].map { $0.answered != 0 } ?? false }
+    func isReply(_ post: TupleID) -> Bool { rows[post].map { $0.parent != 0 } ?? false }
 
     /// The replies to the post with this address, the oldest first.
-    func answers(to uri: String) -> [TupleID] {
+    func replies(to uri: String) -> [TupleID] {
         let hash = digest(uri)
         var found: [TupleID] = []
         answers.forEach(from: .init(id: hash, answer: .zero), to: .init(id: hash, answer: .max)) { row in
@@ -87,13 +87,13 @@ struct RemotePostTable {
         // A post may name any page, but only a page on its own host is trusted.
         let page = origin.url.flatMap { RemotePerson.host(of: $0) == RemotePerson.host(of: origin.uri) ? $0 : nil }
         let row = Row(
-            uri: digest(origin.uri), page: page.map(digest) ?? 0, answered: origin.answers.map(digest) ?? 0,
+            uri: digest(origin.uri), page: page.map(digest) ?? 0, parent: origin.answers.map(digest) ?? 0,
             memory: UInt32(clamping: bytes + Self.overhead), isRelayed: origin.isRelayed)
         rows[post] = row
         totalMemory.value += Int(row.memory)
         posts[row.uri] = FlatID(wrappedValue: post)
         if row.page != 0 { pages[row.page] = FlatID(wrappedValue: post) }
-        if row.answered != 0 { answers.set(Answer(key: .init(id: row.answered, answer: post))) }
+        if row.parent != 0 { answers.set(Answer(key: .init(id: row.parent, answer: post))) }
     }
 
     func remove(_ post: TupleID) {
@@ -101,7 +101,7 @@ struct RemotePostTable {
         totalMemory.value -= Int(row.memory)
         if posts[row.uri]?.wrappedValue == post { posts[row.uri] = nil }
         if pages[row.page]?.wrappedValue == post { pages[row.page] = nil }
-        answers.remove(.init(id: row.answered, answer: post))
+        answers.remove(.init(id: row.parent, answer: post))
     }
 
     private func digest(_ address: String) -> UInt64 { max(1, hashes.of(address)) }

@@ -39,6 +39,13 @@ struct RetentionLedger {
         static func < (one: Self, other: Self) -> Bool { (one.order, one.post) < (other.order, other.post) }
     }
 
+    enum Order {
+        /// The posts that want a place in a quota, by the ids of their tuples.
+        case arrival
+        /// The posts on the agenda, by their ends in milliseconds.
+        case expiry
+    }
+
     private struct Progress: BitwiseCopyable, Sendable {
         /// Differs between ledgers. It is 0 before the first sweep, and nothing is noted until then.
         var identity: UInt64 = 0
@@ -56,13 +63,13 @@ struct RetentionLedger {
     /// The number of a chosen post's ancestors that stay with it. A reply would be hard to understand without them.
     private static let ancestors: UInt8 = 20
 
-    let entries = StoredIDTable<TupleID, Entry>()
+    private let entries = StoredIDTable<TupleID, Entry>()
     /// The posts that want a place in a quota, by their tuples.
-    let queue = StoredTable<Row>()
+    private let queue = StoredTable<Row>()
     /// By their ends, all posts but those that a recorded sweep has kept beyond their time.
-    let agenda = StoredTable<Row>()
+    private let agenda = StoredTable<Row>()
     /// The posts that may differ from their entries.
-    let changed = StoredIDs<TupleID>()
+    private let changed = StoredIDs<TupleID>()
     private let claims = StoredSharedValues<RetentionPlan.Claim>()
     /// By the hash of the kind and the holder.
     private let sums = StoredValues<UInt64, RetentionQuotas.Sum>()
@@ -72,8 +79,9 @@ struct RetentionLedger {
     private let hash = StoredHash()
 
     var identity: UInt64 { progress.value.identity }
-    var isKept: Bool { identity != 0 }
+    var isInUse: Bool { identity != 0 }
     var bytes: Int { progress.value.bytes }
+    var count: Int { entries.count }
 
     func fingerprint(of post: RetentionPlan.Post) -> UInt64 {
         let numbers = [
@@ -85,11 +93,35 @@ struct RetentionLedger {
 
     func claim(of entry: Entry) -> RetentionPlan.Claim { claims[entry.claim] ?? .init(host: "") }
 
+    /// Calls `visit` with at most `limit` posts. It may change the ledger.
+    /// - Returns: the row with which to continue; nil at the end.
+    func forEach(by order: Order, from first: Row, to last: Row, limit: Int, _ visit: (TupleID, Entry) -> Void) -> Row? {
+        var rows: [Row] = []
+        (order == .arrival ? queue : agenda).forEach(from: first, to: last) { row in
+            rows.append(row)
+            return rows.count <= limit
+        }
+        for row in rows.prefix(limit) { if let entry = entries[row.post] { visit(row.post, entry) } }
+        return rows.dropFirst(limit).first
+    }
+
+    /// Takes a post off the agenda, because a recorded sweep has kept it beyond its time.
+    func keep(_ post: TupleID, _ entry: Entry) { agenda.remove(Row(order: entry.end.milliseconds, post: post)) }
+
     // MARK: - Following the posts
+
+    func noteChange(of post: TupleID) { changed.set(post, isPresent: true) }
+
+    /// Takes the newest of the posts that may differ from their entries.
+    func takeChanged() -> TupleID? {
+        guard let post = changed.highest(1).first else { return nil }
+        changed.set(post, isPresent: false)
+        return post
+    }
 
     /// Call this before each sweep. A deleted account and a correction of the clock are rare, and may concern any post.
     func begin(accounts names: [AccountName], corrections: ClockCorrections) {
-        if !isKept { progress.value.identity = .random(in: 1 ... .max) }
+        if !isInUse { progress.value.identity = .random(in: 1 ... .max) }
         let (now, before) = (Set(names.map { hash.of(equal: $0.text) }), Set(accounts.lowest(.max)))
         for account in now.symmetricDifference(before) { accounts.set(account, isPresent: now.contains(account)) }
         let corrections = corrections.list.flatMap { [$0.firstID.rawValue, $0.aheadMilliseconds] }.withUnsafeBytes(
@@ -109,8 +141,7 @@ struct RetentionLedger {
         }
         guard !changed.isEmpty else { return false }
         for _ in 0..<limit {
-            guard let post = changed.highest(1).first else { break }
-            changed.set(post, isPresent: false)
+            guard let post = takeChanged() else { break }
             update(post, from: source)
         }
         return true

@@ -1,20 +1,43 @@
 import Federation
 
 /// The remote actors who are hidden, because they are blocked, held, or suspended by their own instance. Each post on
-/// a timeline is checked, so the rules are evaluated when they or the actors change.
+/// a timeline is checked, so the rules are evaluated when they or the actors change. `held` is a subset of `hidden`.
 final class SuspensionTable: IndexTable {
     /// The blocked actors whose instances still get deliveries. Their follows must be rejected.
-    @exclusivity(unchecked) private(set) var blockedAlone: Set<AccountName> = []
-    @exclusivity(unchecked) private(set) var hidden: Set<AccountName> = []
-    @exclusivity(unchecked) var reviews: [AccountName: AccountReview] = [:]
+    @exclusivity(unchecked) private var blockedAlone: Set<AccountName> = []
+    @exclusivity(unchecked) private var hidden: Set<AccountName> = []
+    @exclusivity(unchecked) private var reviews: [AccountName: AccountReview] = [:]
     /// The actors who are hidden only because they are held.
-    @exclusivity(unchecked) private(set) var waiting: Set<AccountName> = []
+    @exclusivity(unchecked) private var held: Set<AccountName> = []
     /// The actors who have entered or left `hidden` since `takeChanged`.
     @exclusivity(unchecked) private var changed: [AccountName] = []
     /// The actors whose `blockedSince` does not agree with the rules yet: see `settleSuspensions`.
-    @exclusivity(unchecked) private(set) var unsettled: Set<AccountName> = []
+    @exclusivity(unchecked) private var unsettled: Set<AccountName> = []
     /// The actors by each domain for which a rule would apply to them.
-    @exclusivity(unchecked) private(set) var byDomain: [String: Set<AccountName>] = [:]
+    @exclusivity(unchecked) private var byDomain: [String: Set<AccountName>] = [:]
+
+    var hiddenCount: Int { hidden.count }
+    func isHidden(_ name: AccountName) -> Bool { hidden.contains(name) }
+    func isHeld(_ name: AccountName) -> Bool { held.contains(name) }
+    func isUnsettled(_ name: AccountName) -> Bool { unsettled.contains(name) }
+    func hasReview(of name: AccountName) -> Bool { reviews[name] != nil }
+    func actors(inDomain domain: String) -> Set<AccountName> { byDomain[domain] ?? [] }
+
+    // Jobs go through these snapshots after they have released the index's lock.
+    var hiddenActors: Set<AccountName> { hidden }
+    var heldActors: Set<AccountName> { held }
+    var unsettledActors: Set<AccountName> { unsettled }
+    var allReviews: [AccountName: AccountReview] { reviews }
+
+    /// The actors who are blocked without their instances, and are either settled or among `names`.
+    func blockedAlone(settling names: [AccountName]) -> Set<AccountName> {
+        blockedAlone.subtracting(unsettled.subtracting(names))
+    }
+
+    /// The review takes effect when the actor is next evaluated.
+    func set(_ review: AccountReview, of name: AccountName, isPresent: Bool) {
+        if isPresent || reviews[name] == review { reviews[name] = isPresent ? review : nil }
+    }
 
     func set(_ person: RemotePerson, isPresent: Bool, _ rules: HostRules) {
         let name = AccountName(person.name)
@@ -28,13 +51,13 @@ final class SuspensionTable: IndexTable {
         if isPresent { return evaluate(person, rules) }
         setHidden(name, false)
         unsettled.remove(name)
-        waiting.remove(name)
+        held.remove(name)
     }
 
     /// No instance may have more held actors than there is room left for all others.
     func hasRoom(toHoldFrom host: String) -> Bool {
         let own = byDomain[host] ?? []
-        return waiting.count + waiting.count { own.contains($0) } < BlogLimits.heldAccounts
+        return held.count + held.count { own.contains($0) } < BlogLimits.heldAccounts
     }
 
     private func setHidden(_ name: AccountName, _ isHidden: Bool) {
@@ -44,16 +67,11 @@ final class SuspensionTable: IndexTable {
     func takeChanged() -> [AccountName] { exchange(&changed, with: []) }
 
     func evaluate(_ person: RemotePerson, _ rules: HostRules) {
-        let key = AccountName(person.name)
-        if rules.blocks(person), !rules.blocks(person.host) {
-            blockedAlone.insert(key)
-        } else {
-            blockedAlone.remove(key)
-        }
         let (name, isBlocked) = (AccountName(person.name), rules.blocks(person))
+        if isBlocked, !rules.blocks(person.host) { blockedAlone.insert(name) } else { blockedAlone.remove(name) }
         let (isCutOff, isHeld) = (isBlocked || person.isSuspended, reviews[name] == .held)
         setHidden(name, isCutOff || isHeld)
-        if isHeld, !isCutOff { waiting.insert(name) } else { waiting.remove(name) }
+        if isHeld, !isCutOff { held.insert(name) } else { held.remove(name) }
         if isBlocked == (person.blockedSince == nil) { unsettled.insert(name) } else { unsettled.remove(name) }
     }
 }

@@ -15,7 +15,7 @@ struct BlockedHosts: Sendable {
         // Nearly nobody blocks instances, and each post on a timeline is checked.
         guard !records.isEmpty, let host = name.host else { return false }
         return records[host.lowercased()] != nil
-            || federation.handle(of: name).host.map { records[$0.lowercased()] != nil } == true
+            || federation.actors.handle(of: name).host.map { records[$0.lowercased()] != nil } == true
     }
 
     mutating func change(_ host: String, _ id: TupleID, isPresent: Bool) {

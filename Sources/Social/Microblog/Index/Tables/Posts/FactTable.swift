@@ -37,7 +37,7 @@ final class FactTable: IndexTable {
     /// Stands for somebody without a number, whose name is in `strangers`.
     private static let stranger = PersonID(rawValue: -1)
 
-    let boosts = StoredIDTable<TupleID, Mark>()
+    private let boosts = StoredIDTable<TupleID, Mark>()
     private let favourites = StoredIDTable<TupleID, Mark>()
     private let bookmarks = StoredIDTable<TupleID, Mark>()
     private let replies = StoredIDTable<TupleID, Reply>()
@@ -76,6 +76,16 @@ final class FactTable: IndexTable {
 
     private func name(_ number: PersonID, _ id: TupleID) -> AccountName {
         number == Self.stranger ? strangers[id] ?? "" : names[number]
+    }
+
+    func boost(_ id: TupleID) -> Mark? { boosts[id] }
+
+    /// The boosted post if this is the id of a boost; any other id as it is.
+    func original(of id: TupleID) -> TupleID { boosts[id]?.post ?? id }
+
+    /// The newest boosts between the bounds, which are excluded. The newest comes first.
+    func newestBoosts(_ limit: Int, above: TupleID?, below: TupleID?) -> [(id: TupleID, value: Mark)] {
+        boosts.newest(limit, above: above, below: below)
     }
 
     /// The parent of a reply, and its author as the reply claims.

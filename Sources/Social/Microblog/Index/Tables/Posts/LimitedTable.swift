@@ -1,6 +1,9 @@
 import TupleSpace
 
-/// The index's data about posts whose tuples are in `BlogSpaces.limited`.
+/// The visibility, audience and details of the posts whose tuples are in `BlogSpaces.limited`.
+///
+/// Each post has one small row, which answers the frequent questions. Posts share their topics and details, which are
+/// counted by reference. The subscript assembles the whole entry from several containers, so it is slower.
 struct LimitedTable {
     struct Entry: Sendable {
         var tuple: TupleID
@@ -27,7 +30,7 @@ struct LimitedTable {
     private let topics = StoredSharedValues<String>()
     private let details = DetailsTable()
     /// Posts without an audience have no entry.
-    let audiences = StoredValues<TupleID, Set<AccountName>>()
+    private let audiences = StoredValues<TupleID, Set<AccountName>>()
     private let named = StoredSharedValues<AccountName>()
 
     var isEmpty: Bool { rows.isEmpty }
@@ -72,7 +75,9 @@ struct LimitedTable {
 
     func isMembersOnly(_ id: TupleID) -> Bool { rows[id]?.isMembersOnly ?? false }
 
-    func removeValue(forKey id: TupleID) -> Entry? {
+    func audience(of id: TupleID) -> Set<AccountName> { audiences[id] ?? [] }
+
+    func remove(_ id: TupleID) -> Entry? {
         defer { self[id] = nil }
         return self[id]
     }

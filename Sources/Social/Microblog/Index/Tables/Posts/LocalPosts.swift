@@ -1,21 +1,58 @@
 import TupleSpace
 
-/// The part of the index from which the `LatestState` takes what it says about posts.
+/// The local posts with their edits and removals. The `LatestState` lists them, so that a restore can repeat deletions.
 ///
 /// Posts from other instances are left out. They expire by themselves, and a restore must not take that for deletions.
 struct LocalPosts {
     /// The removals that are remembered. Beyond that, the oldest quarter is forgotten.
     static let removalLimit = 200_000
 
-    let ids = StoredIDs<TupleID>()
+    private let ids = StoredIDs<TupleID>()
     /// By the id of each edit, its post.
-    let edits = StoredIDTable<TupleID, FlatID>()
+    private let edits = StoredIDTable<TupleID, FlatID>()
     /// By post, when this server applied its removal, in milliseconds since 1970.
-    let removals = StoredIDTable<TupleID, UInt64>()
+    private let removals = StoredIDTable<TupleID, UInt64>()
     /// `removals` has all removals after this time. It is `max` until the first state is made from this index.
-    let removalsSince = StoredTotal(UInt64.max)
+    private let removalsSince = StoredTotal(UInt64.max)
     /// By their ids, the quote policies that were written later than their posts. Any other policy is in each backup that has its post.
-    let lateQuotePolicies = StoredValues<TupleID, CarriedRights.Record>()
+    private let lateQuotePolicies = StoredValues<TupleID, CarriedRights.Record>()
+
+    var count: Int { ids.count }
+    var knowsRemovalsSince: WallTime { WallTime(milliseconds: removalsSince.value) }
+
+    func newest(_ limit: Int, upTo last: TupleID = .max) -> [TupleID] { ids.highest(limit, upTo: last) }
+
+    func newestRemoved(_ limit: Int, below post: TupleID?) -> [TupleID] {
+        removals.newest(limit, above: nil, below: post).map(\.id)
+    }
+
+    func newestEdits(_ limit: Int, below edit: TupleID?) -> [(id: TupleID, post: TupleID)] {
+        edits.newest(limit, above: nil, below: edit).map { ($0.id, $0.value.wrappedValue) }
+    }
+
+    func lateQuotePolicy(_ id: TupleID) -> CarriedRights.Record? { lateQuotePolicies[id] }
+    func hasLateQuotePolicy(_ id: TupleID) -> Bool { lateQuotePolicies.contains(id) }
+
+    /// In ascending order.
+    func lateQuotePolicies(_ limit: Int, from first: TupleID) -> [(id: TupleID, owner: AccountName)] {
+        var found: [(id: TupleID, owner: AccountName)] = []
+        lateQuotePolicies.forEach(from: first) { id, record in
+            if let owner = Fact(record.fields)?.by { found.append((id, owner)) }
+            return found.count < limit
+        }
+        return found
+    }
+
+    /// A new index has missed earlier removals, so its list counts as complete only from the first call on.
+    /// - Returns: `knowsRemovalsSince`.
+    func trackRemovals(from now: WallTime) -> WallTime {
+        if removalsSince.value == .max { removalsSince.value = now.milliseconds }
+        return knowsRemovalsSince
+    }
+
+    func set(edit id: TupleID, of post: TupleID, isPresent: Bool) {
+        edits[id] = isPresent ? FlatID(wrappedValue: post) : nil
+    }
 
     func add(_ post: TupleID) {
         ids.set(post, isPresent: true)

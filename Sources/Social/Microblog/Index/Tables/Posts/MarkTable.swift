@@ -14,7 +14,7 @@ struct MarkTable {
         /// The user withdrew a post of theirs that this one quotes.
         case withdrawal
         /// The post has this reply. It belongs to no person.
-        case answer
+        case reply
     }
 
     /// The metadata that only a post's author may state. Anybody may write such tuples about any post, so the table
@@ -67,7 +67,7 @@ struct MarkTable {
     }
 
     private static func hasMany(_ tag: UInt32) -> Bool {
-        tag & isMark == 0 ? tag & 7 == Claim.edit.rawValue : tag == Self.tag(.answer, by: .zero)
+        tag & isMark == 0 ? tag & 7 == Claim.edit.rawValue : tag == Self.tag(.reply, by: .zero)
     }
 
     /// An earlier tuple of a row.
@@ -176,14 +176,14 @@ struct MarkTable {
 
     // MARK: - Replies
 
-    func set(answer: TupleID, to post: TupleID, isPresent: Bool) {
-        set(.answer, answer, by: .zero, on: post, isPresent: isPresent)
+    func set(reply: TupleID, to post: TupleID, isPresent: Bool) {
+        set(.reply, reply, by: .zero, on: post, isPresent: isPresent)
     }
 
     /// Calls `visit` with the replies to a post, as their authors claim, until it returns false.
     /// - Parameter below: only replies with lower ids.
-    func forEachAnswer(to post: TupleID, below: TupleID? = nil, newestFirst: Bool, _ visit: (TupleID) -> Bool) {
-        let tag = Self.tag(.answer, by: .zero)
+    func forEachReply(to post: TupleID, below: TupleID? = nil, newestFirst: Bool, _ visit: (TupleID) -> Bool) {
+        let tag = Self.tag(.reply, by: .zero)
         forEach(from: tag, to: tag, of: post, below: below, newestFirst: newestFirst) { visit($0.id) }
     }
 

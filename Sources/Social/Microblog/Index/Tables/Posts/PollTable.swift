@@ -1,18 +1,29 @@
 import TupleSpace
 
 /// The votes in polls, and the times at which polls end.
+///
+/// Anybody may write a vote, so `VoteCounts` decides which ones are valid. A poll stays in `ends` until its voters are
+/// notified. A local poll then passes to `ended` and `over`, so that other instances get its final totals.
 final class PollTable: IndexTable {
     /// By post and voter.
-    @exclusivity(unchecked) private(set) var votes: [TupleID: [AccountName: Vote]] = [:]
+    @exclusivity(unchecked) private var votes: [TupleID: [AccountName: Vote]] = [:]
     /// Posts with polls, by the end of the poll.
-    let ends = PollEnds()
+    private let ends = PollEnds()
     /// The ends of local polls that are over, by post, until the server has taken them to send their final totals.
     @exclusivity(unchecked) private var ended: [TupleID: WallTime] = [:]
     /// The same polls, for as long as their final totals may be sent. A server may stop before it has sent them.
     private let over = PollEnds()
-    let known = KnownVotes()
+    let cache = KnownVotes()
 
     var hasEnded: Bool { !ended.isEmpty }
+    var postsWithVotes: [TupleID: [AccountName: Vote]].Keys { votes.keys }
+
+    func votes(in post: TupleID) -> [AccountName: Vote].Values { (votes[post] ?? [:]).values }
+    func voters(in post: TupleID) -> [AccountName: Vote].Keys { (votes[post] ?? [:]).keys }
+    func vote(in post: TupleID, by voter: AccountName) -> Vote? { votes[post]?[voter] }
+
+    /// The polls that have ended, and whose voters are not notified yet.
+    func due(at now: WallTime, limit: Int = 1_000) -> [(post: TupleID, time: WallTime)] { ends.due(at: now, limit: limit) }
 
     func noteEnd(_ end: WallTime, of post: TupleID) {
         ended[post] = end
@@ -33,7 +44,7 @@ final class PollTable: IndexTable {
 
     /// Each user's first vote counts, until the question changes.
     func change(_ vote: Vote, isPresent: Bool) {
-        known.forget(vote.post)
+        cache.forget(vote.post)
         let former = votes[vote.post]?[vote.by]
         if isPresent {
             if let former, former.question == vote.question, former.id < vote.id { return }

@@ -9,12 +9,19 @@ struct PostHeader: BitwiseCopyable, Sendable {
 
 /// The header of each post, by its id. A post is in the index exactly while it has one.
 struct PostTable {
-    let places = StoredIDTable<TupleID, PostHeader>()
+    private let places = StoredIDTable<TupleID, PostHeader>()
 
     subscript(id: TupleID) -> PostHeader? {
         get { places[id] }
         nonmutating set { places[id] = newValue }
     }
+
+    /// The newest posts between the bounds, which are excluded. The newest comes first.
+    func newest(_ limit: Int, above: TupleID?, below: TupleID?) -> [(id: TupleID, value: PostHeader)] {
+        places.newest(limit, above: above, below: below)
+    }
+
+    func oldest(_ limit: Int, above id: TupleID) -> [TupleID] { places.oldest(limit, above: id) }
 
     func remove(_ id: TupleID) -> PostHeader? { places.removeValue(forKey: id) }
 }

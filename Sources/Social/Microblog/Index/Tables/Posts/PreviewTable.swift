@@ -1,6 +1,8 @@
 import TupleSpace
 
 /// The previews, and the posts that show them.
+///
+/// The digest of a link joins the two, so all posts with the same link share one card, and either may arrive first.
 final class PreviewTable: IndexTable {
     struct Entry: Sendable {
         /// The id of the card's tuple, and of its picture.
@@ -11,11 +13,11 @@ final class PreviewTable: IndexTable {
     private static let latestLimit = 1_000
 
     /// The digest of the link whose preview a post shows, by post.
-    let links = StoredIDTable<TupleID, UInt64>()
+    private let links = StoredIDTable<TupleID, UInt64>()
     /// The number of posts with each digest.
     private let uses = StoredIDTable<UInt64, Int>()
     /// By the digest of the link.
-    @exclusivity(unchecked) private(set) var cards: [UInt64: Entry] = [:]
+    @exclusivity(unchecked) private var cards: [UInt64: Entry] = [:]
     /// The index file's copy of `cards`. Their number is limited, so they all stay in memory.
     private let storedCards = StoredValues<UInt64, Entry>()
     /// The latest posts with links, and these links, by the order of their arrival. Their previews may come a moment later.
@@ -23,6 +25,13 @@ final class PreviewTable: IndexTable {
     private let latestLinks = StoredValues<UInt64, String>()
     private let arrivals = StoredTotal<UInt64>(0)
     @exclusivity(unchecked) private(set) var choice = Latest<PreviewChoice>()
+
+    /// A snapshot by digest, for work outside of the index's lock.
+    var entries: [UInt64: Entry] { cards }
+
+    /// The digest of the link whose preview a post shows.
+    func link(of post: TupleID) -> UInt64? { links[post] }
+    func entry(for link: UInt64) -> Entry? { cards[link] }
 
     func set(_ link: PreviewedLink, of post: TupleID) {
         remove(post: post)

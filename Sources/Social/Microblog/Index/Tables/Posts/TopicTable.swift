@@ -1,6 +1,8 @@
 import TupleSpace
 
 /// Posts by topic: those that were posted there, and those whose message contains the topic as a `#word`.
+///
+/// A topic exists exactly while it has a post. Its `TopicID` is valid only for that time, and only in this table.
 struct TopicTable {
     struct Topic {
         /// The topic's name as its oldest post spells it.

@@ -4,14 +4,21 @@ import TupleSpace
 final class AnnouncementTable: IndexTable {
     /// Members, each with the id of the record.
     typealias Members = [AccountName: TupleID]
+    /// By emoji. `first` orders the emoji.
+    typealias Reactions = [String: (first: TupleID, members: Members)]
 
     /// Members may write any records in their own name, so the table ignores further emoji.
     private static let emojiLimit = 8 * BlogLimits.announcementReactions
 
-    @exclusivity(unchecked) private(set) var all: [TupleID: Announcement] = [:]
-    @exclusivity(unchecked) private(set) var readers: [TupleID: Members] = [:]
-    /// By announcement and emoji. `first` orders the emoji.
-    @exclusivity(unchecked) private(set) var reactions: [TupleID: [String: (first: TupleID, members: Members)]] = [:]
+    @exclusivity(unchecked) private var all: [TupleID: Announcement] = [:]
+    @exclusivity(unchecked) private var readers: [TupleID: Members] = [:]
+    @exclusivity(unchecked) private var reactions: [TupleID: Reactions] = [:]
+
+    var isEmpty: Bool { all.isEmpty && readers.isEmpty && reactions.isEmpty }
+
+    func current(at now: WallTime) -> [Announcement] { all.values.filter { $0.isCurrent(at: now) } }
+    func isRead(_ announcement: TupleID, by member: AccountName) -> Bool { readers[announcement]?[member] != nil }
+    func reactions(to announcement: TupleID) -> Reactions { reactions[announcement] ?? [:] }
 
     func change(_ announcement: Announcement, isPresent: Bool) {
         all[announcement.id] = isPresent ? announcement : nil

@@ -1,18 +1,59 @@
 import Federation
 import TupleSpace
 
-/// The decisions and the applicants in the index.
+/// The moderators' decisions, and the reports and applicants that wait for them.
+///
+/// `ends`, `appeals` and `limits` follow from `decisions`, so that no frequent question has to look at all decisions.
 final class ModerationTable: IndexTable {
+    /// A report that no moderator has resolved yet.
+    struct OpenReport: Sendable {
+        var id: TupleID
+        var about: AccountName
+        var reporter: AccountName
+    }
+
     /// By tuple id, which is also the id of the notification.
-    @exclusivity(unchecked) private(set) var decisions: [TupleID: Decision] = [:]
+    @exclusivity(unchecked) private var decisions: [TupleID: Decision] = [:]
     /// The ends of the timed decisions that are in force, by tuple id.
-    @exclusivity(unchecked) private(set) var ends: [TupleID: WallTime] = [:]
+    @exclusivity(unchecked) private var ends: [TupleID: WallTime] = [:]
     /// The authors of open appeals, by tuple id.
-    @exclusivity(unchecked) private(set) var appeals: [TupleID: AccountName] = [:]
+    @exclusivity(unchecked) private var appeals: [TupleID: AccountName] = [:]
     /// By account and tuple id, the id since which a limit is in force.
-    @exclusivity(unchecked) private(set) var limits: [AccountName: [TupleID: TupleID]] = [:]
+    @exclusivity(unchecked) private var limits: [AccountName: [TupleID: TupleID]] = [:]
     /// By tuple id.
-    @exclusivity(unchecked) var applicants: [TupleID: Applicant] = [:]
+    @exclusivity(unchecked) private var applicants: [TupleID: Applicant] = [:]
+    @exclusivity(unchecked) private var reports: [TupleID: OpenReport] = [:]
+
+    // MARK: - Reports and applicants
+
+    var openReports: [TupleID: OpenReport].Values { reports.values }
+    var newestReport: TupleID? { reports.keys.max() }
+    var applicantCount: Int { applicants.count }
+
+    func openReport(_ id: TupleID) -> OpenReport? { reports[id] }
+    func hasApplicant(withSession digest: TokenDigest) -> Bool { applicants.values.contains { $0.session?.digest == digest } }
+
+    func add(_ report: OpenReport) { reports[report.id] = report }
+    func remove(report id: TupleID) -> OpenReport? { reports.removeValue(forKey: id) }
+    func change(_ applicant: Applicant, _ id: TupleID, isPresent: Bool) { applicants[id] = isPresent ? applicant : nil }
+
+    // MARK: - Decisions
+
+    var allDecisions: [TupleID: Decision].Values { decisions.values }
+    var appealedDecisions: [Decision] { appeals.keys.compactMap { decisions[$0] } }
+    /// The author of each open appeal.
+    var appellants: [TupleID: AccountName].Values { appeals.values }
+    var hasLimits: Bool { !limits.isEmpty }
+
+    func decision(_ id: TupleID) -> Decision? { decisions[id] }
+    func isLimited(_ name: AccountName) -> Bool { limits[name] != nil }
+    func limitedSince(_ name: AccountName) -> TupleID? { limits[name]?.values.min() }
+    func hasExpiredDecisions(at now: WallTime) -> Bool { ends.values.contains { $0 <= now } }
+
+    /// The decisions that are still in force although their time is over.
+    func expiredDecisions(at now: WallTime) -> [(decision: Decision, end: WallTime)] {
+        ends.compactMap { id, end in end <= now ? decisions[id].map { ($0, end) } : nil }
+    }
 
     /// The steps that limit the new account of a remote actor who moves, until the same time as the old one.
     func steps(toCopyLimitOf old: AccountName, to new: AccountName) -> [Transaction.Step] {

@@ -1,7 +1,10 @@
 import Blobs
 import TupleSpace
 
-/// The stored pictures, and the blobs with their bytes. The dictionaries are small, and `reopen` fills them from the index file.
+/// The stored pictures, and the blobs with their bytes.
+///
+/// All else follows from `records` and `reported`. A blob is in use while either of them refers to it, so a reported
+/// picture outlasts its post. The dictionaries are small, and `reopen` fills them from the index file.
 final class PictureTable: IndexTable {
     private struct Share: StorableValue {
         var owner: AccountName
@@ -19,20 +22,20 @@ final class PictureTable: IndexTable {
         }
     }
 
-    let records = StoredValues<TupleID, PictureRecord>()
+    private let records = StoredValues<TupleID, PictureRecord>()
     /// Pictures whose bytes are in their tuples, as release 0.1.0 stored them.
-    let inTuples = StoredIDs<TupleID>()
+    private let inTuples = StoredIDs<TupleID>()
     let blobs = BlobTable()
     /// Videos and sounds that need a conversion, with their owners.
-    @exclusivity(unchecked) private(set) var pending: [TupleID: AccountName] = [:]
+    @exclusivity(unchecked) private var pending: [TupleID: AccountName] = [:]
     /// The site's custom emoji, by code.
-    @exclusivity(unchecked) private(set) var emoji: [String: TupleID] = [:]
+    @exclusivity(unchecked) private var emoji: [String: TupleID] = [:]
     /// The site's logo, icon and cover.
-    @exclusivity(unchecked) private(set) var site: [SitePicture.Kind: SitePicture] = [:]
+    @exclusivity(unchecked) private var site: [SitePicture.Kind: SitePicture] = [:]
     /// The storage that each owner uses.
-    @exclusivity(unchecked) private(set) var usage: [AccountName: PictureUsage] = [:]
+    @exclusivity(unchecked) private var usage: [AccountName: PictureUsage] = [:]
     /// The pictures of reported posts, each with the ids of the copies that have it: see `ReportedPost`.
-    @exclusivity(unchecked) private(set) var reported: [TupleID: [TupleID: PictureRecord]] = [:]
+    @exclusivity(unchecked) private var reported: [TupleID: [TupleID: PictureRecord]] = [:]
 
     /// The pictures that belong into `pending`, `emoji` or `site`.
     private let special = StoredIDs<TupleID>()
@@ -41,7 +44,23 @@ final class PictureTable: IndexTable {
     private let owned = StoredLists()
     private let hash = StoredHash()
 
+    var emojiCount: Int { emoji.count }
+    /// The videos and sounds that wait for their conversion.
+    var conversions: [(id: TupleID, owner: AccountName)] { pending.map { ($0.key, $0.value) } }
+
+    // Callers sort these snapshots after they have released the index's lock.
+    var allEmoji: [String: TupleID] { emoji }
+    var usageByOwner: [AccountName: PictureUsage] { usage }
+
+    subscript(id: TupleID) -> PictureRecord? { records[id] }
+    func reportedCopy(of id: TupleID) -> PictureRecord? { reported[id]?.values.first }
     func pictures(of owner: AccountName) -> StoredList { owned.list(hash.of(equal: owner.text)) }
+    func usage(of owner: AccountName) -> PictureUsage { usage[owner] ?? PictureUsage() }
+    func emoji(named code: String) -> TupleID? { emoji[code] }
+    func siteLook(with theme: Theme?) -> SiteLook { SiteLook(theme: theme, pictures: site) }
+    func awaitsConversion(_ id: TupleID) -> Bool { pending[id] != nil }
+    func conversionCount(of owner: AccountName) -> Int { pending.values.count { $0 == owner } }
+    func oldestInTuples(_ limit: Int) -> [TupleID] { inTuples.lowest(limit) }
 
     func reopen() {
         for id in special.lowest(.max) { list(id, records[id], insteadOf: nil) }

@@ -12,7 +12,7 @@ final class SiteSettings: IndexTable {
     /// The cluster in which a restored site began. Other sites have none.
     @exclusivity(unchecked) private(set) var origin = Latest<SiteOrigin>()
     /// The public addresses that servers have or had, by tuple id.
-    @exclusivity(unchecked) private(set) var addresses: [TupleID: ServedAddress] = [:]
+    @exclusivity(unchecked) private var addresses: [TupleID: ServedAddress] = [:]
     @exclusivity(unchecked) private(set) var factors = StaffFactorRule()
     @exclusivity(unchecked) private var secrets = Latest<[UInt8]>()
     /// By number: see `SecretVersion`.
@@ -32,6 +32,11 @@ final class SiteSettings: IndexTable {
     var sendsMail: Bool { mailMarker.id != nil }
     /// Nil unless an admin has made rules against spam.
     var spam: SpamFilter? { spamFilter.value }
+    var servedAddresses: [TupleID: ServedAddress].Values { addresses.values }
+    /// The newest address of each server.
+    var latestAddresses: [String: ServedAddress] {
+        Dictionary(addresses.sorted { $0.key < $1.key }.map { ($0.value.server, $0.value) }) { $1 }
+    }
 
     /// Applies a tuple of the settings, and ignores those of other kinds.
     func change(_ fields: [Value], _ id: TupleID, isPresent: Bool) {
