@@ -39,7 +39,7 @@ struct ConversationTests {
     @Test("are identified in a bounded number of steps, and another reply to a long one does not start a new one")
     func longThreads() {
         let state = BlogIndex.State()
-        let author = state.number(of: "mallory")
+        let author = state.people.register("mallory")
         let length = TupleID(UInt64(Threads.longestWalk) * 2 + 500)
         for time in 1...length {
             state.posts[time << 16] = PostHeader(author: author, topic: .notPublic)
@@ -72,7 +72,7 @@ struct ConversationTests {
                 _ = try await test.raw("carol").write(Tuple(fields), to: BlogSpaces.own, key: nil)
             }
             try await eventually("the index has them") {
-                blog.index.read { $0.person("carol")?.records[.conversation]?.count == 3 }
+                blog.index.read { $0.people.records(.conversation, of: "carol").count == 3 }
             }
             #expect(try await blog.timelines.conversations(StatusPage(), of: carol).count == 1)
             try await blog.timelines.remove(conversation: id, as: carol)

@@ -152,10 +152,10 @@ struct FollowRequestTests {
         var returned = event(10, follow.fields, in: follow.space)
         returned.kind = .giveBack
         _ = state.apply(returned)
-        #expect(state.followers["bob"] == nil && state.requests.inOldTuples == [10])
+        #expect(state.followers["bob"] == nil && state.requests.followsToRenew == [10])
         _ = state.apply(event(10, follow.fields, in: follow.space, isPresent: false))
         _ = state.apply(event(30, follow.fields, in: follow.space))
-        #expect(state.requests.inOldTuples.isEmpty && state.follows.hasAsked("ann", toFollow: "bob"))
+        #expect(state.requests.followsToRenew.isEmpty && state.requests.hasAsked("ann", toFollow: "bob"))
     }
 
     // MARK: - Any order
@@ -172,7 +172,7 @@ struct FollowRequestTests {
         let setting = FederationSetting(.on, at: "https://blog.example").fields
         _ = state.apply(event(9, setting, in: BlogSpaces.settings))
         // People who have done nothing yet are on no home timeline.
-        for name in Self.people { _ = state.number(of: name) }
+        for name in Self.people { _ = state.people.register(name) }
         return state
     }
 
@@ -206,10 +206,10 @@ struct FollowRequestTests {
                 "\((known ?? [:]).sorted { $0.key < $1.key }.map { "\($0.key) \($0.value)" })"
             }
             let person = state.person(name)
-            let followed = (person?.followed ?? []).map { state.people[$0].name }.sorted()
+            let followed = (person?.followed ?? []).map { state.people.name(of: $0) }.sorted()
             return [
-                sorted(state.followers[name]), sorted(state.requests.waiting[name]), sorted(person?.following),
-                "\((state.requests.asked[name] ?? []).sorted())", "\(followed)", sorted(person?.muted),
+                sorted(state.followers[name]), sorted(state.requests.waiting(for: name)), sorted(person?.following),
+                "\(state.requests.asked(by: name).sorted())", "\(followed)", sorted(person?.muted),
                 sorted(person?.blocked), "\((person?.notifications ?? .init()).map { "\($0.id) \($0.kind)" })",
                 "\(state.preferences(of: name).approvesFollowers) \(state.federation.follows.isLinked(name))",
             ].joined(separator: "; ")
@@ -243,7 +243,7 @@ struct FollowRequestTests {
         }
         for (old, new) in zip(view(old), view(new)) { #expect(old == new) }
         for (id, tuple) in left { _ = old.apply(event(id, tuple.fields, in: tuple.space, isPresent: false)) }
-        #expect(old.followers.followed.isEmpty && old.requests.waiting.isEmpty && old.requests.asked.isEmpty)
+        #expect(old.followers.followed.isEmpty && old.requests.isEmpty)
         #expect(old.repeated.isEmpty)
     }
 
@@ -254,6 +254,6 @@ struct FollowRequestTests {
         #expect(state.person("ann")?.following["bot@machine"] == 7)
         let setting = FederationSetting(.on, at: "https://blog.example").fields
         _ = state.apply(event(9, setting, in: BlogSpaces.settings))
-        #expect(state.follows.hasAsked("ann", toFollow: "bot@machine") && state.followers.followed.isEmpty)
+        #expect(state.requests.hasAsked("ann", toFollow: "bot@machine") && state.followers.followed.isEmpty)
     }
 }

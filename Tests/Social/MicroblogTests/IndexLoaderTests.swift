@@ -108,7 +108,7 @@ struct IndexLoaderTests {
         for state in [indexes.loader.finish(), indexes.followed] {
             let ann = try #require(state.person("ann"))
             #expect(ids(ann.bookmarks) == [100, 101])
-            #expect((10...14).filter { state.hasBookmarked($0, "ann") } == [11, 12])
+            #expect((10...14).filter { state.reactions.hasBookmarked($0, "ann") } == [11, 12])
             #expect((100...105).map { state.facts[$0]?.fields } == expected)
         }
     }
@@ -125,12 +125,12 @@ struct IndexLoaderTests {
         }
         let (loaded, followed) = (indexes.loader.finish(), indexes.followed)
         try compare(loaded, followed)
-        #expect(loaded.requests.waiting == followed.requests.waiting)
+        #expect(loaded.dump(for: "ann")["waiting"] == followed.dump(for: "ann")["waiting"])
         for name in names {
             #expect(loaded.followers[name] == followed.followers[name])
             #expect(loaded.person(name)?.following == followed.person(name)?.following)
             let lists = [loaded, followed].map { state in
-                state.person(name)?.followed.map { state.people[$0].name }.sorted()
+                state.person(name)?.followed.map { state.people.name(of: $0) }.sorted()
             }
             #expect(lists[0] == lists[1])
         }

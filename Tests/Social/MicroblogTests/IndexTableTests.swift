@@ -36,7 +36,7 @@ struct IndexTableTests {
             let (last, expected) = (state.facts[id]?.fields.last, fact.fields.last)
             #expect(last.map { Array("\($0)".utf8) } == expected.map { Array("\($0)".utf8) })
         }
-        let edits = (["ann", "bob"] as [AccountName]).map { state.numbers[$0].map(state.facts.edits)?.map(\.message) }
+        let edits = (["ann", "bob"] as [AccountName]).map { state.people.number(of: $0).map(state.facts.edits)?.map(\.message) }
         #expect(edits == [["before"], []])
         for (id, fact) in zip(TupleID(100)..., facts) { state.factIndexer.change(fact, id, isPresent: false) }
         #expect(zip(TupleID(100)..., facts).allSatisfy { state.facts[$0.0] == nil })

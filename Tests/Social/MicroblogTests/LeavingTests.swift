@@ -191,7 +191,7 @@ struct LeavingTests {
             try await blog.accounts.finishDeletion(of: account)
             #expect(try await tuples(naming: "dora", test).count == 1)
             try await eventually("the profile is empty") {
-                blog.index.read { $0.accounts.deleted["dora"]?.profile } == Profile()
+                blog.index.read { $0.accounts.allDeleted.first { $0.name == "dora" }?.profile } == Profile()
             }
 
             account.profile = Profile()

@@ -13,10 +13,10 @@ struct NotificationListTests {
     @Test("keeps the newest ones and few others, in whatever order they arrive", arguments: [false, true])
     func limit(isReversed: Bool) {
         let state = BlogIndex.State()
-        let person = state.number(of: "ann")
+        let person = state.people.register("ann")
         let (limit, ids) = (BlogLimits.notifications, Array(1...UInt64(3 * BlogLimits.notifications)))
         for id in isReversed ? ids.reversed() : ids {
-            let sender = state.number(of: AccountName("fan\(id % 50)"))
+            let sender = state.people.register(AccountName("fan\(id % 50)"))
             state.notifier.notify(person, .init(id: NotificationID(rawValue: id), kind: .favourite, from: sender, post: 1, pollEnd: nil))
         }
         #expect(state.people[person].notifications.suffix(limit).map(\.id.rawValue) == Array(ids.suffix(limit)))

@@ -40,7 +40,7 @@ struct NotificationTests {
             try await blog.relationships.relate("bob", .follow, true, as: carol)
             let wish = PersonalRecord(.followOptions, by: "carol", [.string("bob"), .map(["notify": .bool(true)])])
             _ = try await test.raw("carol").write(Tuple(wish.fields), to: "own", key: nil)
-            try await eventually("the wish is known") { blog.index.read { $0.followers.watchers["bob"] != nil } }
+            try await eventually("the wish is known") { blog.index.read { !$0.followers.watchers(of: "bob").isEmpty } }
             let post = try await blog.posts.post(.init(message: "one"), as: bob)
             try await blog.posts.mark(post, .boost, true, as: carol)
             try await blog.posts.edit(post, "two", PostDetails(), as: bob)

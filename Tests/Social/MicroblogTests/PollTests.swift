@@ -92,7 +92,7 @@ struct PollTests {
             _ = try await test.microblog.posts.vote([1], in: id, as: test.signIn("bob"))
             try await write([0], by: "bob")
             try await eventually("the last is heard of") {
-                test.microblog.index.read { $0.person("bob")?.records[.vote]?.count } == 3
+                test.microblog.index.read { $0.people.records(.vote, of: "bob").count } == 3
             }
             #expect(try await results(test, id).votes(at: 0) == [0, 1])
 
@@ -174,7 +174,7 @@ struct PollTests {
             let late = Vote(by: "bob", post: old, choices: [0], question: try #require(details.poll).question)
             _ = try await test.raw("bob").write(Tuple(late.record.fields), to: fact.space, key: nil)
             try await eventually("it is heard of") {
-                blog.index.read { $0.person("bob")?.records[.vote]?.count } == 2
+                blog.index.read { $0.people.records(.vote, of: "bob").count } == 2
             }
             #expect(try await results(test, old).voters == 0)
         }

@@ -74,7 +74,7 @@ struct PushTests {
             _ = try await test.raw("bob").write(Tuple(same.record(of: "bob").fields), to: BlogSpaces.own, key: nil)
         }
         try await eventually("the index has both, and no others") {
-            let records = test.microblog.index.read { $0.person("bob")?.records[.push] ?? [:] }
+            let records = test.microblog.index.read { $0.people.records(.push, of: "bob") }
             let sessions = records.values.compactMap { PushSubscription($0)?.session }
             return sessions.count == 2 && Set(sessions) == [old.session.digest, new.session.digest]
         }
@@ -157,7 +157,7 @@ struct PushTests {
             _ = try await test.raw("mallory").write(
                 Tuple(long.record(of: "mallory").fields), to: BlogSpaces.own, key: nil)
             try await eventually("the index has them") {
-                test.microblog.index.read { $0.person("mallory")?.records[.push]?.count == 6 }
+                test.microblog.index.read { $0.people.records(.push, of: "mallory").count == 6 }
             }
             try await eventually("only one counts") {
                 test.microblog.notifications.pushSubscriptions(of: "mallory").map(\.subscription) == [
@@ -186,7 +186,7 @@ struct PushTests {
             try await subscribe(try await signIn(test, "bob"))
             #expect(test.microblog.notifications.pushSubscription(of: users[0]) == nil)
             #expect(
-                test.microblog.index.read { $0.person("bob")?.records[.push]?.count } == BlogLimits.pushSubscriptions)
+                test.microblog.index.read { $0.people.records(.push, of: "bob").count } == BlogLimits.pushSubscriptions)
         }
     }
 }

@@ -70,7 +70,7 @@ struct RepeatedTupleTests {
         for (id, fact) in left.sorted(by: { $0.key < $1.key }) { new.factIndexer.change(fact, id, isPresent: true) }
         for post in Self.posts { #expect(view(post, in: old) == view(post, in: new)) }
         func pictured(_ state: BlogIndex.State) -> [[TupleID]] {
-            state.numbers.keys.sorted().map { name in
+            state.people.all.map(\.name).sorted().map { name in
                 var posts: [TupleID] = []
                 state.picturedPosts.forEach(showing: 0...TupleID.max, by: name) { post in
                     posts.append(post)

@@ -11,7 +11,7 @@ extension AccountService {
         let (name, isAdmin) = (proof.account.name, proof.account.role == .admin)
         let isLast = index.read { state in
             isAdmin
-                && !state.accounts.values.contains { $0.role == .admin && $0.standing == .active && $0.name != name }
+                && !state.accounts.hasActiveAdmin(besides: name)
         }
         guard !isLast else {
             throw BlogError(.notAllowed, "You are the only admin. Make somebody else an admin first.")
@@ -95,7 +95,7 @@ extension AccountService {
     func deletedAccounts(except finished: Set<TupleID>) -> [Account] {
         index.read { state in
             // Somebody may have followed the account just when it was deleted.
-            state.accounts.deleted.values.filter { !finished.contains($0.id) || state.follows.isWanted($0.name) }
+            state.accounts.allDeleted.filter { !finished.contains($0.id) || state.follows.isWanted($0.name) }
         }
     }
 
@@ -180,14 +180,14 @@ extension AccountService {
     private func removeBookmarks(ofPostsBy name: AccountName) async throws {
         let posts = index.read { state in
             var posts: [TupleID] = []
-            state.person(name)?.posts.forEach(newestFirst: false) { post in
+            state.people.posts(by: name).forEach(newestFirst: false) { post in
                 posts.append(post)
                 return true
             }
             return posts
         }
         let bookmarks = index.read(each: posts) { state, post in
-            state.bookmarks.readers(of: post).map { Fact.bookmark(by: state.people[$0].name, post: post) }
+            state.bookmarks.readers(of: post).map { Fact.bookmark(by: state.people.name(of: $0), post: post) }
         }.joined()
         for bookmark in bookmarks { try await database.takeAll(bookmark.template, bookmark.space) }
     }

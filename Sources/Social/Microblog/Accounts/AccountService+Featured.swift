@@ -28,7 +28,7 @@ extension AccountService {
                 .invalid, "Validation failed: Posts that are only visible to mentioned users cannot be pinned")
         }
         let (others, gone) = index.read { state in
-            let others = (state.personal[user.name]?.pins ?? [:]).keys.filter { $0 != id }
+            let others = state.personal.pins(of: user.name).keys.filter { $0 != id }
             let gone = others.filter { state.author(ofPost: $0) != user.name }
             // A post that was deleted a moment ago may be restored with its pin. So keep that pin while the user is
             // below the limit.
@@ -53,7 +53,7 @@ extension AccountService {
     /// Pinned posts that the reader may see, the last pinned first.
     package func pinned(by name: AccountName, for reader: Reader?) async throws -> [Status] {
         let ids = index.read { state in
-            let pins = state.listings.seesProfile(of: name, reader) ? state.personal[name]?.pins : nil
+            let pins = state.listings.seesProfile(of: name, reader) ? state.personal.pins(of: name) : nil
             return state.newestFirst(pins).filter { state.author(ofPost: $0) == name }
         }
         guard !ids.isEmpty else { return [] }
@@ -66,7 +66,7 @@ extension AccountService {
     package func featuredTopics(of name: AccountName, for reader: Reader?) -> [FeaturedTopic] {
         index.read { state in
             guard state.listings.seesProfile(of: name, reader) else { return [] }
-            let topics = (state.personal[name]?.featuredTopics ?? [:]).sorted { $0.value < $1.value }
+            let topics = state.personal.featuredTopics(of: name).sorted { $0.value < $1.value }
             return topics.compactMap { key, id in
                 name == reader.name || state.topicRules.isVisible(key, to: reader.name)
                     ? Self.featuredTopic(id, key, of: name, in: state) : nil
@@ -76,7 +76,7 @@ extension AccountService {
 
     /// The id of the record that features a topic; nil if the user does not feature it.
     package func featured(_ topic: String, by name: AccountName) -> TupleID? {
-        index.read { $0.personal[name]?.featuredTopics[TopicTable.key(PostRules.plain(topic: topic))] }
+        index.read { $0.personal.featuredTopics(of: name)[TopicTable.key(PostRules.plain(topic: topic))] }
     }
 
     package func feature(topic name: String, as user: SignedInUser) async throws -> FeaturedTopic {
@@ -109,7 +109,7 @@ extension AccountService {
     package func topicsToFeature(of name: AccountName, limit: Int, now: WallTime) -> [TopicSummary] {
         index.read { state in
             var (counts, rest) = ([ListedTopic: Int](), 500)
-            state.person(name)?.posts.forEach(newestFirst: true) { id in
+            state.people.posts(by: name).forEach(newestFirst: true) { id in
                 // Visitors see featured topics, so those of members-only posts are suggested only on a closed site.
                 if let header = state.posts[id], header.topic != .notPublic || state.members.access == .closed {
                     for topic in Set(state.hashtags.listedHashtags(of: id, at: header)) { counts[topic, default: 0] += 1 }
@@ -117,7 +117,7 @@ extension AccountService {
                 rest -= 1
                 return rest > 0
             }
-            let featured = state.personal[name]?.featuredTopics ?? [:]
+            let featured = state.personal.featuredTopics(of: name)
             return counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
                 .map { state.topicLists.topic($0.key) }
                 .filter { featured[$0.key] == nil && $0.name != Post.noTopic }.prefix(limit)
@@ -129,7 +129,7 @@ extension AccountService {
 
     package func endorse(_ name: AccountName, _ isSet: Bool, as user: SignedInUser) async throws {
         let (isFollowing, endorsed) = index.read { state in
-            (state.person(user.name)?.following[name] != nil, state.personal[user.name]?.endorsed ?? [:])
+            (state.people.follows(user.name, name), state.personal.endorsed(by: user.name))
         }
         guard !isSet || isFollowing else {
             throw BlogError(
@@ -146,8 +146,8 @@ extension AccountService {
     ) -> AccountList {
         timelines.accounts(page, where: { $0.listings.isSeen(by: reader) }) { state in
             guard state.listings.seesProfile(of: name, reader) else { return nil }
-            let following = state.person(name)?.following ?? [:]
-            return state.personal[name]?.endorsed.filter { following[$0.key] != nil }
+            let following = state.people.followed(by: name)
+            return state.personal.endorsed(by: name).filter { following[$0.key] != nil }
         }
     }
 

@@ -25,10 +25,10 @@ package final class AccountService: BlogService {
     /// - Parameter before: only accounts that are older than this one.
     package func people(like text: String, limit: Int, before: TupleID? = nil) -> [Account] {
         let key = AccountName(text).key
-        let found = index.read(\.accounts.byKey).filter { known, account in
-            known.hasPrefix(key) && before.map { account.id < $0 } ?? true
+        let found = index.read(\.accounts.all).filter { account in
+            account.name.key.hasPrefix(key) && before.map { account.id < $0 } ?? true
         }
-        return Array(found.values.sorted { $0.id > $1.id }.prefix(limit))
+        return Array(found.sorted { $0.id > $1.id }.prefix(limit))
     }
 
     /// All accounts, oldest first, for programs without an index.
@@ -49,7 +49,7 @@ package final class AccountService: BlogService {
     package func holdsHandle(_ account: Account) -> Bool { self.account(handle: account.handle)?.name == account.name }
 
     /// Whether there was an account with this name. The name stays taken.
-    package func isDeleted(_ name: AccountName) -> Bool { index.read { $0.accounts.deleted[name.key] != nil } }
+    package func isDeleted(_ name: AccountName) -> Bool { index.read { $0.accounts.isDeleted(key: name.key) } }
 
     /// The people whom a text mentions. A mention of nobody is left out.
     package func people(mentionedIn text: String) -> [Account] {
@@ -63,15 +63,15 @@ package final class AccountService: BlogService {
     /// The account with an id that a client sent. Some clients in browsers store it as a double, which loses the last digits.
     package func account(_ id: TupleID) -> Account? {
         index.read { state in
-            if let key = state.accounts.keysByID[id] { return state.accounts[key] }
+            if let key = state.accounts.key(forID: id) { return state.accounts[key] }
             guard id.rawValue >= Account.strangers else {
                 let sent = id.rawValue
                 let near = (sent - min(sent, 64)...sent + 64).filter { Double($0) == Double(sent) }
-                let keys = near.compactMap { state.accounts.keysByID[TupleID($0)] }
+                let keys = near.compactMap { state.accounts.key(forID: TupleID($0)) }
                 return keys.count == 1 ? state.accounts[keys[0]] : nil
             }
             if let remote = state.federation.account(id: id) { return remote }
-            return state.people.lazy.filter { !$0.posts.isEmpty }.map { Account.stranger($0.name) }
+            return state.people.all.lazy.filter { !$0.posts.isEmpty }.map { Account.stranger($0.name) }
                 .first { $0.id == id }
         }
     }
@@ -79,7 +79,7 @@ package final class AccountService: BlogService {
     /// The active admins, whom people can ask for help. The first admin comes first.
     package var admins: [Account] {
         index.read { state in
-            state.accounts.values.filter { $0.role == .admin && $0.standing == .active }.sorted { $0.id < $1.id }
+            state.accounts.all.filter { $0.role == .admin && $0.standing == .active }.sorted { $0.id < $1.id }
         }
     }
 }

@@ -124,8 +124,8 @@ package struct AutoDeletionService: BlogService {
     private static func keeps(_ post: TupleID, of author: BlogIndex.Person, by rule: AutoDeletionRule, at now: WallTime, in state: BlogIndex.State)
         -> Bool
     {
-        if rule.keepsPinned, state.personal[author.name]?.pins[post] != nil { return true }
-        if rule.keepsBookmarked, state.hasBookmarked(post, author.name) { return true }
+        if rule.keepsPinned, state.personal.hasPinned(post, author.name) { return true }
+        if rule.keepsBookmarked, state.reactions.hasBookmarked(post, author.name) { return true }
         if rule.keepsDirect, state.limited.visibility(of: post) == .direct { return true }
         // People may still vote.
         return state.details(of: post)?.poll?.end ?? .epoch > now

@@ -55,8 +55,8 @@ struct AutoDeletionWorker: BlogService {
     private func rules(at now: WallTime) -> [ConfirmedRule] {
         index.read { state in
             // A rule that was confirmed while the clock was ahead has a time in the future, and must not wait for it.
-            state.autoDeletions.values.filter {
-                $0.restored == state.lastRestore && state.accounts[$0.record.by.key]?.standing == .active
+            state.autoDeletions.all.filter {
+                $0.restored == state.lastRestore && state.accounts.isActive($0.record.by)
                     && now.distance(to: clock.time(of: $0.id)) >= .minutes(BlogLimits.autoDeletionDelayMinutes)
             }
         }

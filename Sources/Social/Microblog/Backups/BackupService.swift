@@ -277,7 +277,7 @@ package final class BackupService: BlogService {
         guard let (plan, last) = known else { return }
         let age = BackupAge(last, plan, now: now)
         // A new site needs no backup in its first week.
-        let first = index.read { $0.accounts.values.map(\.id).min() }.map(clock.time) ?? now
+        let first = index.read { $0.accounts.all.map(\.id).min() }.map(clock.time) ?? now
         guard age.isOld, last != nil || now > first + .days(BackupAge.daysByHand) else { return }
         state.withLock { $0.warnsAt = now + .days(1) }
         let what = age.days.map { "the last good backup is \($0) days old" } ?? "there is no backup"

@@ -175,7 +175,7 @@ extension FederationService {
             undo.to = [old.text]
             transaction.add(undo.step(object: taken.id))
         }
-        let isKnown = state.followers[new]?[follower] != nil || state.follows.hasAsked(follower, toFollow: new)
+        let isKnown = state.followers.contains(follower, of: new) || state.requests.hasAsked(follower, toFollow: new)
         guard follower != new, !isKnown, !state.blocks.separate(follower, new) else { return }
         let follow = Fact.follow(by: follower, new)
         let written = transaction.add(.write(follow.fields, to: follow.space))

@@ -51,7 +51,7 @@ extension FederationService: KnownState {
         // A server that has just started does not know all follows. `accept` asks the cluster.
         guard index.isServing else { return isLocalUser(name) }
         let (name, other) = (AccountName(name), AccountName(other))
-        return index.read { $0.follows.hasAsked(name, toFollow: other) || $0.followers[other]?[name] != nil }
+        return index.read { $0.requests.hasAsked(name, toFollow: other) || $0.followers.contains(name, of: other) }
     }
 
     package func follow(of other: String, by name: String) -> TupleID? {

@@ -59,11 +59,11 @@ extension FederationService {
             transaction.add(PersonalRecord.note(by: name, user: .name(new), text: .string(state.ownRecords.note(of: name, on: old))).written)
         case .mute:
             // A mute for a limited time is not copied.
-            guard state.person(name)?.muted[new] == nil, state.personal[name]?.followOptions[old]?.followOptions.mutedUntil == nil
+            guard !state.people.mutes(name, new), state.personal.followOptions(of: name, about: old)?.mutedUntil == nil
             else { return }
             transaction.set(.mute(by: name, new))
         case .block:
-            guard state.person(name)?.blocked[new] == nil else { return }
+            guard !state.people.blocks(name, new) else { return }
             let written = transaction.block(new, by: name)
             guard new.isRemote else { return }
             var block = OutboxEntry(.block, by: name.text, isByServer: true)

@@ -15,6 +15,6 @@ extension FederationService {
     /// The local users who follow a remote actor.
     package func localFollowers(of person: RemotePerson) -> [AccountName] {
         let name = AccountName(identify(person).name)
-        return index.read { state in (state.followers[name] ?? [:]).keys.filter(state.isLocal) }
+        return index.read { state in state.followers.names(of: name).filter(state.isLocal) }
     }
 }

@@ -67,11 +67,11 @@ package final class ExportService: BlogService {
                 return posts
             }
             // People who have not accepted yet belong to the list, too.
-            export.following = (Array(person.following.keys) + (state.requests.asked[user.name] ?? [])).sorted()
+            export.following = (Array(person.following.keys) + state.requests.asked(by: user.name)).sorted()
             export.muted = person.muted.keys.sorted()
             export.blocked = person.blocked.keys.sorted()
             for (name, record) in state.personal[user.name]?.followOptions ?? [:]
-            where person.following[name] != nil || person.muted[name] != nil {
+            where person.follows(name) || person.mutes(name) {
                 var options = record.followOptions
                 options.isNotSuggested = false
                 if options != FollowOptions() { export.followOptions[name] = options }
@@ -194,7 +194,7 @@ extension AccountExport.Post {
 extension ExportService {
     /// The user's votes, the oldest first, without those in polls that no longer exist.
     private static func votes(by name: AccountName, in state: BlogIndex.State) -> [AccountExport.Vote] {
-        let records = (state.person(name)?.records[.vote] ?? [:]).sorted { $0.key < $1.key }
+        let records = state.people.records(.vote, of: name).sorted { $0.key < $1.key }
         return records.compactMap { id, record in
             guard let vote = Vote(record, id: id), let author = state.author(ofPost: vote.post),
                 state.access(for: .member(name)).allows(vote.post),

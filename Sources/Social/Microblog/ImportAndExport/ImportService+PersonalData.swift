@@ -75,14 +75,14 @@ extension ImportService {
         }
         guard let id = there?.id else { return list.people }
         let people = index.read { state in
-            let members = state.personal[user.name]?.members[id] ?? [:]
+            let members = state.personal.members(ofList: id, of: user.name)
             guard let person = state.person(user.name) else { return [AccountName]() }
             let people = Set(list.people.compactMap { state.account($0.plain)?.name })
             return people.filter { members[$0] == nil && state.listTimelines.mayBeOnList($0, of: person) }
         }
         if !people.isEmpty { try await relationships.add(people, toList: id, as: user) }
         return index.read { state in
-            let members = state.personal[user.name]?.members[id] ?? [:]
+            let members = state.personal.members(ofList: id, of: user.name)
             return list.people.filter { state.account($0.plain).flatMap { members[$0.name] } == nil }
         }
     }

@@ -145,7 +145,7 @@ package final class ImportService: BlogService {
 
     /// The texts of the user's posts before they were edited.
     private func formerMessages(of name: AccountName) -> [(id: TupleID, message: String)] {
-        index.read { $0.numbers[name].map($0.facts.edits) ?? [] }.map { ($0.post, $0.message) }
+        index.read { $0.people.number(of: name).map($0.facts.edits) ?? [] }.map { ($0.post, $0.message) }
     }
 
     /// - Parameter then: called for one result after the other.

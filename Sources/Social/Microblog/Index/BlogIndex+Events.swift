@@ -48,11 +48,11 @@ extension BlogIndex.State {
     }
 
     func change(account stored: StoredTuple, isPresent: Bool) {
-        let suspended = accounts.suspended.count
+        let suspended = accounts.suspendedCount
         guard let account = accounts.change(account: stored, isPresent: isPresent) else { return }
-        if accounts.suspended.count != suspended { knownConversations.forgetAll() }
-        if account.standing == .deleted, let person = numbers[account.name] {
-            people[person].notifications.removeAll { _ in true }
+        if accounts.suspendedCount != suspended { knownConversations.forgetAll() }
+        if account.standing == .deleted, let person = people.number(of: account.name) {
+            people.changeNotifications(of: person) { $0.removeAll { _ in true } }
         }
         // Moderators also see the posts of users who block them.
         knownConversations.forget([account.name])
@@ -69,7 +69,7 @@ extension BlogIndex.State {
             case .boost(let name, let post, _):
                 let readers =
                     audiences.isClosedBoost(of: post, by: name)
-                    ? PostReaders.only(Set((followers[name] ?? [:]).keys)) : audiences.readers(of: post)
+                    ? PostReaders.only(Set(followers.names(of: name))) : audiences.readers(of: post)
                 gone = .removed(event.tuple.id, by: name, readers: readers)
             // Apps must reload their filters after a deletion, too.
             case .record(let record) where record.kind == .filter: gone = .fact(old, id: event.tuple.id)
@@ -140,12 +140,7 @@ extension BlogIndex.State {
 
     /// Fills the parts in memory that follow from the stored containers. It runs before any tuple is applied.
     func reopen() {
-        for (index, name) in facts.names.reopen().enumerated() {
-            let number = PersonID(index: index)
-            people.append(personTables.person(name ?? "", numbered: number, isNew: name == nil))
-            if let name { numbers[name] = number }
-        }
-        reopenNotifications()
+        people.reopen()
         media.reopen()
         previews.reopen()
         polls.reopen()

@@ -13,20 +13,20 @@ extension BlogIndex.State {
     func isLocal(_ name: AccountName) -> Bool { accounts[name.key]?.name == name }
 
     /// Whether this account is also active. Other instances get no documents of suspended people.
-    func isActiveLocal(_ name: AccountName) -> Bool { isLocal(name) && accounts[name.key]?.standing == .active }
+    func isActiveLocal(_ name: AccountName) -> Bool { isLocal(name) && accounts.isActive(name) }
 
     /// Whether the person counts as local. If there are no remote posts, everybody does.
     func isLocalUser(_ person: BlogIndex.Person) -> Bool { federation.posts.isEmpty || !person.name.isRemote }
 
     /// Whether any local or remote account is suspended. Usually none is, and checks end here.
-    var hasSuspensions: Bool { !accounts.suspended.isEmpty || federation.suspensions.hiddenCount > 0 }
+    var hasSuspensions: Bool { accounts.suspendedCount > 0 || federation.suspensions.hiddenCount > 0 }
 
-    func isSuspended(_ name: AccountName) -> Bool { accounts.suspended.contains(name) || federation.isSuspended(name) }
+    func isSuspended(_ name: AccountName) -> Bool { accounts.isSuspended(name) || federation.isSuspended(name) }
 
-    func person(_ name: AccountName) -> BlogIndex.Person? { numbers[name].map { people[$0] } }
+    func person(_ name: AccountName) -> BlogIndex.Person? { people.number(of: name).map { people[$0] } }
 
     func preferences(of name: AccountName) -> Preferences {
-        var preferences = personal[name]?.preferences?.preferences ?? federation.preferences(of: name)
+        var preferences = personal.preferences(of: name) ?? federation.preferences(of: name)
         if requests.approves(name) { preferences.approvesFollowers = true }
         return preferences
     }
@@ -53,14 +53,14 @@ extension BlogIndex.State {
     }
 
     /// The post's author; nil if there is no such post.
-    func author(ofPost id: TupleID) -> AccountName? { posts[id].map { people[$0.author].name } }
+    func author(ofPost id: TupleID) -> AccountName? { posts[id].map { people.name(of: $0.author) } }
 
     /// Whether the index has a post or boost with this id.
     func isPresent(_ id: TupleID) -> Bool { posts[facts.original(of: id)] != nil }
 
     /// The author of a post, or the person who made this boost.
     func publisher(of id: TupleID) -> AccountName? {
-        facts.boost(id).map { people[$0.by].name } ?? author(ofPost: id)
+        facts.boost(id).map { people.name(of: $0.by) } ?? author(ofPost: id)
     }
 
     /// A number that only servers can compute.
@@ -76,7 +76,7 @@ extension BlogIndex.State {
     func account(_ name: AccountName) -> Account? {
         let key = name.key
         if let account = accounts[key] ?? federation.account(named: name) { return account }
-        return accounts.deleted[key] != nil || person(name)?.posts.isEmpty ?? true ? nil : .stranger(name)
+        return accounts.isDeleted(key: key) || !people.hasPosts(by: name) ? nil : .stranger(name)
     }
 
     /// The author whom a reader means: `ANN` and `@ann` mean ann, unless there are posts by exactly that name.

@@ -10,9 +10,8 @@ extension BlogIndex {
     /// Changing them makes every server rebuild its index.
     final class State: IndexTable {
         let clock: BlogClock
-        @exclusivity(unchecked) var people: [Person] = []
-        @exclusivity(unchecked) var numbers: [AccountName: PersonID] = [:]
-        let personTables = PersonTables()
+        /// Belongs to `people`. Its place here is a part of the format.
+        private let personTables = PersonTables()
         let topics = TopicTable()
         /// The hashtags of posts that are not public. Only their authors' profiles list them.
         let hashtagsOutsideTimelines = TopicTable()
@@ -38,9 +37,9 @@ extension BlogIndex {
         let picturedPosts = PicturedPosts()
         /// By tuple id.
         let facts = FactTable()
-        /// By user name. Users without such records have no entry.
-        @exclusivity(unchecked) var personal: [AccountName: Personal] = [:]
-        @exclusivity(unchecked) var autoDeletions: [AccountName: ConfirmedRule] = [:]
+        let people: PeopleTable
+        let personal = PersonalTable()
+        let autoDeletions = AutoDeletionTable()
         let announcements = AnnouncementTable()
         let media = PictureTable()
         let previews = PreviewTable()
@@ -69,7 +68,10 @@ extension BlogIndex {
         @exclusivity(unchecked) var store: IndexStore?
         let rebuildRequests = RebuildRequests()
 
-        init(clock: BlogClock = BlogClock()) { self.clock = clock }
+        init(clock: BlogClock = BlogClock()) {
+            self.clock = clock
+            people = PeopleTable(names: facts.names, stored: personTables, followers: followers, repeated: repeated)
+        }
     }
 }
 

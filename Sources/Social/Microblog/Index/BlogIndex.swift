@@ -99,7 +99,7 @@ package final class BlogIndex: Sendable {
         guard isServing else { return nil }
         return read { state in
             // The sessions of a suspended user end only a moment after the suspension.
-            guard let session = state.accounts.sessions[digest], let account = state.accounts[session.name.key],
+            guard let session = state.accounts.session(for: digest), let account = state.accounts[session.name.key],
                 account.standing == .active
             else { return nil }
             RequestScope.note(session: digest)

@@ -32,7 +32,7 @@ struct JobRunner: Sendable {
         let (clockTime, instant) = (time.clock.now, ContinuousClock.now)
         guard (try? await database.confirmView()) != nil, (try? await isOpen()) == true else { return nil }
         // A new machine may not have set its clock yet, and nothing expires on a site without accounts.
-        let isInUse = database.index.read { !$0.accounts.byKey.isEmpty }
+        let isInUse = database.index.read { !$0.accounts.isEmpty }
         return JobPermit(time: isInUse ? await time.now() : .epoch, clockTime: clockTime, instant: instant)
     }
 

@@ -44,7 +44,7 @@ struct MailQueue: BlogService {
     /// The moderators and admins who want to hear of work that waits.
     func staff() async throws -> [(account: Account, mailbox: Mailbox)] {
         var found: [(account: Account, mailbox: Mailbox)] = []
-        for account in index.read({ $0.accounts.values.filter { $0.role >= .moderator && $0.standing == .active } }) {
+        for account in index.read({ $0.accounts.all.filter { $0.role >= .moderator && $0.standing == .active } }) {
             guard let mailbox = try await mailbox(Mailbox.template(of: account.name), .local), mailbox.getsStaffMail
             else { continue }
             found.append((account, mailbox))

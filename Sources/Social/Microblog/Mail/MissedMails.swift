@@ -25,7 +25,7 @@ package struct MissedMails: BlogService {
         var selection = NotificationSelection()
         selection.kinds = [.mention]
         let unread: [NotificationID] = index.read { state in
-            guard state.accounts[mailbox.name.key]?.standing == .active else { return [] }
+            guard state.accounts.isActive(mailbox.name) else { return [] }
             return state.notificationFeed.unread(of: .member(mailbox.name), only: selection).map(\.id)
         }
         guard let newest = unread.max() else { return }

@@ -37,7 +37,7 @@ extension NotificationService {
             // Each reader may see another part of the quoted post.
             if state.claims.all(of: post)?.quoted != nil { return true }
             guard let person = state.person(reader.name) else { return false }
-            return state.author(ofPost: post) == reader.name || state.hasBookmarked(post, reader.name)
+            return state.author(ofPost: post) == reader.name || state.reactions.hasBookmarked(post, reader.name)
                 || state.polls.vote(in: post, by: reader.name) != nil
                 || !(person.records[.filter] ?? [:]).isEmpty || !(person.records[.mutedThread] ?? [:]).isEmpty
                 || state.reactions.isMarked(post, .favourite, by: reader.name) || state.reactions.isMarked(post, .boost, by: reader.name)

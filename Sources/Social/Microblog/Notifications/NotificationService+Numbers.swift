@@ -49,7 +49,7 @@ extension BlogIndex.Person {
 
 extension NotificationService {
     private static func numberBatches(of name: AccountName, in state: BlogIndex.State) -> [NumberBatch] {
-        (state.person(name)?.records[.notificationNumbers] ?? [:]).values.compactMap(NumberBatch.init)
+        state.people.records(.notificationNumbers, of: name).values.compactMap(NumberBatch.init)
     }
 
     /// The number of the latest batch; 0 if there is none.

@@ -6,7 +6,7 @@ import TupleSpace
 extension NotificationService {
     /// The subscription of the user's current session.
     package func pushSubscription(of user: SignedInUser) -> PushSubscription? {
-        let records = index.read { $0.person(user.name)?.records[.push] ?? [:] }
+        let records = index.read { $0.people.records(.push, of: user.name) }
         return records.sorted { $0.key > $1.key }.compactMap { PushSubscription($0.value) }
             .first { $0.session == user.session.digest }
     }
@@ -21,10 +21,10 @@ extension NotificationService {
     /// All subscriptions of existing sessions, newest first.
     private func validPushSubscriptions(of name: AccountName) -> [StoredSubscription] {
         index.read { state in
-            let records = state.person(name)?.records[.push] ?? [:]
+            let records = state.people.records(.push, of: name)
             return records.sorted { $0.key > $1.key }.compactMap { id, record -> StoredSubscription? in
                 guard let subscription = PushSubscription(record),
-                    let session = state.accounts.sessions[subscription.session],
+                    let session = state.accounts.session(for: subscription.session),
                     session.name == name, session.scopes.allow("push")
                 else { return nil }
                 return (id, subscription)
@@ -80,7 +80,7 @@ extension NotificationService {
     package func notificationsToPush(now: WallTime) -> [(name: AccountName, notification: BlogNotification)] {
         let earliest = clock.firstID(at: now - Self.sentPushMemory / 2)
         return index.read { state in
-            state.people.lazy.filter { !($0.records[.push] ?? [:]).isEmpty }.flatMap { person in
+            state.people.all.lazy.filter { !($0.records[.push] ?? [:]).isEmpty }.flatMap { person in
                 person.notifications[person.notifications.position(of: NotificationID(earliest).next)...].map {
                     (person.name, state.notificationFeed.notification($0))
                 }

@@ -91,7 +91,7 @@ extension NotificationService {
     /// The subscriptions of all users, for changing their tokens.
     package func allPushSubscriptions() -> [(user: AccountName, subscription: PushSubscription)] {
         index.read { state in
-            state.people.lazy.flatMap { person in
+            state.people.all.lazy.flatMap { person in
                 (person.records[.push] ?? [:]).values.compactMap { PushSubscription($0) }.map { (person.name, $0) }
             }
         }

@@ -68,7 +68,7 @@ extension PictureService {
 
     /// Avatars and headers that are larger than apps need, or have another shape. A picture that a post shows, too, stays as it is.
     private static func largeProfilePictures(in state: BlogIndex.State) -> [(id: TupleID, use: PictureRequest.Use)] {
-        state.accounts.values.flatMap { account -> [(TupleID, PictureRequest.Use)] in
+        state.accounts.all.flatMap { account -> [(TupleID, PictureRequest.Use)] in
             let pictures = [(account.profile.avatar, PictureRequest.Use.avatar), (account.profile.header, .header)]
             return pictures.compactMap { picture, use in
                 guard let id = picture, let record = state.media[id], record.owner == account.name,

@@ -63,7 +63,7 @@ struct PostCleanUp: BlogService {
 
     func isPending() async -> Bool {
         // Until there are accounts, anybody can write such a record.
-        guard index.read({ !$0.accounts.byKey.isEmpty }) else { return false }
+        guard index.read({ !$0.accounts.isEmpty }) else { return false }
         let found = try? await server.count(PostRemains.layout.template(), in: BlogSpaces.settings, consistency: .local)
         return found?.count ?? 0 > 0
     }

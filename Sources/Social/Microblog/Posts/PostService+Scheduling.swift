@@ -92,15 +92,11 @@ extension PostService {
         for (id, time) in index.read({ $0.scheduledPosts.due(at: now, limit: 100) }) {
             guard await !post(scheduled: id, at: now) else {
                 // A post may fail for long, for example while its author's share is full. No others may wait behind it.
-                index.write { state in
-                    guard state.ownRecords.scheduled(id)?.time ?? .distantFuture <= time else { return }
-                    state.scheduledPosts.remove(id, at: time)
-                    state.scheduledPosts.add(id, at: now)
-                }
+                index.requeue(scheduledPost: id, from: time, to: now)
                 continue
             }
             // Do not try again. The post stays in its author's list.
-            index.change { $0.scheduledPosts.remove(id, at: time) }
+            index.dequeue(scheduledPost: id, at: time)
         }
     }
 
@@ -117,7 +113,7 @@ extension PostService {
             }
             guard !later.awaitsConversion else {
                 // The post goes to the end of the line, so that no others wait behind it.
-                index.change { $0.scheduledPosts.add(id, at: now + .seconds(2)) }
+                index.enqueue(scheduledPost: id, at: now + .seconds(2))
                 return false
             }
             guard let account = try await database.currentAccount(later.by) else {
@@ -145,7 +141,7 @@ extension PostService {
             guard kind != .signedOut else { return false }
             if let code = (error as? Failure)?.code, code == .limitReached || code == .busy {
                 // Other people's posts must not wait for this author's shares.
-                index.change { $0.scheduledPosts.add(id, at: now + .seconds(code == .busy ? 1 : 10)) }
+                index.enqueue(scheduledPost: id, at: now + .seconds(code == .busy ? 1 : 10))
                 return false
             }
             guard let reason = Self.reason(ofLasting: error) else { return true }

@@ -6,7 +6,7 @@ extension RelationshipService {
     /// The collections of a user, the newest first. Others see only those that are listed on the profile.
     package func collections(of name: AccountName, for reader: Reader?) -> [ShownCollection] {
         index.read { state in
-            let known = (state.personal[name]?.collections ?? [:]).values.sorted { $0.id > $1.id }
+            let known = state.personal.collections(of: name).values.sorted { $0.id > $1.id }
             return known.filter { $0.isDiscoverable || name == reader.name }.compactMap {
                 state.collections.shown($0, of: name, to: reader)
             }
@@ -16,10 +16,9 @@ extension RelationshipService {
     /// The collections that contain the user.
     package func collections(with user: SignedInUser) -> [ShownCollection] {
         index.read { state in
-            state.personal.flatMap { owner, personal in
-                personal.collections.values.filter { personal.collected[$0.id]?[user.name] != nil }
-                    .compactMap { state.collections.shown($0, of: owner, to: user.reader) }
-            }.sorted { $0.collection.id > $1.collection.id }
+            state.personal.collections(with: user.name)
+                .compactMap { state.collections.shown($0.collection, of: $0.owner, to: user.reader) }
+                .sorted { $0.collection.id > $1.collection.id }
         }
     }
 
@@ -27,7 +26,7 @@ extension RelationshipService {
     package func collection(_ id: TupleID, for reader: Reader?) throws -> ShownCollection {
         let found = index.read { state -> ShownCollection? in
             guard case .record(let record)? = state.facts[id],
-                let collection = state.personal[record.by]?.collections[id]
+                let collection = state.personal.collections(of: record.by)[id]
             else { return nil }
             return state.collections.shown(collection, of: record.by, to: reader)
         }
@@ -54,7 +53,7 @@ extension RelationshipService {
         var known: Set<AccountName> = []
         people.removeAll { !known.insert($0).inserted }
         guard people.count <= BlogLimits.collectedPeople else { throw Self.isFull }
-        let count = index.read { $0.personal[user.name]?.collections.count ?? 0 }
+        let count = index.read { $0.personal.collections(of: user.name).count }
         guard count < BlogLimits.collections else {
             throw BlogError(.tooMany, "You already have \(BlogLimits.collections) collections, the most you can.")
         }
@@ -92,7 +91,7 @@ extension RelationshipService {
     package func add(_ name: AccountName, toCollection id: TupleID, as user: SignedInUser) async throws -> TupleID {
         try checkCanCollect(name, for: user)
         let (known, shown) = index.read { state in
-            (state.personal[user.name]?.collected[id] ?? [:], state.collections.people(in: id, of: user.name))
+            (state.personal.members(ofCollection: id, of: user.name), state.collections.people(in: id, of: user.name))
         }
         if let there = known[name] { return there }
         guard shown.count < BlogLimits.collectedPeople else { throw Self.isFull }

@@ -4,7 +4,7 @@ import TupleSpace
 /// A user's settings for another person whom they follow or mute, and their private notes.
 extension RelationshipService {
     package func followOptions(of name: AccountName, about other: AccountName) -> FollowOptions {
-        index.read { $0.personal[name]?.followOptions[other]?.followOptions ?? FollowOptions() }
+        index.read { $0.personal.followOptions(of: name, about: other) ?? FollowOptions() }
     }
 
     package func setFollowOptions(_ followOptions: FollowOptions, about other: AccountName, as user: SignedInUser)
@@ -21,7 +21,7 @@ extension RelationshipService {
         let former = PersonalRecord.Kind.followOptions.template(by: name, about: .name(other))
         let taken = Transaction.Step.takeIfAny(space: BlogSpaces.own, .init(former))
         guard followOptions != FollowOptions() else { return [taken] }
-        let since = index.read { $0.followers.watchers[other]?[name] }
+        let since = index.read { $0.followers.watchers(of: other)[name] }
         return [taken, followOptions.record(of: other, by: name, notifiesSince: since).written]
     }
 
@@ -102,7 +102,7 @@ extension RelationshipService {
             throw BlogError(
                 .invalid, "A note has at most \(BlogLimits.noteLength) characters; this one has \(text.count).")
         }
-        let notes = index.read { $0.personal[user.name]?.notes ?? [:] }
+        let notes = index.read { $0.personal.notes(of: user.name) }
         guard text.isEmpty || notes[name] != nil || notes.count < BlogLimits.notes else {
             throw BlogError(.tooMany, "You already have notes on \(BlogLimits.notes) people, the most you can.")
         }
@@ -114,7 +114,7 @@ extension RelationshipService {
 
     /// Stops notifications about the conversation that a post belongs to, or resumes them.
     package func muteConversation(of id: TupleID, _ isSet: Bool, as user: SignedInUser) async throws {
-        let isFirst = index.read { $0.personal[user.name]?.mutedThreads[id] != nil }
+        let isFirst = index.read { $0.personal.mutedThreads(of: user.name)[id] != nil }
         if isFirst, !isSet {
             // The post itself may be deleted, or hidden from the user.
             return try await database.set(
@@ -122,7 +122,7 @@ extension RelationshipService {
         }
         let post = try await timelines.status(id, for: user.reader).original.id
         let (first, muted) = index.read { state in
-            (state.threads.beginning(ofThreadWith: post), state.personal[user.name]?.mutedThreads ?? [:])
+            (state.threads.beginning(ofThreadWith: post), state.personal.mutedThreads(of: user.name))
         }
         guard !isSet || muted.count < BlogLimits.mutedThreads || muted[first] != nil else {
             throw BlogError(.tooMany, "You already mute \(BlogLimits.mutedThreads) conversations, the most you can.")
@@ -134,7 +134,7 @@ extension RelationshipService {
 extension RelationshipService {
     /// The first posts of the conversations that a user muted, last muted first. Pages use the ids of the tuples that muted them.
     package func mutedConversations(of name: AccountName, _ page: StatusPage) -> [(first: TupleID, id: TupleID)] {
-        let muted = index.read { $0.personal[name]?.mutedThreads ?? [:] }.sorted { $0.value > $1.value }
+        let muted = index.read { $0.personal.mutedThreads(of: name) }.sorted { $0.value > $1.value }
         return page.part(of: muted) { $0.value }.map { ($0.key, $0.value) }
     }
 }

@@ -16,7 +16,7 @@ extension RelationshipService {
     }
 
     package func list(_ id: TupleID, of name: AccountName) throws -> UserList {
-        guard let list = index.read({ $0.personal[name]?.lists[id] }) else { throw BlogError.noRecord }
+        guard let list = index.read({ $0.personal.list(id, of: name) }) else { throw BlogError.noRecord }
         return list
     }
 
@@ -49,7 +49,7 @@ extension RelationshipService {
         _ = try list(id, of: name)
         return timelines.accounts(page) { state in
             guard let person = state.person(name) else { return nil }
-            return state.personal[name]?.members[id]?.filter { state.listTimelines.mayBeOnList($0.key, of: person) }
+            return state.personal.members(ofList: id, of: name).filter { state.listTimelines.mayBeOnList($0.key, of: person) }
         }
     }
 

@@ -16,7 +16,7 @@ extension RelationshipService {
             try await database.set(.mute(by: user.name, name), false, as: user)
             try await resetFollowOptions(about: name, after: .mute, as: user)
         case .block:
-            let wasFollower = index.read { $0.followers[user.name]?[name] != nil }
+            let wasFollower = index.read { $0.followers.contains(name, of: user.name) }
             try await database.set(.block(by: user.name, name), isSet, as: user)
             guard isSet else { return }
             if wasFollower {
@@ -41,16 +41,16 @@ extension RelationshipService {
         let (isBlocked, successor) = index.read { state in
             let own = state.person(user.name)
             return (
-                state.federation.isCutOff(name) || state.person(name)?.blocked[user.name] != nil
-                    || own?.blocked[name] != nil || own?.blockedHosts.contain(name, state.federation) ?? false,
+                state.federation.isCutOff(name) || state.people.blocks(name, user.name)
+                    || own?.blocks(name) == true || own?.blockedHosts.contain(name, state.federation) ?? false,
                 state.moves.successor(of: name)
             )
         }
         if isBlocked { throw BlogError(.notAllowed, "You cannot follow \(name).") }
-        if index.read({ $0.accounts.suspended.contains(name) }) { throw BlogError.noAccount }
+        if index.read({ $0.accounts.isSuspended(name) }) { throw BlogError.noAccount }
         if let successor { throw BlogError(.notAllowed, "\(name) has moved. Follow \(successor) instead.") }
         let (following, asked) = index.read { state in
-            (state.person(user.name)?.following ?? [:], state.requests.asked[user.name] ?? [])
+            (state.people.followed(by: user.name), state.requests.asked(by: user.name))
         }
         let isKnown = following[name] != nil || asked.contains(name)
         guard following.count + asked.count < BlogLimits.follows || isKnown else {
@@ -121,7 +121,7 @@ extension RelationshipService {
         if let problem = PostRules.problem(topic: topic) { throw problem }
         // The user may follow the topic under another spelling.
         let (count, known) = index.read { state in
-            let topics = state.person(user.name)?.topics ?? [:]
+            let topics = state.people.topics(followedBy: user.name)
             return (topics.count, topics[TopicTable.key(topic)].flatMap { state.facts[$0] })
         }
         guard !isSet || count < BlogLimits.followedTopics || known != nil else {
@@ -132,14 +132,14 @@ extension RelationshipService {
 
     package func relationship(of name: AccountName, to other: AccountName) -> Relationship {
         index.read { state in
-            let (own, theirs) = (state.person(name), state.person(other))
-            let (isFollowing, personal) = (own?.following[other] != nil, state.personal[name])
+            let own = state.person(name)
+            let (isFollowing, personal) = (own?.follows(other) == true, state.personal[name])
             return Relationship(
-                isFollowing: isFollowing, isFollowedBy: state.followers[name]?[other] != nil,
-                hasAsked: state.follows.hasAsked(name, toFollow: other), isAsked: state.follows.hasAsked(other, toFollow: name),
+                isFollowing: isFollowing, isFollowedBy: state.followers.contains(other, of: name),
+                hasAsked: state.requests.hasAsked(name, toFollow: other), isAsked: state.requests.hasAsked(other, toFollow: name),
                 isBlockingHost: own?.blockedHosts.contain(other, state.federation) ?? false,
-                isMuting: own?.muted[other] != nil, isBlocking: own?.blocked[other] != nil,
-                isBlockedBy: theirs?.blocked[name] != nil, isEndorsed: isFollowing && personal?.endorsed[other] != nil,
+                isMuting: own?.mutes(other) == true, isBlocking: own?.blocks(other) == true,
+                isBlockedBy: state.people.blocks(other, name), isEndorsed: isFollowing && personal?.endorsed[other] != nil,
                 followOptions: personal?.followOptions[other]?.followOptions ?? FollowOptions(),
                 note: state.ownRecords.note(of: name, on: other))
         }

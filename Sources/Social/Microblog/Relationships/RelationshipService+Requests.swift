@@ -7,12 +7,13 @@ import TupleSpace
 extension RelationshipService {
     /// The people who wait for a user's approval, newest first.
     package func requests(to name: AccountName, _ page: StatusPage) -> AccountList {
-        timelines.accounts(page, where: { $0.listings.isSeen(by: .member(name)) }) { $0.requests.waiting[name] }
+        timelines.accounts(page, where: { $0.listings.isSeen(by: .member(name)) }) { $0.requests.waiting(for: name) }
     }
 
     package func requestCount(to name: AccountName) -> Int {
         index.read { state in
-            guard let waiting = state.requests.waiting[name] else { return 0 }
+            let waiting = state.requests.waiting(for: name)
+            guard !waiting.isEmpty else { return 0 }
             return waiting.keys.count(where: state.listings.isSeen(by: .member(name)))
         }
     }
@@ -20,7 +21,7 @@ extension RelationshipService {
     /// - Throws: `notFound` if this person does not wait for the user.
     package func answer(requestBy name: AccountName, isAccepted: Bool, as user: SignedInUser) async throws {
         // Another server may have shown the request already.
-        func hasAsked() -> Bool { index.read { $0.follows.hasAsked(name, toFollow: user.name) } }
+        func hasAsked() -> Bool { index.read { $0.requests.hasAsked(name, toFollow: user.name) } }
         if !hasAsked() { try await database.catchUp(.linearizable) }
         guard hasAsked() else { throw BlogError.noRecord }
         guard isAccepted else { return try await removeFollower(name, as: user) }
@@ -45,7 +46,7 @@ extension RelationshipService {
     /// new one. See `FollowRequests.mustRenew`.
     func renewFollows() async {
         while !Task.isCancelled {
-            for id in index.read(\.requests.inOldTuples).sorted() {
+            for id in index.read(\.requests.followsToRenew) {
                 do {
                     try await renewFollow(in: id)
                 } catch {
@@ -89,9 +90,9 @@ extension RelationshipService {
         // Nothing passes between these people any more, even if the server crashes before all follows have ended.
         let (followed, followers) = index.read { state in
             func isPresent(_ name: AccountName) -> Bool { name.host?.lowercased() == host }
-            let following = Array((state.person(user.name)?.following ?? [:]).keys)
-            let followed = following + (state.requests.asked[user.name] ?? [])
-            let followers = [state.followers[user.name], state.requests.waiting[user.name]].flatMap { ($0 ?? [:]).keys }
+            let following = Array(state.people.followed(by: user.name).keys)
+            let followed = following + state.requests.asked(by: user.name)
+            let followers = Array(state.follows.followersAndRequesters(of: user.name))
             return (followed.filter(isPresent).sorted(), followers.filter(isPresent).sorted())
         }
         for name in followed { try await unfollow(name, as: user) }

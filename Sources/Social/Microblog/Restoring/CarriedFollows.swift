@@ -38,13 +38,13 @@ struct CarriedFollows: Equatable, Sendable {
         var (carried, linked) = (CarriedFollows(), Set<AccountName>())
         for (name, follower, follow) in state.federation.follows.incoming() {
             let record = RemoteFollow(of: name.text, by: follower.text, id: follow.id)
-            carried.incoming[record] = state.followers[name]?[follower] != nil
+            carried.incoming[record] = state.followers.contains(follower, of: name)
             linked.insert(follower)
         }
         for known in state.federation.actors.all {
             guard let person = known.account.remote else { continue }
             let name = AccountName(person.name)
-            let locals = [state.followers[name], state.requests.waiting[name]].compactMap { $0?.keys }.joined().filter(state.isLocal)
+            let locals = state.follows.followersAndRequesters(of: name).filter(state.isLocal)
             carried.outgoing.formUnion(locals.map { RemoteFollow(of: name.text, by: $0.text, id: "") })
             guard person.isSuspended || !locals.isEmpty || linked.contains(name) else { continue }
             var actor = RemotePerson(id: person.id, name: person.name, inbox: person.inbox)

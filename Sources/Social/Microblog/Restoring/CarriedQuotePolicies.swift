@@ -56,7 +56,7 @@ struct CarriedQuotePolicies: BlogService {
         for name in names {
             let posts = index.read { state in
                 var posts: [TupleID] = []
-                state.person(name)?.posts.forEach(newestFirst: false) { post in
+                state.people.posts(by: name).forEach(newestFirst: false) { post in
                     posts.append(post)
                     return true
                 }

@@ -22,7 +22,7 @@ struct CarriedShares {
 
     private static func restricts(_ fact: Fact, _ state: BlogIndex.State) -> Bool {
         func exists(_ name: AccountName) -> Bool {
-            state.isLocal(name) || state.federation.actors.contains(name) || state.hasPosts(by: name)
+            state.isLocal(name) || state.federation.actors.contains(name) || state.people.hasPosts(by: name)
         }
         switch fact {
         case .block(_, let other), .mute(_, let other): return exists(other)

@@ -187,10 +187,9 @@ struct LatestState: Equatable, Sendable {
 extension LatestState {
     /// Replaces the sessions, the accounts and the access by those of the index.
     mutating func update(from index: BlogIndex.State) {
-        sessions = index.accounts.sessions.mapValues(\.shortened)
+        sessions = index.accounts.mapSessions(\.shortened)
         access = index.members.access
-        accounts = index.accounts.byKey.merging(index.accounts.deleted, uniquingKeysWith: { active, _ in active })
-            .mapValues { Standing(role: $0.role, standing: $0.standing) }
+        accounts = index.accounts.byKeyWithDeleted.mapValues { Standing(role: $0.role, standing: $0.standing) }
     }
 }
 

@@ -12,7 +12,7 @@ extension RestoreService {
             try await database.forEach(template, in: BlogSpaces.own) { stored in
                 // A mute for a limited time must not come back for good.
                 if case .mute(let name, let other)? = Fact(stored.tuple.fields),
-                    index.read({ $0.personal[name]?.followOptions[other]?.followOptions.mutedUntil != nil })
+                    index.read({ $0.personal.followOptions(of: name, about: other)?.mutedUntil != nil })
                 {
                     return
                 }

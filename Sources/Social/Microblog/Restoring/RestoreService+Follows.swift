@@ -20,7 +20,7 @@ extension RestoreService {
             }
         }
         // A restore does not lift a suspension again, so other instances must learn that it is back.
-        let suspended = index.read { $0.accounts.values.filter { $0.standing == .suspended } }
+        let suspended = index.read { $0.accounts.all.filter { $0.standing == .suspended } }
         for account in suspended where later.accounts[account.name.key]?.standing == .active {
             let entry = OutboxEntry(.profile, by: account.name.text, isByServer: true, object: account.id)
             try await database.commit(BlogTransaction([entry.step()], federating: .nothing))
@@ -91,7 +91,7 @@ extension RestoreService {
     private func askAgain(toFollow followed: AccountName, by follower: AccountName) async throws {
         let isNeeded = index.read { state in
             state.isLocal(follower) && state.federation.actors.contains(followed)
-                && state.followers[followed]?[follower] == nil
+                && !state.followers.contains(follower, of: followed)
         }
         guard isNeeded else { return }
         var transaction = BlogTransaction(federating: .nothing)

@@ -48,7 +48,7 @@ extension RestoreService {
         try await CarriedQuotePolicies(database: database).add(to: &rights, isLarge: isLarge, late: &late)
         saved.quotePolicies.withLock { $0 = late }
         rights.federation = index.read { $0.federation.setting }
-        rights.names = index.read { Set($0.accounts.values.map(\.name).filter { $0.text != $0.key }) }
+        rights.names = index.read { Set($0.accounts.all.map(\.name).filter { $0.text != $0.key }) }
         return rights
     }
 

@@ -157,7 +157,7 @@ package struct RestoreService: BlogService {
         let losses: [UndoneAction.Kind] = [.deletedPosts, .editedPosts, .lostPosts, .lostAccount]
         guard isUnknown || undone.contains(where: { losses.contains($0.kind) }) else { return }
         let time = Decision.text(ofTime: try await timeOfBackup(restoredAt: restored))
-        let names = index.read { $0.accounts.values.map(\.name) }
+        let names = index.read { $0.accounts.all.map(\.name) }
         await withTaskGroup(of: Void.self) { group in
             for (number, name) in names.enumerated() {
                 if number >= 32 { await group.next() }
@@ -188,7 +188,7 @@ package struct RestoreService: BlogService {
 
     /// The keys of the accounts that already existed at this time.
     private func accountKeys(existingAt time: WallTime) -> Set<String> {
-        index.read { state in Set(state.accounts.values.filter { clock.time(of: $0.id) <= time }.map(\.name.key)) }
+        index.read { state in Set(state.accounts.all.filter { clock.time(of: $0.id) <= time }.map(\.name.key)) }
     }
 
     /// The keys of accounts whose password was set after this time: just before the backup, by an earlier attempt, or by

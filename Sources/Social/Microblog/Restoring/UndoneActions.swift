@@ -18,7 +18,7 @@ struct UndoneActions {
         // People who are deleted or suspended are signed out, too. Posts go only with a deleted account.
         var gone: Set<AccountName> = []
         var deleted: Set<AccountName> = []
-        for (key, account) in state.accounts.byKey.sorted(by: { $0.key < $1.key }) {
+        for (key, account) in state.accounts.all.map({ (key: $0.name.key, account: $0) }).sorted(by: { $0.key < $1.key }) {
             guard clock.time(of: account.id) <= later.time else { continue }
             guard let new = later.accounts[key], new.standing != .deleted else {
                 gone.insert(account.name)
@@ -38,7 +38,7 @@ struct UndoneActions {
             }
         }
         // Some browsers may have been away for so long that their sessions expired. To end those again does no harm.
-        for session in state.accounts.sessions.values.sorted(by: { $0.id < $1.id })
+        for session in state.accounts.allSessions.sorted(by: { $0.id < $1.id })
         where later.sessions[session.digest] == nil {
             guard clock.time(of: session.id) <= later.time, !gone.contains(session.name) else { continue }
             var action = UndoneAction(.signOut, session.name, detail: session.application)

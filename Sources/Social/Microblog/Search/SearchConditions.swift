@@ -39,7 +39,7 @@ struct SearchConditions {
     /// - Parameter query: a query from `resolved`.
     func meets(_ query: PostQuery, for reader: Reader?) -> (TupleID) -> Bool {
         let (authors, access) = (Set(query.authors), state.access(for: reader))
-        let person = reader.name.flatMap { state.numbers[$0] }
+        let person = reader.name.flatMap { state.people.number(of: $0) }
         let rest = query.parts.filter { part in
             if case .from = part.condition { return part.isExcluded }
             return !part.condition.isExact && part.condition != .anywhere
@@ -69,7 +69,7 @@ struct SearchConditions {
             guard let reader, let person else { return false }
             return state.author(ofPost: id) == reader || state.reactions.isMarked(id, .favourite, by: reader)
                 || state.reactions.isMarked(id, .boost, by: reader)
-                || state.hasBookmarked(id, person: person) || isMeant(id, for: reader)
+                || state.reactions.hasBookmarked(id, person: person) || isMeant(id, for: reader)
         }
     }
 

@@ -120,7 +120,7 @@ package struct SecondFactorService: BlogService {
     /// The active moderators and admins, by name.
     package var staff: [(account: Account, hasFactor: Bool)] {
         index.read { state in
-            state.accounts.values.filter { $0.role > .user && $0.standing == .active }.sorted { $0.name < $1.name }
+            state.accounts.all.filter { $0.role > .user && $0.standing == .active }.sorted { $0.name < $1.name }
                 .map { ($0, state.settings.factors.protected.contains($0.name.key)) }
         }
     }

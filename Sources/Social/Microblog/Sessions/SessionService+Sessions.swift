@@ -142,7 +142,7 @@ extension SessionService {
 
     /// Ends the session whose secret has this digest, or removes the token if there is no such session.
     func endSession(_ digest: TokenDigest) async throws {
-        if let record = index.read({ $0.accounts.sessions[digest] }) { return try await end(record) }
+        if let record = index.read({ $0.accounts.session(for: digest) }) { return try await end(record) }
         _ = try await admin.removeToken(digest)
     }
 

@@ -28,13 +28,13 @@ extension SiteService {
                     activity.posts += 1
                     return true
                 }
-                for person in state.people where person.posts.newest ?? .zero > first && state.isLocalUser(person) {
+                for person in state.people.all where person.posts.newest ?? .zero > first && state.isLocalUser(person) {
                     person.posts.forEach(above: first, below: next, newestFirst: false) { _ in
                         activity.people += 1
                         return false
                     }
                 }
-                activity.newAccounts = state.accounts.values.count {
+                activity.newAccounts = state.accounts.all.count {
                     (start..<start + week).contains(clock.time(of: $0.id))
                 }
                 return activity
@@ -53,8 +53,8 @@ extension SiteService {
         return index.read { state in
             (
                 state.accounts.count,
-                state.people.reduce(0) { state.isLocalUser($1) ? $0 + $1.posts.count - $1.closedPosts : $0 },
-                state.people.count { ($0.posts.newest ?? .zero) > monthAgo && state.isLocalUser($0) }
+                state.people.all.reduce(0) { state.isLocalUser($1) ? $0 + $1.posts.count - $1.closedPosts : $0 },
+                state.people.all.count { ($0.posts.newest ?? .zero) > monthAgo && state.isLocalUser($0) }
             )
         }
     }

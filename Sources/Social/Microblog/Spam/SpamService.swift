@@ -81,7 +81,7 @@ package struct SpamService: BlogService {
             var members: Set<AccountName> = []
             for name in names where name.isRemote {
                 members.formUnion(state.federation.follows.users(followedBy: name))
-                members.formUnion((state.followers[name] ?? [:]).keys)
+                members.formUnion(state.followers.names(of: name))
             }
             return members.count
         }

@@ -17,8 +17,8 @@ struct Discovery {
         let personal = state.personal[name]
         let isSeen = state.listings.isSeen(by: .member(name))
         return { other in
-            other != name && person?.following[other] == nil && person?.muted[other] == nil && isSeen(other)
-                && !state.follows.hasAsked(name, toFollow: other) && state.accounts[other.key]?.standing == .active
+            other != name && person?.follows(other) != true && person?.mutes(other) != true && isSeen(other)
+                && !state.requests.hasAsked(name, toFollow: other) && state.accounts.isActive(other)
                 && state.preferences(of: other).isDiscoverable && !state.isLimited(other)
                 && !(personal?.followOptions[other]?.followOptions.isNotSuggested ?? false)
         }
@@ -27,9 +27,9 @@ struct Discovery {
     /// The people whom the user's friends follow. Those with the most friends among their followers come first.
     func followed(byFriendsOf name: AccountName) -> [AccountName] {
         var counts: [AccountName: Int] = [:]
-        for friend in state.newestFirst(state.person(name)?.following).prefix(Self.friends)
+        for friend in state.newestFirst(state.people.followed(by: name)).prefix(Self.friends)
         where state.listings.seesFollows(of: friend, .member(name)) {
-            for other in (state.person(friend)?.following ?? [:]).keys.prefix(Self.followedByFriend) {
+            for other in state.people.followed(by: friend).keys.prefix(Self.followedByFriend) {
                 counts[other, default: 0] += 1
             }
         }

@@ -13,7 +13,7 @@ extension TimelineService {
             }
             return Activity(
                 topics: topics.counts.map { .init(name: state.topicLists.topic($0.number).name, posts: $0.posts) },
-                users: people.counts.map { .init(name: state.people[$0.number].name.text, posts: $0.posts) })
+                users: people.counts.map { .init(name: state.people.name(of: $0.number).text, posts: $0.posts) })
         }
     }
 

@@ -62,7 +62,7 @@ extension TimelineService {
 
     /// The newest direct post that the user wrote or received, even if a conversation is not on the user's list.
     package func newestDirect(of user: SignedInUser) -> TupleID? {
-        index.read { $0.person(user.name)?.directs.newest }
+        index.read { $0.people.directs(of: user.name).newest }
     }
 
     /// The number of direct posts after this one that the user sees.

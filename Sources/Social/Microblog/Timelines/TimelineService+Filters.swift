@@ -6,11 +6,11 @@ import TupleSpace
 extension TimelineService {
     /// The user's filters, oldest first, including expired ones.
     package func filters(of name: AccountName) -> [PostFilter] {
-        index.read { $0.personal[name]?.filters ?? [:] }.values.sorted { $0.id < $1.id }
+        index.read { $0.personal.filters(of: name) }.values.sorted { $0.id < $1.id }
     }
 
     package func filter(_ id: TupleID, of name: AccountName) throws -> PostFilter {
-        guard let filter = index.read({ $0.personal[name]?.filters[id] }) else { throw BlogError.noRecord }
+        guard let filter = index.read({ $0.personal.filters(of: name)[id] }) else { throw BlogError.noRecord }
         return filter
     }
 
@@ -36,7 +36,7 @@ extension TimelineService {
 
     /// Adds the matches of the reader's filters to the posts. The reader's own posts are not filtered.
     package func filtered(_ statuses: [Status], for reader: AccountName?) -> [Status] {
-        guard let reader, let known = index.read({ $0.personal[reader]?.filters }), !known.isEmpty else {
+        guard let reader, case let known = index.read({ $0.personal.filters(of: reader) }), !known.isEmpty else {
             return statuses
         }
         let now = clock.now
@@ -90,7 +90,7 @@ extension PostFilter: ChangeableRecord {
 
     func check(by name: AccountName, in index: BlogIndex) throws(BlogError) {
         try check()
-        let others = index.read { $0.personal[name]?.filters ?? [:] }.values.filter { $0.id != id }
+        let others = index.read { $0.personal.filters(of: name) }.values.filter { $0.id != id }
         guard others.reduce(words.count, { $0 + $1.words.count }) <= BlogLimits.filterWords else {
             throw BlogError(
                 .tooMany, "All your filters together can have \(BlogLimits.filterWords) words and phrases.")

@@ -64,7 +64,7 @@ extension TimelineService {
             guard let boost = state.facts.boost(ids[place]), state.access(for: reader).allows(ids[place]) else {
                 return nil
             }
-            let booster = state.people[boost.by].name
+            let booster = state.people.name(of: boost.by)
             return Status(
                 id: ids[place], account: state.author(booster), content: .boost(status),
                 isBoostForFollowers: state.audiences.isClosedBoost(of: boost.post, by: booster))
@@ -142,7 +142,7 @@ extension TimelineService {
         return accounts(
             page, where: { $0.listings.isSeen(by: reader) },
             in: { state -> [(key: AccountName, value: TupleID)]? in
-                state.marks.all(kind, on: id).map { (key: state.people[$0.person].name, value: $0.id) }
+                state.marks.all(kind, on: id).map { (key: state.people.name(of: $0.person), value: $0.id) }
                     .filter {
                         !state.isSuspended($0.key)
                             && (kind != .boost || !state.audiences.isClosedBoost(of: id, by: $0.key))
@@ -155,7 +155,7 @@ extension TimelineService {
         followedBy name: AccountName, _ page: StatusPage, for reader: Reader?
     ) -> AccountList {
         accounts(page, where: { $0.listings.isSeen(by: reader) }) { state in
-            state.listings.seesFollows(of: name, reader) ? state.person(name)?.following : nil
+            state.listings.seesFollows(of: name, reader) ? state.people.followed(by: name) : nil
         }
     }
 
@@ -252,7 +252,7 @@ extension TimelineService {
             let topic = state.topicLists.topic(named: name, for: reader).flatMap { state.topicLists.isKnown(to: reader)($0) ? $0 : nil }
             return (
                 topic.map { state.topicLists.summary(of: $0, for: reader, now: now) } ?? TopicSummary(name: name),
-                reader.name.flatMap { state.person($0)?.topics[TopicTable.key(name)] } != nil
+                reader.name.flatMap { state.people.topics(followedBy: $0)[TopicTable.key(name)] } != nil
             )
         }
     }
@@ -263,7 +263,7 @@ extension TimelineService {
     }
 
     package func topics(followedBy name: AccountName, now: WallTime) -> [TopicSummary] {
-        let keys = index.read { state in (state.person(name)?.topics ?? [:]).sorted { $0.value > $1.value }.map(\.key) }
+        let keys = index.read { state in state.people.topics(followedBy: name).sorted { $0.value > $1.value }.map(\.key) }
         return keys.map { topic($0, for: .member(name), now: now).summary }
     }
 
@@ -300,7 +300,7 @@ extension TimelineService {
             let hasMoved = ids.indices.contains {
                 posts[$0] == nil && state.limited.tuple(of: ids[$0]) != limited[$0]
             }
-            let isSignedOut = session.map { state.accounts.sessions[$0] == nil } ?? false
+            let isSignedOut = session.map { state.accounts.session(for: $0) == nil } ?? false
             return (posts.map { post in post.flatMap { access.allows(fetched: $0) ? $0 : nil } }, hasMoved, isSignedOut)
         }
         if isSignedOut { throw BlogError.signedOut }

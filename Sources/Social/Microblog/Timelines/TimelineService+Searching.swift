@@ -95,7 +95,7 @@ extension TimelineService {
             )
         }
         // This looks at all names, so do it without holding the index's lock.
-        var found = index.read(\.accounts.byKey).values.filter(isLikeIt)
+        var found = index.read(\.accounts.all).filter(isLikeIt)
         found += friends.filter { $0.name != named?.name && isLikeIt($0) } + [named].compactMap { $0 }
         let shown = index.read { state in
             let isSeen = state.listings.isSeen(by: reader, withBlocked: withBlocked)

@@ -32,7 +32,7 @@ extension TimelineService {
         if active.count < limit + offset {
             // This looks at all accounts, so do it without holding the index's lock.
             let known = Set(active)
-            others = index.read(\.accounts.byKey).values.filter { !known.contains($0.name) }.sorted { $0.id > $1.id }
+            others = index.read(\.accounts.all).filter { !known.contains($0.name) }.sorted { $0.id > $1.id }
         }
         return index.read { state in
             let more = others.lazy.map(\.name).filter(Discovery(state: state).isInDirectory(for: reader))
@@ -45,7 +45,7 @@ extension TimelineService {
     package func familiarFollowers(of other: AccountName, for name: AccountName) -> [Account] {
         index.read { state in
             guard state.listings.seesFollows(of: other, .member(name)), let followers = state.followers[other] else { return [] }
-            let (following, isSeen) = (state.person(name)?.following ?? [:], state.listings.isSeen(by: .member(name)))
+            let (following, isSeen) = (state.people.followed(by: name), state.listings.isSeen(by: .member(name)))
             let found = following.filter { follower, _ in
                 followers[follower] != nil && isSeen(follower) && state.listings.seesFollows(of: follower, .member(name))
             }

@@ -124,7 +124,7 @@ struct RestoredAccessTests {
                 if state.topicRights["board"].map({ !$0.isRestricted || $0.posters.contains(name) }) ?? true {
                     can.insert("\(name) posts in board")
                 }
-                for other in active where state.followers[other]?[name] != nil {
+                for other in active where state.followers.contains(name, of: other) {
                     can.insert("\(name) follows \(other)")
                 }
             }

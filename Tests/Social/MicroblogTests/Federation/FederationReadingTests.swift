@@ -248,7 +248,7 @@ extension FederatedMicroblog {
         try await federation.run(
             Transaction([.init(.always, [.write(record.fields, to: FederationSpaces.people)])]))
         try await eventually("the follow counts") {
-            blog.index.read { $0.person(user.name)?.following[name] != nil }
+            blog.index.read { $0.people.follows(user.name, name) }
         }
     }
 

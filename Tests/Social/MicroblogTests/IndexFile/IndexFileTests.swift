@@ -11,13 +11,13 @@ import TupleSpace
 @Suite("The index file")
 struct IndexFileTests {
     /// The parts in memory that have a limit, or that follow the number of people. They also depend on the history of the index.
-    private static let bounded = [".people[].notifications", ".facts.names", ".numbers", ".polls.ended"]
+    private static let bounded = [".people.rows[].notifications", ".people.names", ".facts.names", ".people.numbers", ".polls.ended"]
 
     private func sizes(_ blog: Microblog) async throws -> [String: Int] {
         try await blog.database.catchUp(.local)
         return blog.index.read(\.sizesInMemory).filter { path, _ in
             // A kind of record keeps its empty dictionary. The records in these are counted.
-            ![".people", ".people[].records"].contains(path) && !Self.bounded.contains(where: path.hasPrefix)
+            ![".people.rows", ".people.rows[].records"].contains(path) && !Self.bounded.contains(where: path.hasPrefix)
         }
     }
 

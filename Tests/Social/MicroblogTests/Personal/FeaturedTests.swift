@@ -45,7 +45,7 @@ struct FeaturedTests {
                 )
             }
             try await eventually("the index has heard") {
-                blog.index.read { $0.personal["mallory"]?.pins.count } == BlogLimits.pins
+                blog.index.read { $0.personal.pins(of: "mallory").count } == BlogLimits.pins
             }
             #expect(try await blog.accounts.pinned(by: "mallory", for: nil).isEmpty)
             // Nor do they keep her from pinning her own.

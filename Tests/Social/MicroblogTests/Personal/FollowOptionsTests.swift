@@ -31,7 +31,7 @@ struct FollowOptionsTests {
             try await blog.relationships.setFollowOptions(followOptions, about: "carol", as: bob)
             #expect(try await home() == [posts[1], posts[2]])
             #expect(blog.relationships.relationship(of: "bob", to: "carol").followOptions == followOptions)
-            #expect(blog.index.read { $0.followers.watchers["carol"]?["bob"] != nil })
+            #expect(blog.index.read { $0.followers.watchers(of: "carol")["bob"] != nil })
             #expect(!blog.timelines.isAtHome(posts[0], by: "carol", for: "bob"))
             followOptions.languages = ["no code!"]
             await expectProblem(.invalid) { [followOptions] in

@@ -7,17 +7,17 @@ extension BlogIndex.State {
     /// The tables that records and settings fill, as text that depends neither on the order of dictionaries nor on empty entries.
     func dump(for name: AccountName) -> [String: String] {
         var person = person(name) ?? BlogIndex.Person(name: name)
-        // A rebuilt index has seen no withdrawal.
-        person.attention.lastWithdrawn = 0
+        // A rebuilt index has seen no withdrawal, so all dumps get the same last one.
+        person.attention.noteWithdrawal(of: .max)
         let ids = posts.oldest(.max, above: 0)
         let reactions = Self.field("reactions", of: announcements, as: [TupleID: AnnouncementTable.Reactions].self)
         let tables: [String: Any] = [
             "records": person.records, "attention": person.attention, "following": person.following,
             "muted": person.muted, "blocked": person.blocked, "hosts": person.blockedHosts, "topics": person.topics,
-            "bookmarked": ids.filter { hasBookmarked($0, name) }, "dismissed": person.dismissed,
+            "bookmarked": ids.filter { self.reactions.hasBookmarked($0, name) }, "dismissed": person.dismissed,
             "closed posts": person.closedPosts,
             "personal": personal[name] as Any, "auto-deletion": autoDeletions[name] as Any,
-            "waiting": requests.waiting, "accepting": requests.accepting, "successors": requests.successors,
+            "waiting": Self.field("waiting", of: requests, as: Any.self), "accepting": Self.field("accepting", of: requests, as: Any.self), "successors": Self.field("successors", of: requests, as: Any.self),
             "votes": Self.field("votes", of: polls), "scheduled": Set(scheduledPosts.due(at: .distantFuture - 1).map { "\($0)" }),
             "announcements": Self.field("all", of: announcements),
             "read": Self.field("readers", of: announcements), "reactions": reactions.mapValues { $0.mapValues(\.members) },

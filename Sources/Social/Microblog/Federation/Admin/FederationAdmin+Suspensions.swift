@@ -54,7 +54,7 @@ extension FederationAdmin {
                 }
                 return max(WallTime(milliseconds: since), restored) + .milliseconds(FederationLimits.suspensionMilliseconds) <= permit.time
                     && state.federation.rules.blocks(person)
-                    && (state.hasPosts(by: name) || state.hasReacted(name) || state.federation.follows.isLinked(name))
+                    && (state.people.hasPosts(by: name) || state.people.hasReacted(name) || state.federation.follows.isLinked(name))
             }
             guard isDue else { continue }
             try await log.leftOut.skipIfRefused("actor", of: name, from: .job) {
@@ -78,10 +78,10 @@ extension FederationAdmin {
             func loss(of user: AccountName) -> Loss {
                 Loss(user: user, target: block.rule.host, rule: block.id)
             }
-            for user in state.federation.follows.users(followedBy: name) where state.followers[user]?[name] != nil {
+            for user in state.federation.follows.users(followedBy: name) where state.followers.contains(name, of: user) {
                 losses[loss(of: user), default: (0, 0)].followers += 1
             }
-            for user in (state.followers[name] ?? [:]).keys { losses[loss(of: user), default: (0, 0)].followed += 1 }
+            for user in state.followers.names(of: name) { losses[loss(of: user), default: (0, 0)].followed += 1 }
         }
     }
 

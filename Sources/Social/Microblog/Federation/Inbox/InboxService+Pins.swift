@@ -7,7 +7,7 @@ extension InboxService {
     /// There are no steps if the post is unknown or somebody else's.
     func steps(toPin uri: String, _ isSet: Bool, by name: AccountName) -> [Transaction.Step] {
         guard let post = federation.post(uri: uri), post.author == name.text,
-            !isSet || index.read({ $0.personal[name]?.pins.count ?? 0 }) < FederationLimits.pins
+            !isSet || index.read({ $0.personal.pins(of: name).count }) < FederationLimits.pins
         else { return [] }
         let mark = Self.recentChange(ofPin: post.id)
         return Self.steps(toPin: post.id, isSet, by: name) + [
@@ -24,7 +24,7 @@ extension InboxService {
         var new = try await store(notes).compactMap { $0 }
         // Posts for followers cannot be fetched.
         let old = index.read { state in
-            (state.personal[name]?.pins ?? [:]).keys.filter { state.audiences.isForAll($0) || !state.isPresent($0) }
+            state.personal.pins(of: name).keys.filter { state.audiences.isForAll($0) || !state.isPresent($0) }
         }
         // The list may come from a cache, and be older than an `Add` or `Remove`.
         for post in Set(old).symmetricDifference(new) {

@@ -207,11 +207,11 @@ package struct InboxService: BlogService {
     ) async throws -> Bool {
         guard isNew else {
             try await database.catchUp(.local)
-            return index.read { $0.follows.hasAsked(follower, toFollow: followed) }
+            return index.read { $0.requests.hasAsked(follower, toFollow: followed) }
         }
         let record = PersonalRecord.heldFollower(by: followed, user: .name(follower))
         transaction.add(.takeIfAny(space: record.kind.space, .init(record.template)))
-        guard index.read({ $0.isLimited(follower) && $0.followers[follower]?[followed] == nil }) else {
+        guard index.read({ $0.isLimited(follower) && !$0.followers.contains(followed, of: follower) }) else {
             return false
         }
         transaction.add(record.written)

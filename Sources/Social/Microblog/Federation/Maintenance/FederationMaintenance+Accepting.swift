@@ -9,7 +9,7 @@ extension FederationMaintenance {
     /// Sends an `Accept` to waiting remote followers, because the local user now accepts everybody.
     func acceptWaitingFollowers() async throws {
         // Each member gets one turn, in random order, so that nobody waits behind another one's records.
-        let byOwner = Dictionary(grouping: index.read(\.requests.accepting), by: \.value.by).values
+        let byOwner = index.read(\.requests.acceptingByOwner)
         for (id, record) in byOwner.shuffled().prefix(10).compactMap({ $0.min { $0.key < $1.key } }) {
             try await log.leftOut.skipIfRefused(record.kind.rawValue, of: record.by, id: id, from: .job) {
                 try await acceptFollowers(by: record, id)
@@ -35,7 +35,7 @@ extension FederationMaintenance {
         for follow in follows {
             guard let follower = OwnedLayout.owner(of: follow), follower.isRemote,
                 // A limited actor still waits.
-                !index.read({ $0.follows.hasAsked(follower, toFollow: record.by) })
+                !index.read({ $0.requests.hasAsked(follower, toFollow: record.by) })
             else { continue }
             let link = RemoteFollow.template(of: record.by.text, by: follower.text)
             let stored = try await server.read(

@@ -10,7 +10,7 @@ extension FederationMaintenance {
     /// all servers may do this at once.
     func moveFollows() async throws {
         let moves = index.read { state in
-            state.requests.successors.keys.compactMap { old -> (old: AccountName, new: AccountName)? in
+            state.requests.peopleWithSuccessors.compactMap { old -> (old: AccountName, new: AccountName)? in
                 guard state.follows.isWanted(old), !state.federation.isSuspended(old), let new = state.moves.successor(of: old) else {
                     return nil
                 }
@@ -25,7 +25,7 @@ extension FederationMaintenance {
                     return transaction
                 }
                 // Thousands of remote actors may still follow a user who has moved away. The first test is quick.
-                let followers = [state.followers[old], state.requests.waiting[old]].compactMap { $0?.keys }.joined()
+                let followers = state.follows.followersAndRequesters(of: old)
                     .filter { !$0.isRemote && state.isLocal($0) }
                 let batches = Array(followers.prefix(Self.movedAtOnce)).batches(ofSteps: Limits.steps) {
                     transaction(for: [$0]).steps

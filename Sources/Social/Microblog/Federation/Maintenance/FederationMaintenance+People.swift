@@ -12,7 +12,7 @@ extension FederationMaintenance {
             index.read { state in
                 for known in batch where !named.contains(known.account.name) && !Self.isNeeded(known.account, in: state) {
                     let seen = max(clock.time(of: known.tuple), WallTime(milliseconds: known.account.remote?.fetched ?? 0))
-                    loose.append((known, state.hasReacted(known.account.name), seen))
+                    loose.append((known, state.people.hasReacted(known.account.name), seen))
                 }
             }
             await Task.yield()
@@ -45,7 +45,7 @@ extension FederationMaintenance {
     private func namesInLocalData() async -> Set<AccountName> {
         var names = Set(index.read(\.limited.addressees))
         names.formUnion(index.read { $0.moderation.openReports.map(\.about) })
-        for user in index.read({ $0.accounts.values.map(\.name) }) {
+        for user in index.read({ $0.accounts.all.map(\.name) }) {
             let own = index.read { $0.person(user).map { (muted: $0.muted, blocked: $0.blocked, records: $0.records) } }
             guard let person = own else { continue }
             names.formUnion([person.muted.keys, person.blocked.keys].joined())
@@ -59,12 +59,8 @@ extension FederationMaintenance {
         return names
     }
 
-    private static func blocksAnybody(_ name: AccountName, in state: BlogIndex.State) -> Bool {
-        state.numbers[name].map { !state.people[$0].blocked.isEmpty } ?? false
-    }
-
     private static func isNeeded(_ account: Account, in state: BlogIndex.State) -> Bool {
-        state.hasPosts(by: account.name) || state.federation.follows.isLinked(account.name) || blocksAnybody(account.name, in: state)
+        state.people.hasPosts(by: account.name) || state.federation.follows.isLinked(account.name) || state.people.blocksAnybody(account.name)
             || state.federation.relays.contains { $0.actor == account.remoteID }
             || state.federation.rules[account.handle.text.lowercased()] != nil
     }

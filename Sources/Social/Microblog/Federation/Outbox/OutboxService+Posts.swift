@@ -58,7 +58,7 @@ extension OutboxService {
     /// The pinned followers-only posts of a local user that an instance may fetch, because the user has a follower there.
     package func closedPins(of name: AccountName, for host: String) -> [TupleID] {
         let pins = index.read { state in
-            state.newestFirst(state.personal[name]?.pins).filter {
+            state.newestFirst(state.personal.pins(of: name)).filter {
                 state.federatedPosts.reachesRemoteFollowers($0) && state.federatedPosts.isSent($0) && state.author(ofPost: $0) == name
             }
         }

@@ -22,36 +22,27 @@ struct GatheredFollows {
 
     /// Call this after all other tuples, because these say who approves followers.
     mutating func move(to state: BlogIndex.State) {
-        let special = state.requests.peopleWithRules.union(state.followers.hidden)
-        let isPlain = state.people.map { !special.contains($0.name) }
-        let isOpen = zip(isPlain, state.people).map { $0 && !$1.name.isRemote }
+        let special = state.requests.peopleWithRules
+        let isPlain = state.people.all.map { !special.contains($0.name) && !state.followers.isHidden($0.name) }
+        let isOpen = zip(isPlain, state.people.all).map { $0 && !$1.name.isRemote }
         var followers = [[Follow]](repeating: [], count: state.people.count)
         var rest: [(person: PersonID, follow: Follow)] = []
         for (person, own) in zip(state.people.ids, follows) where !own.isEmpty {
-            let name = state.people[person].name
-            let count = state.people[person].following.count + (state.requests.asked[name]?.count ?? 0) + own.count
+            let name = state.people.name(of: person)
+            let count = state.people[person].following.count + state.requests.asked(by: name).count + own.count
             let isSimple = isPlain[person.index] && count <= BlogLimits.follows
-            var following = state.people[person].following
-            if isSimple { following.reserveCapacity(count) }
+            if isSimple { state.people.reserveFollows(count, by: person) }
             for follow in own {
-                guard isSimple, isOpen[follow.other.index] else {
-                    rest.append((person, follow))
-                    continue
-                }
-                let other = state.facts.names[follow.other]
-                if let former = following.updateValue(follow.id, forKey: other) {
-                    following[other] = former
-                    rest.append((person, follow))
-                } else {
-                    state.people[person].followed.append(follow.other)
+                if isSimple, isOpen[follow.other.index], state.people.load(follow: follow.id, of: follow.other, by: person) {
                     followers[follow.other.index].append(Follow(id: follow.id, other: person))
+                } else {
+                    rest.append((person, follow))
                 }
             }
-            state.people[person].following = following
         }
         for (person, all) in zip(state.people.ids, followers) where !all.isEmpty { Self.add(all, of: person, to: state) }
         for (person, follow) in rest {
-            state.followIndexer.follow(state.facts.names[follow.other], follow.id, by: state.people[person].name, isPresent: true)
+            state.followIndexer.follow(state.facts.names[follow.other], follow.id, by: state.people.name(of: person), isPresent: true)
         }
         follows = []
     }
@@ -61,8 +52,9 @@ struct GatheredFollows {
         state.followers.add(followers.map { (state.facts.names[$0.other], $0.id) }, of: name)
         let account = state.accounts[name.key]?.id ?? .max
         let news = followers.filter { $0.other != person && $0.id > account }.sorted { $0.id < $1.id }
-        state.people[person].notifications.merge(
-            news.suffix(BlogLimits.followNotifications).map { .init(id: NotificationID($0.id), kind: .follow, from: $0.other) })
+        state.people.changeNotifications(of: person) { list in
+            list.merge(news.suffix(BlogLimits.followNotifications).map { .init(id: NotificationID($0.id), kind: .follow, from: $0.other) })
+        }
         state.notifier.shortenNotifications(of: person)
     }
 }

@@ -36,9 +36,9 @@ struct GatheredMarks {
         sort(among: state.people.count) { $0.by }
         for mark in sorted {
             if mark.isBoost {
-                state.people[mark.by].boosts.set(mark.id, isPresent: true)
+                state.people.list(boost: mark.id, by: mark.by, isPresent: true)
             } else {
-                state.people[mark.by].favourites.set(mark.id, isPresent: true)
+                state.people.list(favourite: mark.id, by: mark.by, isPresent: true)
             }
         }
         sort(among: state.people.count) { $0.notified }
@@ -52,7 +52,7 @@ struct GatheredMarks {
                     id: NotificationID(mark.id), kind: mark.isBoost ? .boost : .favourite, from: mark.by, post: mark.post, pollEnd: nil)
             )
         }
-        for (id, reader) in replaced { state.notifier.retract(state.people[reader].name, id) }
+        for (id, reader) in replaced { state.notifier.retract(state.people.name(of: reader), id) }
         replaced = [:]
         marks.removeAll(keepingCapacity: true)
     }

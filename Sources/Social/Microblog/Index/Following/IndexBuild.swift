@@ -133,7 +133,7 @@ final class IndexBuild: @unchecked Sendable {
         guard let store = state.store else { return }
         // A file with a head must stay at its position, so it gets all changes in one save.
         for person in state.people.ids {
-            state.saveNotifications(of: person)
+            state.people.saveNotifications(of: person)
             if !hasHead, store.backlog != .small { save(store, isWhole: false) }
         }
         guard !isCancelled.load(ordering: .relaxed) else { return }

@@ -65,14 +65,14 @@ struct IndexLoader {
     /// The number of a person, who gets one if they have none.
     private mutating func person(_ name: UnsafeRawBufferPointer) -> PersonID {
         if let known = people[name] { return PersonID(rawValue: known) }
-        let number = state.number(of: AccountName(String(decoding: name, as: UTF8.self)))
+        let number = state.people.register(AccountName(String(decoding: name, as: UTF8.self)))
         people.add(name, number.rawValue)
         return number
     }
 
     private mutating func knownPerson(_ name: UnsafeRawBufferPointer) -> PersonID? {
         if let known = people[name] { return PersonID(rawValue: known) }
-        guard let number = state.numbers[AccountName(String(decoding: name, as: UTF8.self))] else { return nil }
+        guard let number = state.people.number(of: AccountName(String(decoding: name, as: UTF8.self))) else { return nil }
         people.add(name, number.rawValue)
         return number
     }
@@ -87,7 +87,7 @@ struct IndexLoader {
     private mutating func account(of person: PersonID) -> TupleID {
         while accounts.count <= person.index { accounts.append(nil) }
         if let known = accounts[person.index] { return known }
-        let name = state.people[person].name
+        let name = state.people.name(of: person)
         let account = state.accounts[name.key].flatMap { $0.name == name ? $0.id : nil } ?? .max
         accounts[person.index] = account
         return account
@@ -179,7 +179,7 @@ struct IndexLoader {
         else { return false }
         let person = person(name)
         state.facts.add(bookmark: id, of: post, by: person)
-        state.people[person].bookmarks.set(id, isPresent: true)
+        state.people.list(bookmark: id, by: person, isPresent: true)
         state.bookmarks.set(post, by: person, isPresent: true)
         return true
     }
@@ -227,7 +227,7 @@ struct IndexLoader {
         var reader = ByteReader(encoded)
         // The caller passes other tuples to the general decoder.
         guard let entries = try? Value(from: &reader).entries else { return false }
-        let (new, author) = (PostDetails(entries), state.people[person(name)].name)
+        let (new, author) = (PostDetails(entries), state.people.name(of: person(name)))
         state.factIndexer.change(.details(by: author, post: post, new), id, isPresent: true)
         if detailNumbers.count < Self.remembered, details[encoded] == nil,
             let number = state.facts.number(ofDetailsIn: id)

@@ -86,7 +86,7 @@ final class IndexSaver: Sendable {
     private func save(isDurable: Bool) async -> Bool {
         let reached = reached.load(ordering: .acquiring)
         let begun = await index.writeSoon { state -> (IndexFile, IndexFile.Changes, UInt64)? in
-            for person in state.people.ids { state.saveNotifications(of: person) }
+            for person in state.people.ids { state.people.saveNotifications(of: person) }
             guard let store = state.store, isDurable || store.cache.unsaved > 0 || store.cache.hasChangedTotals else {
                 return nil
             }

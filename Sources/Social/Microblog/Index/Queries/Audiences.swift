@@ -46,12 +46,12 @@ struct Audiences {
         guard let place = state.posts[post] else { return .only([]) }
         if isForAll(post) { return .everybody }
         if isForAllMembers(post) { return .members }
-        let author = state.people[place.author].name
+        let author = state.people.name(of: place.author)
         if state.isSuspended(author) { return .only([author]) }
         var readers: Set<AccountName>?
         if let limited = state.limited[post], limited.visibility.isClosed {
             readers = limited.audience
-            if limited.visibility == .private { readers?.formUnion((state.followers[author] ?? [:]).keys) }
+            if limited.visibility == .private { readers?.formUnion(state.followers.names(of: author)) }
         }
         let topic = state.limited[post]?.topic ?? state.topics.key(of: place.topic)
         if let rights = state.topicRights[topic], rights.isPrivate {

@@ -9,8 +9,8 @@ struct Blocks {
     /// Whether one of two people blocks the other. This has no exception for moderators.
     func separate(_ name: AccountName, _ other: AccountName) -> Bool {
         func isBlocked(_ other: AccountName, by name: AccountName) -> Bool {
-            guard let number = state.numbers[name] else { return false }
-            return state.people[number].blocked[other] != nil || state.people[number].blockedHosts.contain(other, state.federation)
+            guard let number = state.people.number(of: name) else { return false }
+            return state.people.blocks(number, other) || state.people[number].blockedHosts.contain(other, state.federation)
         }
         return isBlocked(other, by: name) || isBlocked(name, by: other)
     }
@@ -18,26 +18,26 @@ struct Blocks {
     /// Whether one of two users blocks the other. Any program may write that its user follows somebody who blocks them.
     func isBlocked(_ name: AccountName, _ reader: Reader) -> Bool {
         // People have no number until they do something.
-        state.numbers[name].map { isBlocked($0, reader, state.numbers[reader.name]) }
-            ?? (state.person(reader.name)?.blocked[name] != nil)
+        state.people.number(of: name).map { isBlocked($0, reader, state.people.number(of: reader.name)) }
+            ?? state.people.blocks(reader.name, name)
     }
 
     /// Whether one of the two users blocks the other. Moderators and admins still see the posts of users who block them.
     func isBlocked(_ other: PersonID, _ reader: Reader, _ person: PersonID?) -> Bool {
         guard other != person else { return false }
-        if let person, state.people[person].blocked[state.people[other].name] != nil { return true }
+        if let person, state.people.blocks(person, state.people.name(of: other)) { return true }
         if let person, !state.people[person].blockedHosts.isEmpty,
-            state.people[person].blockedHosts.contain(state.people[other].name, state.federation)
+            state.people[person].blockedHosts.contain(state.people.name(of: other), state.federation)
         {
             return true
         }
-        return state.people[other].blocked[reader.name] != nil && !reader.isStaff
+        return state.people.blocks(other, reader.name) && !reader.isStaff
     }
 
     /// Whether one of two users blocks the other, whatever their roles.
     func areApart(_ one: AccountName, _ other: AccountName) -> Bool {
         [(one, other), (other, one)].contains { name, blocked in
-            state.numbers[name].map { state.people[$0].blocked[blocked] != nil } ?? false
+            state.people.blocks(name, blocked)
         }
     }
 }

@@ -22,7 +22,7 @@ struct CollectionRules {
 
     /// The people whom a collection shows, each with the id of the tuple that adds them. Some may have changed their minds since they were added.
     func people(in collection: TupleID, of owner: AccountName) -> [AccountName: TupleID] {
-        (state.personal[owner]?.collected[collection] ?? [:]).filter { canCollect($0.key, by: owner) }
+        state.personal.members(ofCollection: collection, of: owner).filter { canCollect($0.key, by: owner) }
     }
 
     /// Returns nil if the owner's account is not active, or the owner and the reader do not see each other.

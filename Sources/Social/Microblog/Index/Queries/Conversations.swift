@@ -96,7 +96,7 @@ struct Conversations {
             rest = rest - 1
             last = post
             guard let sender = state.posts[post]?.author, admits(sender), isListed(post) else { return true }
-            let author = state.people[sender].name
+            let author = state.people.name(of: sender)
             let others = (state.limited[post]?.audience ?? []).union([author]).subtracting([person.name]).sorted()
             let conversation = Self.number(ofThread: state.threads.root(of: post, &roots), among: others)
             if visit(Direct(post: post, author: author, others: others, conversation: conversation)) { return true }
@@ -185,7 +185,7 @@ extension BlogIndex {
 
     /// The conversation with a direct post; nil if the user sees no such post.
     func conversation(with post: TupleID, of name: AccountName) -> UInt64? {
-        guard read({ $0.person(name)?.directs.contains(post) ?? false }) else { return nil }
+        guard read({ $0.people.directs(of: name).contains(post) }) else { return nil }
         var conversation: UInt64?
         forEachDirect(of: name) { direct in
             if direct.post == post { conversation = direct.conversation }

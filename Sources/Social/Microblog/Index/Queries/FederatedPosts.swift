@@ -37,7 +37,7 @@ struct FederatedPosts {
     /// Whether other instances may have a local post, so that they must learn of its deletion. Its topic may have
     /// become private since.
     func mayBeFederated(_ post: TupleID) -> Bool {
-        guard state.federation.posts[post] == nil, let header = state.posts[post], state.isLocal(state.people[header.author].name) else {
+        guard state.federation.posts[post] == nil, let header = state.posts[post], state.isLocal(state.people.name(of: header.author)) else {
             return false
         }
         let limited = state.limited[post]
@@ -72,7 +72,7 @@ struct FederatedPosts {
     func remoteAddressees(ofPostBy author: AccountName) -> [AccountName] {
         guard let inboxes = state.federation.follows.inboxes(ofFollowersOf: author) else { return [] }
         let groups = inboxes.hosts.lazy.filter { !state.federation.isBlocked($0) }.flatMap { inboxes.groups(at: $0) }
-        let names = groups.compactMap { group in group.first { state.followers[author]?[$0] != nil } }
+        let names = groups.compactMap { group in group.first { state.followers.contains($0, of: author) } }
         return names.prefix(FederationLimits.rememberedInboxes).sorted()
     }
 
@@ -108,7 +108,7 @@ struct FederatedPosts {
         if isPublic(post) { return true }
         guard state.limited.visibility(of: post)?.isClosed ?? false, mayBeFederated(post) else { return false }
         return isAddressed(by: post, name)
-            || reachesRemoteFollowers(post) && state.followers[author]?[name] != nil
+            || reachesRemoteFollowers(post) && state.followers.contains(name, of: author)
     }
 
     /// Whether somebody at another instance may read a post or boost, so that its moderators may report it.

@@ -8,14 +8,11 @@ struct Follows {
 
     /// The tuple of a follow, whether it counts or waits.
     func follow(_ other: AccountName, by name: AccountName) -> TupleID? {
-        state.followers[other]?[name] ?? state.requests.waiting[other]?[name]
+        state.followers.follow(of: other, by: name) ?? state.requests.request(to: other, by: name)
     }
 
     /// Whether a local user follows a person, or wants to.
-    func isWanted(_ name: AccountName) -> Bool { state.followers[name] != nil || state.requests.waiting[name] != nil }
-
-    /// Whether somebody asked to follow another person, who has not accepted or rejected the follow yet.
-    func hasAsked(_ name: AccountName, toFollow other: AccountName) -> Bool { state.requests.waiting[other]?[name] != nil }
+    func isWanted(_ name: AccountName) -> Bool { state.followers[name] != nil || !state.requests.waiting(for: name).isEmpty }
 
     /// The follow about which another instance was told; nil if there is none, or if a program has written more of
     /// them.
@@ -26,6 +23,11 @@ struct Follows {
 
     /// The id of the tuple since which a follow counts; nil if it does not. Followers get no posts from before that.
     func beginning(ofFollowOf other: AccountName, by name: AccountName) -> TupleID? {
-        state.followers[other]?[name].map { state.requests.beginning(.init(name, other), $0) }
+        state.followers.follow(of: other, by: name).map { state.requests.beginning(.init(name, other), $0) }
+    }
+
+    /// The followers of a person, and then the people who wait for approval.
+    func followersAndRequesters(of name: AccountName) -> FlattenSequence<[Dictionary<AccountName, TupleID>.Keys]> {
+        [state.followers.names(of: name), state.requests.waiting(for: name).keys].joined()
     }
 }

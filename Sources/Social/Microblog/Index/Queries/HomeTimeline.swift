@@ -20,7 +20,7 @@ struct HomeTimeline {
         let followed = person.topics.keys.flatMap(state.hashtags.spellings(of:))
         var lists = [person.posts, person.boosts] + followed.compactMap { state.topics[$0]?.posts }
         lists += followed.compactMap(state.topicLists.remotePosts(under:)) + followed.compactMap(state.topicLists.membersPosts(under:))
-        let hidden = Set([person.muted, person.blocked].flatMap(\.keys).compactMap { state.numbers[$0] })
+        let hidden = Set([person.muted, person.blocked].flatMap(\.keys).compactMap { state.people.number(of: $0) })
         for followed in person.followed where !hidden.contains(followed) {
             // This reads single properties, because copying a whole `Person` is expensive, and there may be thousands.
             lists.append(state.people[followed].posts)
@@ -50,8 +50,8 @@ struct HomeTimeline {
             let (id, publisher) =
                 isPost ? (written[post].id, written[post].value.author) : (boosted[boost].id, boosted[boost].value.by)
             if isPost { post += 1 } else { boost += 1 }
-            let name = state.people[publisher].name
-            guard name == person.name || person.following[name] != nil, isShown(id) else { continue }
+            let name = state.people.name(of: publisher)
+            guard name == person.name || person.follows(name), isShown(id) else { continue }
             if found.ids.last != id { found.ids.append(id) }
             if found.ids.count == page.limit { return found }
         }
@@ -65,7 +65,7 @@ struct HomeTimeline {
         if state.limited.visibility(of: id) == .direct, state.author(ofPost: id) != person.name { return false }
         // A reply to somebody whom the person does not follow is half a conversation.
         if let parent = state.threads.addressee(of: id), let author = state.author(ofPost: id), author != person.name {
-            guard [person.name, author].contains(parent.author) || person.following[parent.author] != nil else {
+            guard [person.name, author].contains(parent.author) || person.follows(parent.author) else {
                 return false
             }
         } else if state.threads.lacksParent(id) {
@@ -81,7 +81,7 @@ struct HomeTimeline {
         let post = state.facts.original(of: id)
         let remote = state.federation.handles(mentionedIn: post).map { state.federation.account(handle: $0)?.name ?? $0 }
         return (state.mentions.notifiedUsers(of: post) + remote + Array(state.limited.audience(of: post))).contains {
-            reader.blocked[$0] != nil || reader.muted[$0] != nil
+            reader.blocks($0) || reader.mutes($0)
         }
     }
 
@@ -102,11 +102,11 @@ struct HomeTimeline {
     /// Whether a boost shows a post that came to somebody's home timeline not long before: by itself, or by an earlier boost. Pages name all who boosted
     /// a post, but apps would show it once for each of them.
     private func isRepeated(_ id: TupleID, for person: BlogIndex.Person, _ tests: HomeTests) -> Bool {
-        guard let boost = state.facts.boost(id), let reader = state.numbers[person.name] else { return false }
+        guard let boost = state.facts.boost(id), let reader = state.people.number(of: person.name) else { return false }
         let post = boost.post
         func cameBefore(_ other: TupleID, by publisher: PersonID) -> Bool {
             other < id && state.clock.time(of: id) < state.clock.time(of: other) + Self.rememberedPost
-                && (publisher == reader || person.following[state.people[publisher].name] != nil)
+                && (publisher == reader || person.follows(state.people.name(of: publisher)))
                 && isMeant(other, for: person, tests)
         }
         if let author = state.posts[post]?.author, cameBefore(post, by: author) { return true }
@@ -123,7 +123,7 @@ struct HomeTimeline {
     func contains(_ id: TupleID, by author: AccountName, of name: AccountName) -> Bool {
         if author == name { return true }
         guard let person = state.person(name) else { return false }
-        guard person.following[author] != nil || isInFollowedTopic(id, of: person)
+        guard person.follows(author) || isInFollowedTopic(id, of: person)
         else { return false }
         let tests = HomeTests(
             access: state.access(for: .member(name)), passesOptions: passesFollowOptions(of: name, atHome: true))
@@ -134,7 +134,7 @@ struct HomeTimeline {
     private func isMeantForHome(_ id: TupleID, of person: BlogIndex.Person) -> Bool {
         if !person.topics.isEmpty, state.facts.boost(id) == nil, state.listings.isLimited(id, for: person) { return false }
         guard person.topics.keys.contains(where: { state.topicRights[$0]?.isRestricted ?? false }),
-            let author = state.author(ofPost: id), author != person.name, person.following[author] == nil
+            let author = state.author(ofPost: id), author != person.name, !person.follows(author)
         else { return true }
         return isInFollowedTopic(id, of: person)
     }

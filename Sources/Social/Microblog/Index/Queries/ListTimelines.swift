@@ -7,14 +7,14 @@ struct ListTimelines {
     /// The posts and boosts by the members of a user's list; nil if the user has no such list.
     func posts(onList list: TupleID, of name: AccountName, _ page: StatusPage) -> PageIDs? {
         guard let isListed = isListed(on: list, of: name), let person = state.person(name) else { return nil }
-        let members = (state.personal[name]?.members[list] ?? [:]).keys.filter { isOnList($0, of: person) }
+        let members = state.personal.members(ofList: list, of: name).keys.filter { isOnList($0, of: person) }
         let lists = members.compactMap { state.person($0) }.flatMap { [$0.posts, $0.boosts] }
         return page.merge(lists, where: isListed)
     }
 
     /// Whether a new post or boost belongs on the user's list.
     func isOnList(_ id: TupleID, by publisher: AccountName, list: TupleID, of name: AccountName) -> Bool {
-        guard let person = state.person(name), state.personal[name]?.members[list]?[publisher] != nil,
+        guard let person = state.person(name), state.personal.members(ofList: list, of: name)[publisher] != nil,
             isOnList(publisher, of: person)
         else { return false }
         return isListed(on: list, of: name)?(id) ?? false
@@ -22,12 +22,12 @@ struct ListTimelines {
 
     /// Whether a member of a list still counts: the owner must follow the member, or be the member.
     private func isOnList(_ member: AccountName, of owner: BlogIndex.Person) -> Bool {
-        member == owner.name || owner.following[member] != nil
+        member == owner.name || owner.follows(member)
     }
 
     /// Somebody who has not accepted the owner's follow yet can be added, too, and counts from then on.
     func mayBeOnList(_ member: AccountName, of owner: BlogIndex.Person) -> Bool {
-        isOnList(member, of: owner) || state.follows.hasAsked(owner.name, toFollow: member)
+        isOnList(member, of: owner) || state.requests.hasAsked(owner.name, toFollow: member)
     }
 
     /// Returns a test whether a member's post or boost belongs on the list. The rules are those of the home timeline,

@@ -12,7 +12,7 @@ struct Listings {
         guard state.hasLimits, let author = state.author(ofPost: state.facts.original(of: id)),
             state.isLimited(author), author != reader?.name
         else { return false }
-        return reader.map { $0.following[author] == nil && $0.attention.accepted[author] == nil } ?? true
+        return reader.map { !$0.follows(author) && !$0.attention.accepts(author) } ?? true
     }
 
     /// The test of `ReadAccess` for lists that contain more than the reader asked for by name. They also leave out users
@@ -41,21 +41,21 @@ struct Listings {
     func isHidden(_ id: TupleID, from reader: BlogIndex.Person) -> Bool {
         if reader.muted.isEmpty, reader.blocked.isEmpty { return false }
         let boost = state.facts.boost(id)
-        let authors = [boost.map { state.people[$0.by].name }, state.author(ofPost: boost?.post ?? id)]
-        return authors.contains { $0.map { reader.muted[$0] != nil || reader.blocked[$0] != nil } ?? false }
+        let authors = [boost.map { state.people.name(of: $0.by) }, state.author(ofPost: boost?.post ?? id)]
+        return authors.contains { $0.map { reader.mutes($0) || reader.blocks($0) } ?? false }
     }
 
     /// Returns a test whether a reader sees a user in a list of people: the account exists, and neither blocks the other.
     /// - Parameter withBlocked: whether the reader sees also people whom they block themselves.
     func isSeen(by reader: Reader?, withBlocked: Bool = false) -> (AccountName) -> Bool {
-        let person = reader.name.flatMap { state.numbers[$0] }
+        let person = reader.name.flatMap { state.people.number(of: $0) }
         return { name in
             guard state.account(name) != nil, !state.federation.isSuspended(name) else { return false }
             guard let reader else { return true }
-            guard let other = state.numbers[name] else {
+            guard let other = state.people.number(of: name) else {
                 return withBlocked
                     || person.map {
-                        state.people[$0].blocked[name] == nil && !state.people[$0].blockedHosts.contain(name, state.federation)
+                        !state.people.blocks($0, name) && !state.people[$0].blockedHosts.contain(name, state.federation)
                     } ?? true
             }
             return !state.blocks.isBlocked(other, reader, withBlocked ? nil : person)

@@ -78,5 +78,5 @@ struct Mentions {
     }
 
     /// The users whom a post notified by naming them.
-    func notifiedUsers(of id: TupleID) -> [AccountName] { state.marks.all(.mention, on: id).map { state.people[$0.person].name } }
+    func notifiedUsers(of id: TupleID) -> [AccountName] { state.marks.all(.mention, on: id).map { state.people.name(of: $0.person) } }
 }

@@ -8,12 +8,12 @@ struct MovedAccounts {
     let state: BlogIndex.State
 
     func successorRecord(of name: AccountName) -> PersonalRecord? {
-        state.numbers[name].flatMap { state.people[$0].records[.successor] }?.max { $0.key < $1.key }?.value
+        state.people.records(.successor, of: name).max { $0.key < $1.key }?.value
     }
 
     /// The new account of somebody who has moved, if that account confirms it; nil for everybody else.
     func successor(of name: AccountName) -> AccountName? {
-        guard !state.requests.successors.isEmpty else { return nil }
+        guard state.requests.hasSuccessors else { return nil }
         var (place, seen) = (name, Set([name]))
         while let next = nextAccount(of: place) {
             // Two accounts may name each other.
@@ -24,7 +24,7 @@ struct MovedAccounts {
     }
 
     private func nextAccount(of name: AccountName) -> AccountName? {
-        guard let id = state.requests.successors[name]?.id, let site = state.federation.site else { return nil }
+        guard let id = state.requests.claimedSuccessor(of: name), let site = state.federation.site else { return nil }
         let old = name.isRemote ? state.federation.account(of: name)?.remote?.id : site.person(name.text)
         guard let old else { return nil }
         if case .person(let here)? = site.target(of: id) {
@@ -37,9 +37,7 @@ struct MovedAccounts {
 
     /// The remote accounts that may move to a local user, the oldest alias first.
     func aliases(of name: AccountName) -> [(tuple: TupleID, name: AccountName, account: String)] {
-        // Do not copy the person out of the array: the record is large.
-        guard let place = state.numbers[name], let records = state.people[place].records[.alias] else { return [] }
-        return records.sorted { $0.key < $1.key }.compactMap { id, record in
+        state.people.records(.alias, of: name).sorted { $0.key < $1.key }.compactMap { id, record in
             guard record.isWellFormed, let name = record[.handle].name, let account = record[.actor].text else {
                 return nil
             }

@@ -10,7 +10,7 @@ struct NotificationFeed {
 
     func notification(_ item: NotificationList.Item) -> BlogNotification {
         .init(
-            id: item.id, kind: item.kind, from: state.people[item.from].name, post: item.post, pollEnd: item.pollEnd)
+            id: item.id, kind: item.kind, from: state.people.name(of: item.from), post: item.post, pollEnd: item.pollEnd)
     }
 
     /// A page of notifications, newest first.
@@ -89,7 +89,7 @@ struct NotificationFeed {
             return isLatest(edit: notification.id.tuple, of: post) && !person.notifications.hasMention(notification.id)
         case .status:
             // The wish counts only while the user follows the author: earlier servers left it in place after an unfollow.
-            guard person.following[author] != nil, let since = state.followers.watchers[author]?[person.name], since < post
+            guard person.follows(author), let since = state.followers.watchers(of: author)[person.name], since < post
             else {
                 return false
             }
@@ -117,7 +117,7 @@ struct NotificationFeed {
     private func isSilenced(for person: BlogIndex.Person) -> (BlogNotification) -> Bool {
         let personal = state.personal[person.name]
         return { notification in
-            if person.muted[notification.from] != nil,
+            if person.mutes(notification.from),
                 !(personal?.followOptions[notification.from]?.followOptions.hearsMuted ?? false)
             {
                 return true
@@ -134,19 +134,19 @@ struct NotificationFeed {
     /// Applies the reader's policy to a notification. It compares the times at which the tuples were written, so that the result stays the same.
     private func action(on notification: BlogNotification, for person: BlogIndex.Person) -> NotificationPolicy.Action {
         let policy = person.attention.policies.policy(for: notification.id)
-        let isLimited = person.following[notification.from] == nil && state.isLimited(notification.from)
+        let isLimited = !person.follows(notification.from) && state.isLimited(notification.from)
         guard !policy.actions.isEmpty || isLimited,
             notification.kind.traits.contains(.obeysPolicy),
-            person.attention.accepted[notification.from] == nil
+            !person.attention.accepts(notification.from)
         else { return .accept }
         let from = state.author(notification.from)
         // Moderators and admins can always write to people.
         if notification.kind == .mention, from.role > .user { return .accept }
         let time = state.clock.time(of: notification.id.tuple)
         var about: [NotificationPolicy.People] = []
-        let follow = state.followers[person.name]?[from.name].map { state.clock.time(of: $0) }
+        let follow = state.followers.follow(of: person.name, by: from.name).map { state.clock.time(of: $0) }
         if follow.map({ time < $0 + Self.newFollower }) ?? true { about.append(.notFollowers) }
-        if person.following[from.name] == nil {
+        if !person.follows(from.name) {
             about.append(.notFollowing)
             let created = from.remote == nil ? state.clock.time(of: from.id) : from.remote?.created.map(WallTime.init(milliseconds:))
             if let created, time < created + Self.newAccount { about.append(.newAccounts) }
@@ -168,7 +168,7 @@ struct NotificationFeed {
         var selection = NotificationSelection()
         selection.includingFiltered = true
         return notifications(of: .member(name), only: selection).filter {
-            action(on: $0, for: person) == .filter && $0.id > person.attention.refused[$0.from] ?? .zero
+            action(on: $0, for: person) == .filter && $0.id > person.attention.lastRefused(from: $0.from)
         }
     }
 

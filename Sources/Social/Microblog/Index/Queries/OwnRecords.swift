@@ -7,7 +7,7 @@ struct OwnRecords {
 
     /// See `PushSubscription.former`.
     func formerPush(of name: AccountName, _ isEnding: (TupleID, PushSubscription) -> Bool) -> [TupleID] {
-        let all = (state.person(name)?.records[.push] ?? [:]).compactMap { id, record in
+        let all = state.people.records(.push, of: name).compactMap { id, record in
             PushSubscription(record).map { (id: id, subscription: $0) }
         }
         return PushSubscription.former(among: all, isEnding)
@@ -26,7 +26,7 @@ struct OwnRecords {
 
     /// The user's scheduled posts, last written first. Their times may be in another order.
     func scheduled(by name: AccountName) -> [ScheduledPost] {
-        (state.person(name)?.records[.scheduled] ?? [:]).compactMap { scheduled($0, $1) }.sorted {
+        state.people.records(.scheduled, of: name).compactMap { scheduled($0, $1) }.sorted {
             $0.id > $1.id
         }
     }
@@ -37,7 +37,7 @@ struct OwnRecords {
     }
 
     func note(of name: AccountName, on other: AccountName) -> String {
-        guard let id = state.personal[name]?.notes[other], case .record(let record)? = state.facts[id] else { return "" }
+        guard let id = state.personal.notes(of: name)[other], case .record(let record)? = state.facts[id] else { return "" }
         return record[.text].text.map { $0.clipped(to: BlogLimits.noteLength) } ?? ""
     }
 }

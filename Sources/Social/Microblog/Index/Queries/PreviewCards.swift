@@ -54,7 +54,7 @@ struct PreviewCards {
     /// thousands. Remote strangers must not make this site fetch pages.
     private func maySendLink(of post: TupleID) -> Bool {
         guard makesPreviews, !isQuote(post), let header = state.posts[post],
-            state.federation.posts[post] == nil || state.follows.isWanted(state.people[header.author].name),
+            state.federation.posts[post] == nil || state.follows.isWanted(state.people.name(of: header.author)),
             state.limited[post].map({ $0.visibility != .direct && !$0.isBackfilled }) ?? true
         else { return false }
         return state.topicRights.isEmpty || !state.topicRules.isPrivate(topic: state.limited[post]?.topic ?? state.topics.key(of: header.topic))

@@ -14,14 +14,14 @@ struct QuoteRules {
     }
 
     private func quoteState(of quoted: TupleID, by author: AccountName, for reader: Reader?) -> Quote.State {
-        let person = reader.name.flatMap { state.numbers[$0] }
-        if let reader, let person, state.people[person].blocked[author] != nil {
+        let person = reader.name.flatMap { state.people.number(of: $0) }
+        if let reader, let person, state.people.blocks(person, author) {
             // Apps name the person whom the reader blocks, but only if the reader could read the post without the block.
-            let isBlockedBack = state.numbers[author].map { state.people[$0].blocked[reader.name] != nil } ?? false
+            let isBlockedBack = state.people.blocks(author, reader.name)
             return !isBlockedBack && state.access(for: reader).ignoringBlocks.allows(quoted) ? .blockedAccount : .unauthorized
         }
         guard state.access(for: reader).allows(quoted) else { return .unauthorized }
-        return person.map { state.people[$0].muted[author] != nil } ?? false ? .mutedAccount : .accepted
+        return person.map { state.people.mutes($0, author) } ?? false ? .mutedAccount : .accepted
     }
 
     /// Returns a test of posts that quote this one: whether its author keeps them from showing it. The result is nil if not.
@@ -32,7 +32,7 @@ struct QuoteRules {
     func refusal(ofQuotesOf quoted: TupleID) -> (TupleID) -> Quote.State? {
         guard let header = state.posts[quoted] else { return { _ in .deleted } }
         // This reads single properties, because copying a whole `Person` is expensive.
-        let (author, blocked) = (state.people[header.author].name, state.people[header.author].blocked)
+        let (author, blocked) = (state.people.name(of: header.author), state.people[header.author].blocked)
         let isClosed = state.limited.visibility(of: quoted)?.isClosed ?? false
         let claims = state.claims.all(of: quoted)
         let forbidden = claims?.quotePolicy == .nobody ? claims?.quoteTuples.policy : nil
@@ -40,8 +40,8 @@ struct QuoteRules {
             guard let quoter = state.posts[quote]?.author else { return nil }
             if state.marks.id(of: .withdrawal, by: header.author, on: quote) != nil { return .revoked }
             guard quoter != header.author else { return nil }
-            let name = state.people[quoter].name
-            if isClosed || blocked[name] != nil || state.people[quoter].blocked[author] != nil { return .rejected }
+            let name = state.people.name(of: quoter)
+            if isClosed || blocked[name] != nil || state.people.blocks(quoter, author) { return .rejected }
             if author.isRemote {
                 if let approval = state.replyRules.approval(of: .quote, quote, by: author) { return approval.isEmpty ? .rejected : nil }
                 if state.details(of: quote)?.needsQuoteApproval == true { return .pending }

@@ -7,7 +7,7 @@ struct Reactions {
 
     /// The remote actors who reacted to a post. A few of each instance are enough.
     func reactors(to post: TupleID) -> [AccountName] {
-        var names = (state.marks.all(.boost, on: post) + state.marks.all(.favourite, on: post)).map { state.people[$0.person].name }
+        var names = (state.marks.all(.boost, on: post) + state.marks.all(.favourite, on: post)).map { state.people.name(of: $0.person) }
         names += state.polls.voters(in: post).sorted()
         state.quotes[post]?.forEach(newestFirst: false) { quote in
             if let name = state.author(ofPost: quote) { names.append(name) }
@@ -27,14 +27,14 @@ struct Reactions {
 
     /// The users who boosted a post, each with the id of the boost.
     func boosters(of id: TupleID) -> [(name: AccountName, id: TupleID)] {
-        state.marks.all(.boost, on: id).map { (state.people[$0.person].name, $0.id) }
+        state.marks.all(.boost, on: id).map { (state.people.name(of: $0.person), $0.id) }
     }
 
     /// The likes or boosts of a post, without those of suspended accounts. Among many, it would take too long to find these.
     func shownCount(_ kind: MarkTable.Kind, on post: TupleID) -> Int {
         let count = state.marks.count(kind, on: post)
         guard state.hasSuspensions, (1...200).contains(count) else { return count }
-        return state.marks.all(kind, on: post).count { !state.isSuspended(state.people[$0.person].name) }
+        return state.marks.all(kind, on: post).count { !state.isSuspended(state.people.name(of: $0.person)) }
     }
 
     func isMarked(_ post: TupleID, _ kind: MarkTable.Kind, by name: AccountName) -> Bool {
@@ -43,6 +43,14 @@ struct Reactions {
 
     /// The id of the tuple with a user's favourite or boost.
     func id(of kind: MarkTable.Kind, by name: AccountName, on post: TupleID) -> TupleID? {
-        state.numbers[name].flatMap { state.marks.id(of: kind, by: $0, on: post) }
+        state.people.number(of: name).flatMap { state.marks.id(of: kind, by: $0, on: post) }
+    }
+
+    func hasBookmarked(_ post: TupleID, _ name: AccountName) -> Bool {
+        state.people.number(of: name).map { hasBookmarked(post, person: $0) } ?? false
+    }
+
+    func hasBookmarked(_ post: TupleID, person: PersonID) -> Bool {
+        !state.people[person].bookmarks.isEmpty && state.bookmarks.contains(post, by: person)
     }
 }

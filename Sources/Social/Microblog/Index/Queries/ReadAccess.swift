@@ -40,7 +40,7 @@ struct ReadAccess {
     init(for reader: Reader?, in state: BlogIndex.State) {
         self.state = state
         self.reader = reader
-        person = reader.name.flatMap { state.numbers[$0] }
+        person = reader.name.flatMap { state.people.number(of: $0) }
         isMember = reader.name.map { !$0.isRemote } ?? false
         seesAllRemotePosts = reader != nil
         for key in state.topicRights.keys where !state.topicRules.isVisible(key, to: reader.name) {
@@ -85,7 +85,7 @@ struct ReadAccess {
 
     private func allowsBoost(of post: TupleID, by booster: PersonID) -> Bool {
         if isBlocked(booster) || isSuspended(booster) { return false }
-        return !state.audiences.isClosedBoost(of: post, by: state.people[booster].name) || follows(booster)
+        return !state.audiences.isClosedBoost(of: post, by: state.people.name(of: booster)) || follows(booster)
     }
 
     /// Decides about a post outside the public timeline: a remote, unlisted, members-only, followers-only or direct one.
@@ -110,11 +110,11 @@ struct ReadAccess {
     /// Moderators still read the posts of suspended local users, to decide about them.
     private func isSuspended(_ other: PersonID) -> Bool {
         guard state.hasSuspensions else { return false }
-        let name = state.people[other].name
+        let name = state.people.name(of: other)
         return state.isSuspended(name) && (name.isRemote || reader?.isStaff != true)
     }
 
     private func follows(_ other: PersonID) -> Bool {
-        person.map { state.people[$0].following[state.people[other].name] != nil } ?? false
+        person.map { state.people.follows($0, state.people.name(of: other)) } ?? false
     }
 }

@@ -12,7 +12,7 @@ struct ReplyRules {
 
     func permission(by rule: InteractionRule, of author: AccountName, for name: AccountName) -> Permission {
         func isIn(_ group: QuotePolicy) -> Bool {
-            group == .everybody || group == .followers && state.followers[author]?[name] != nil
+            group == .everybody || group == .followers && state.followers.contains(name, of: author)
         }
         return name == author || isIn(rule.automatic)
             ? .given : author.isRemote && isIn(rule.manual) ? .needsApproval : .refused

@@ -16,7 +16,7 @@ struct ReportRules {
     }
 
     private func hasAdmin(beside admin: Account) -> Bool {
-        state.accounts.values.contains { $0.role == .admin && $0.standing == .active && $0.name != admin.name }
+        state.accounts.hasActiveAdmin(besides: admin.name)
     }
 
     /// Whether a user may report a post or boost: they can read it, or could until its author blocked them. Moderators will see it.

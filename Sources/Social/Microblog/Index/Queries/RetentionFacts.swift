@@ -18,7 +18,7 @@ struct RetentionFacts: RetentionSource {
         }
         let (boosts, parent) = (state.marks.all(.boost, on: id), state.parent(of: id))
         let markers = (boosts + state.marks.all(.favourite, on: id)).map(\.person) + state.bookmarks.readers(of: id)
-        var (names, replies) = (readers + markers.map { state.people[$0].name }, [TupleID]())
+        var (names, replies) = (readers + markers.map { state.people.name(of: $0) }, [TupleID]())
         func addAuthor(of post: TupleID) -> Bool {
             if state.federation.posts[post] == nil, let name = state.author(ofPost: post) { names.append(name) }
             return true
@@ -40,7 +40,7 @@ struct RetentionFacts: RetentionSource {
             tuple: limited.tuple, bytes: Int(row.memory), active: state.clock.time(of: newest), parent: parent?.post,
             claim: claim)
         if claim.isFollowed {
-            if state.personal[author]?.pins[id] != nil { post.lifetime = .pinned }
+            if state.personal.hasPinned(id, author) { post.lifetime = .pinned }
         } else if row.isRelayed, limited.isBackfilled, !state.marks.contains(id), state.quotes[id] == nil {
             post.lifetime = .relayed
         }

@@ -9,9 +9,9 @@ struct StatusBuilder {
     let state: BlogIndex.State
 
     func counts(of name: AccountName) -> AccountCounts {
-        let hidden = state.followers.hiddenCounts[name] ?? (0, 0)
+        let hidden = state.followers.hiddenCounts(of: name)
         var counts = AccountCounts(followers: (state.followers[name]?.count ?? 0) - hidden.followers)
-        guard let number = state.numbers[name] else { return counts }
+        guard let number = state.people.number(of: name) else { return counts }
         // Do not copy the person out of the array: the record is large.
         counts.posts = state.people[number].posts.count - state.people[number].closedPosts
         counts.following = state.people[number].following.count - hidden.following
@@ -39,7 +39,7 @@ struct StatusBuilder {
 
     func status(_ post: Post, for reader: Reader?) -> Status {
         var view = PostContent(topic: post.topic, message: post.message, visibility: post.visibility)
-        let claims = state.numbers[post.user].flatMap { state.claims.all(of: post.id, by: $0) }
+        let claims = state.people.number(of: post.user).flatMap { state.claims.all(of: post.id, by: $0) }
         if let details = post.limited?.details ?? claims?.details {
             view.details = details
             view.details.isMembersOnly = post.isMembersOnly
@@ -85,9 +85,9 @@ struct StatusBuilder {
             view.isFavourite = reader.name.map { state.reactions.isMarked(post.id, .favourite, by: $0) } ?? false
             view.isBoosted = reader.name.map { state.reactions.isMarked(post.id, .boost, by: $0) } ?? false
         }
-        if let reader, let person = state.numbers[reader.name] {
-            view.isBookmarked = state.hasBookmarked(post.id, person: person)
-            view.isAuthorMuted = state.people[person].muted[post.user] != nil
+        if let reader, let person = state.people.number(of: reader.name) {
+            view.isBookmarked = state.reactions.hasBookmarked(post.id, person: person)
+            view.isAuthorMuted = state.people.mutes(person, post.user)
             if let personal = state.personal[reader.name] {
                 view.isPinned = post.user == reader.name && personal.pins[post.id] != nil
                 view.isMuted =
@@ -125,7 +125,7 @@ struct StatusBuilder {
         func total(_ kind: MarkTable.Kind, here: Int, there: Int) -> Int {
             guard here > 0, there > 0 else { return max(here, there) }
             let later = state.marks.all(kind, on: id).count {
-                !state.people[$0.person].name.isRemote && state.clock.time(of: $0.id) >= origin.reacted ?? .epoch
+                !state.people.name(of: $0.person).isRemote && state.clock.time(of: $0.id) >= origin.reacted ?? .epoch
             }
             return max(here, there + min(here, later))
         }

@@ -291,7 +291,7 @@ struct Threads {
             !state.people[place].blocked.isEmpty || !state.people[place].blockedHosts.isEmpty,
             let name = state.author(ofPost: reply)
         else { return false }
-        return state.people[place].blocked[name] != nil || state.people[place].blockedHosts.contain(name, state.federation)
+        return state.people.blocks(place, name) || state.people[place].blockedHosts.contain(name, state.federation)
     }
 
     /// The maximum number of remote ancestors that are searched for a local post.

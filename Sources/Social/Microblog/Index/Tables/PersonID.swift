@@ -22,13 +22,3 @@ extension PersonID: StoredKey {
     init(bits: UInt64) { rawValue = Int32(bits) }
     var bits: UInt64 { UInt64(rawValue) }
 }
-
-extension [BlogIndex.Person] {
-    /// Changes the person in place: a setter would copy each collection that is changed.
-    subscript(person: PersonID) -> Element {
-        @inline(__always) get { self[person.index] }
-        @inline(__always) _modify { yield &self[person.index] }
-    }
-
-    var ids: some Sequence<PersonID> { indices.lazy.map(PersonID.init(index:)) }
-}

@@ -11,15 +11,15 @@ struct FactIndexer {
 
     /// Applies a fact that was written or removed.
     func change(_ fact: Fact, _ id: TupleID, isPresent: Bool) {
-        let person = state.number(of: fact.by)
-        if isPresent { keep(fact, id, by: person) }
+        let person = state.people.register(fact.by)
+        if isPresent { state.facts.add(fact, id, by: person) { state.people.number(of: $0) } }
         if !state.isReopening { state.changeTracker.noteChange(by: fact, id, isPresent: isPresent) }
         switch fact {
         case .boost(let name, let post, let author):
-            state.people[person].boosts.set(id, isPresent: isPresent)
+            state.people.list(boost: id, by: person, isPresent: isPresent)
             mark(post, .boost, id, by: name, of: author, isPresent: isPresent)
         case .favourite(let name, let post, let author):
-            state.people[person].favourites.set(id, isPresent: isPresent)
+            state.people.list(favourite: id, by: person, isPresent: isPresent)
             mark(post, .favourite, id, by: name, of: author, isPresent: isPresent)
         case .follow(let name, let other): state.followIndexer.follow(other, id, by: name, isPresent: isPresent)
         case .reply(let name, let post, _, _):
@@ -49,36 +49,20 @@ struct FactIndexer {
             state.marks.set(.withdrawal, id, by: person, on: post, isPresent: isPresent)
         case .bookmark(_, let post):
             state.bookmarks.set(post, by: person, isPresent: isPresent)
-            state.people[person].bookmarks.set(id, isPresent: isPresent)
+            state.people.list(bookmark: id, by: person, isPresent: isPresent)
         case .mute(let name, let other):
-            state.people[person].muted[other] = state.repeated.change(
-                .init(.mute, by: name, other.text), id, isPresent: isPresent, former: state.people[person].muted[other])
+            state.people.change(mute: other, id, by: person, isPresent: isPresent)
             state.knownConversations.forget([name])
         case .block(let name, let other):
-            state.people[person].blocked[other] = state.repeated.change(
-                .init(.block, by: name, other.text), id, isPresent: isPresent, former: state.people[person].blocked[other])
+            state.people.change(block: other, id, by: person, isPresent: isPresent)
             state.knownConversations.forget([name, other])
-        case .followedTopic(let name, let topic):
-            let (key, former) = (TopicTable.key(topic), state.people[person].topics[TopicTable.key(topic)])
-            guard !isPresent || state.people[person].topics.count < BlogLimits.followedTopics || former != nil else { break }
-            state.people[person].topics[key] = state.repeated.change(
-                .init(.topic, by: name, key), id, isPresent: isPresent, former: former)
-        case .cleared(_, let upTo):
-            if isPresent { state.people[person].clearedUpTo = upTo }
-        case .dismissed(_, let notification):
-            if isPresent {
-                state.people[person].dismissed.insert(notification)
-            } else {
-                state.people[person].dismissed.remove(notification)
-            }
+        case .followedTopic(_, let topic):
+            state.people.change(followedTopic: TopicTable.key(topic), id, by: person, isPresent: isPresent)
+        case .cleared(_, let upTo): if isPresent { state.people.clearNotifications(of: person, upTo: upTo) }
+        case .dismissed(_, let notification): state.people.change(dismissed: notification, by: person, isPresent: isPresent)
         case .record(let record): state.recordIndexer.change(record, id, isPresent: isPresent)
         }
         if !isPresent { state.facts.remove(fact, id, by: person) }
-    }
-
-    private func keep(_ fact: Fact, _ id: TupleID, by person: PersonID) {
-        let numbers = state.numbers
-        state.facts.add(fact, id, by: person) { numbers[$0] }
     }
 
     /// - Parameter author: the post's author as the tuple claims.
@@ -86,7 +70,7 @@ struct FactIndexer {
         _ post: TupleID, _ kind: MarkTable.Kind, _ id: TupleID, by name: AccountName, of author: AccountName,
         isPresent: Bool
     ) {
-        let change = state.marks.set(kind, id, by: state.number(of: name), on: post, isPresent: isPresent)
+        let change = state.marks.set(kind, id, by: state.people.register(name), on: post, isPresent: isPresent)
         guard change.former != change.now else { return }
         // Equal tuples share one notification, and only the first one is news.
         let known = state.author(ofPost: post)

@@ -13,7 +13,7 @@ struct FollowIndexer {
     func recountHiddenFollows() {
         for name in state.federation.suspensions.takeChanged() {
             state.followers.setHidden(
-                name, state.federation.suspensions.isHidden(name), following: (state.person(name)?.following ?? [:]).keys)
+                name, state.federation.suspensions.isHidden(name), following: state.people.followed(by: name).keys)
         }
     }
 
@@ -22,8 +22,8 @@ struct FollowIndexer {
         let (pair, former) = (FollowRequests.Pair(name, other), state.follows.follow(other, by: name))
         if former == nil {
             // Each page of the home timeline reads the posts of every followed user, so their number is limited.
-            let person = state.number(of: name)
-            let count = state.people[person].following.count + (state.requests.asked[name]?.count ?? 0)
+            let person = state.people.register(name)
+            let count = state.people[person].following.count + state.requests.asked(by: name).count
             guard isPresent, count < BlogLimits.follows else { return }
         }
         let latest = state.repeated.change(.init(.follow, by: name, other.text), id, isPresent: isPresent, former: former)
@@ -53,22 +53,14 @@ struct FollowIndexer {
     }
 
     func settle(allFollowsOf name: AccountName) {
-        for known in [state.followers[name], state.requests.waiting[name]] {
-            for follower in (known ?? [:]).keys { settle(.init(follower, name)) }
-        }
+        for follower in state.follows.followersAndRequesters(of: name) { settle(.init(follower, name)) }
     }
 
     private func setFollow(_ pair: FollowRequests.Pair, _ now: TupleID?, isNews: Bool) {
         let (name, other) = (pair.follower, pair.followed)
-        let former = state.followers[other]?[name]
+        let former = state.followers.follow(of: other, by: name)
         guard former != now else { return }
-        let person = state.number(of: name)
-        state.people[person].following[other] = now
-        state.followers.set(follower: name, of: other, to: now)
-        if let place = state.numbers[other] {
-            if former == nil { state.people[person].followed.append(place) }
-            if now == nil { state.people[person].followed.removeAll { $0 == place } }
-        }
+        state.people.setFollow(of: other, by: name, to: now)
         if let former { state.notifier.retract(other, former, only: .follow) }
         if let now {
             notify(other, .init(id: NotificationID(now), kind: .follow, from: name, post: nil), isNews: isNews && former == nil)
@@ -77,12 +69,9 @@ struct FollowIndexer {
 
     private func setRequest(_ pair: FollowRequests.Pair, _ now: TupleID?, isNews: Bool) {
         let (name, other) = (pair.follower, pair.followed)
-        let former = state.requests.waiting[other]?[name]
+        let former = state.requests.request(to: other, by: name)
         guard former != now else { return }
-        state.requests.waiting[other, default: [:]][name] = now
-        if state.requests.waiting[other]?.isEmpty ?? false { state.requests.waiting[other] = nil }
-        if now == nil { state.requests.asked[name]?.remove(other) } else { state.requests.asked[name, default: []].insert(other) }
-        if state.requests.asked[name]?.isEmpty ?? false { state.requests.asked[name] = nil }
+        state.requests.setWaiting(pair, to: now)
         if let former { state.notifier.retract(other, former, only: .followRequest) }
         guard let now else { return }
         notify(other, .init(id: NotificationID(now), kind: .followRequest, from: name, post: nil), isNews: isNews && former == nil)
@@ -107,21 +96,20 @@ struct FollowIndexer {
 
     func change(heldFollower record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         guard let follower = record[.user].name else { return }
-        state.requests.held.set(.init(follower, record.by), id, isPresent: isPresent)
+        state.requests.hold(.init(follower, record.by), id, isPresent: isPresent)
         settle(.init(follower, record.by))
     }
 
     func change(successor record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         guard record.isWellFormed, let account = record[.actor].text else { return }
-        changeSuccessor(of: record.by, to: isPresent ? account : nil, id)
+        state.requests.setSuccessor(of: record.by, to: isPresent ? account : nil, id)
     }
 
     /// Lets a limited user's new follows wait for approval.
     /// - Parameter id: nil when the limit has ended. Then the follows that wait only because of it count.
     func holdFollows(by name: AccountName, above id: TupleID?) {
-        guard state.requests.limited[name] != id else { return }
-        state.requests.limited[name] = id
-        for other in (state.requests.asked[name] ?? []).union((state.person(name)?.following ?? [:]).keys) {
+        guard state.requests.holdFollows(by: name, above: id) else { return }
+        for other in state.requests.asked(by: name).union(state.people.followed(by: name).keys) {
             settle(.init(name, other))
         }
     }
@@ -135,22 +123,13 @@ struct FollowIndexer {
             settle(pair)
         } else if let row = RemotePerson.layout.row(fields), let name = row[.name].name, let entries = row[.map].entries
         {
-            changeSuccessor(of: name, to: isPresent ? entries["successor"]?.text : nil, id)
-        }
-    }
-
-    private func changeSuccessor(of name: AccountName, to account: String?, _ id: TupleID) {
-        if let account {
-            state.requests.successors[name] = (id, account)
-        } else if !state.requests.successors.isEmpty, state.requests.successors[name]?.tuple == id {
-            state.requests.successors[name] = nil
+            state.requests.setSuccessor(of: name, to: isPresent ? entries["successor"]?.text : nil, id)
         }
     }
 
     /// Follows of remote users need an `Accept` as soon as federation is on for the first time.
     func noteFederation() {
-        guard !state.requests.knowsOthers, state.federation.setting != nil else { return }
-        state.requests.knowsOthers = true
+        guard state.federation.setting != nil, state.requests.requireRemoteAccepts() else { return }
         for name in state.followers.followed where name.isRemote { settle(allFollowsOf: name) }
     }
 }

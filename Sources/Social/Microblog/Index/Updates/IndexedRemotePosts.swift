@@ -13,7 +13,7 @@ struct IndexedRemotePosts: RetentionAccess {
         self.index = index
         let corrections = index.clock.corrections
         identity = index.write { state in
-            state.ledger.begin(accounts: state.accounts.values.map(\.name), corrections: corrections)
+            state.ledger.begin(accounts: state.accounts.all.map(\.name), corrections: corrections)
             return state.ledger.identity
         }
     }

@@ -15,37 +15,28 @@ struct Notifier {
             notification.from != name
                 || notification.kind.traits.contains(.mayBeOwn)
         else { return }
-        if notify(state.number(of: name), item(notification)) { state.newNotifications.add(notification, for: name) }
+        if notify(state.people.register(name), item(notification)) { state.newNotifications.add(notification, for: name) }
     }
 
     /// Adds a notification of somebody who may have it.
     /// - Returns: whether it is the first one from its tuple.
     @discardableResult
     func notify(_ person: PersonID, _ item: NotificationList.Item) -> Bool {
-        guard let isFirst = state.people[person].notifications.insert(item) else { return false }
+        guard let isFirst = state.people.changeNotifications(of: person, { $0.insert(item) }) else { return false }
         shortenNotifications(of: person)
         return isFirst
     }
 
     private func item(_ notification: BlogNotification) -> NotificationList.Item {
         .init(
-            id: notification.id, kind: notification.kind, from: state.number(of: notification.from),
+            id: notification.id, kind: notification.kind, from: state.people.register(notification.from),
             post: notification.post, pollEnd: notification.pollEnd)
     }
 
     /// - Parameter kind: removes only the notification of this kind that comes from the tuple; nil: all.
     func retract(_ name: AccountName, _ cause: TupleID, only kind: NotificationKind? = nil) {
-        guard let person = state.numbers[name] else { return }
-        let id = NotificationID(cause)
-        var position = state.people[person].notifications.position(of: id)
-        while position < state.people[person].notifications.count, state.people[person].notifications[position].id == id {
-            if kind.map({ $0 == state.people[person].notifications[position].kind }) ?? true {
-                state.people[person].notifications.remove(at: position)
-                state.people[person].attention.lastWithdrawn = max(state.people[person].attention.lastWithdrawn, id)
-            } else {
-                position += 1
-            }
-        }
+        guard let person = state.people.number(of: name) else { return }
+        state.people.withdraw(NotificationID(cause), only: kind, from: person)
     }
 
     /// Notifies the users who boosted a post that it was edited.
@@ -73,42 +64,35 @@ struct Notifier {
 
     /// Gives the notification that a post names a user the id of a later edit.
     func moveMention(of name: AccountName, in post: TupleID, to edit: TupleID) {
-        guard let person = state.numbers[name],
-            let old = state.people[person].notifications.position(ofMentionIn: post),
-            state.people[person].notifications[old].id.tuple < edit
+        guard let person = state.people.number(of: name),
+            state.people.changeNotifications(of: person, { $0.moveMention(in: post, to: NotificationID(edit)) })
         else { return }
-        var item = state.people[person].notifications[old]
-        item.id = NotificationID(edit)
-        state.people[person].notifications.remove(at: old)
-        _ = state.people[person].notifications.insert(item)
         state.newNotifications.moveMention(of: name, in: post, to: NotificationID(edit))
     }
 
     /// The id of the notification that a post names this user.
     func mention(of name: AccountName, in post: TupleID) -> TupleID? {
-        guard let list = state.numbers[name].map({ state.people[$0].notifications }) else { return nil }
+        guard let list = state.people.number(of: name).map({ state.people[$0].notifications }) else { return nil }
         return list.position(ofMentionIn: post).map { list[$0].id.tuple }
     }
 
     /// Removes the mention of a user whom the post no longer names, or after the post is deleted.
     func retract(_ name: AccountName, mentionIn post: TupleID, by author: AccountName) {
         retract(name, post, only: .mention)
-        guard let author = state.numbers[author], let person = state.numbers[name] else { return }
+        guard let author = state.people.number(of: author), let person = state.people.number(of: name) else { return }
         var isEdited = false
         state.marks.forEachClaim(by: author, on: post) { claim, _ in isEdited = isEdited || claim == .edit }
-        while isEdited, let position = state.people[person].notifications.position(ofMentionIn: post) {
-            state.people[person].notifications.remove(at: position)
-        }
+        if isEdited { state.people.changeNotifications(of: person) { $0.removeMentions(in: post) } }
     }
 
     func notifyModerators(ofReport id: TupleID, by reporter: AccountName) {
-        for account in state.accounts.values where account.isModerating {
+        for account in state.accounts.all where account.isModerating {
             notify(account.name, .init(id: NotificationID(id), kind: .report, from: reporter))
         }
     }
 
     func retractFromModerators(ofReport id: TupleID) {
-        for account in state.accounts.values where account.isModerating { retract(account.name, id, only: .report) }
+        for account in state.accounts.all where account.isModerating { retract(account.name, id, only: .report) }
     }
 
     /// Notifies a new moderator of the open reports. These are not reported as new.
@@ -120,7 +104,7 @@ struct Notifier {
 
     /// While the index is being built, it reads the posts before the wishes for notifications.
     func notify(_ name: AccountName, ofEarlierPostsBy author: AccountName) {
-        guard let since = state.followers.watchers[author]?[name], let posts = state.person(author)?.posts else { return }
+        guard let since = state.followers.watchers(of: author)[name], let posts = state.person(author)?.posts else { return }
         var newer: [TupleID] = []
         posts.forEach(above: since, newestFirst: true) { post in
             newer.append(post)
@@ -133,13 +117,13 @@ struct Notifier {
 
     /// Notifies the users who want to hear of this author's posts.
     func notifyWatchers(of author: AccountName, posted post: TupleID) {
-        for (name, since) in state.followers.watchers[author] ?? [:] where since < post {
+        for (name, since) in state.followers.watchers(of: author) where since < post {
             notify(name, that: author, posted: post)
         }
     }
 
     func retractFromWatchers(of author: AccountName, posted post: TupleID) {
-        for name in (state.followers.watchers[author] ?? [:]).keys { retract(name, post, only: .status) }
+        for name in state.followers.watchers(of: author).keys { retract(name, post, only: .status) }
     }
 
     private func notify(_ name: AccountName, that author: AccountName, posted post: TupleID) {
@@ -151,7 +135,7 @@ struct Notifier {
         guard let author = state.author(ofPost: post) else { return }
         for (kind, notification) in [(.favourite, .favourite), (.boost, .boost)] as [(MarkTable.Kind, Notice)] {
             for (person, id) in state.marks.all(kind, on: post) {
-                notify(author, .init(id: NotificationID(id), kind: notification, from: state.people[person].name, post: post))
+                notify(author, .init(id: NotificationID(id), kind: notification, from: state.people.name(of: person), post: post))
             }
         }
         for quote in state.quoteRules.newestQuotes(of: post).reversed() { state.factIndexer.connect(quote: quote.id, by: quote.author, to: post) }
@@ -194,15 +178,15 @@ struct Notifier {
     func shortenNotifications(of person: PersonID) {
         guard state.people[person].notifications.isOverfull else { return }
         let positions = notificationsWithoutRoom(of: state.people[person])
-        state.people[person].notifications.shorten(removing: positions)
+        state.people.changeNotifications(of: person) { $0.shorten(removing: positions) }
     }
 
     private func notificationsWithoutRoom(of person: BlogIndex.Person) -> [Int] {
         let hidesAnybody = !person.blocked.isEmpty || !person.muted.isEmpty || !person.blockedHosts.isEmpty
         func isUnwanted(_ sender: PersonID) -> Bool {
             guard hidesAnybody else { return false }
-            let name = state.people[sender].name
-            return person.blocked[name] != nil || person.muted[name] != nil
+            let name = state.people.name(of: sender)
+            return person.blocks(name) || person.mutes(name)
                 || person.blockedHosts.contain(name, state.federation)
         }
         var retention = NotificationRetention(people: state.people.count)
@@ -215,8 +199,8 @@ struct Notifier {
                 positions.append(position)
                 continue
             }
-            let name = state.people[item.from].name
-            let instance = person.following[name] == nil ? name.host.map { String($0) } : nil
+            let name = state.people.name(of: item.from)
+            let instance = person.follows(name) ? nil : name.host.map { String($0) }
             messages.append(.init(position: position, source: instance ?? name.text, isFromStranger: instance != nil))
         }
         return (positions + NotificationRetention.overflow(of: messages)).sorted()

@@ -54,11 +54,11 @@ struct PostIndexer {
 
     func add(_ post: Post) {
         let id = post.id
-        let person = state.number(of: post.user)
-        state.list(post: id, by: person, isPresent: true)
+        let person = state.people.register(post.user)
+        state.people.list(post: id, by: person, isPresent: true)
         if let limited = post.limited { add(limited, post) }
         if post.visibility.isClosed || !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: TopicTable.key(post.topic)) {
-            state.countClosedPosts(1, of: person)
+            state.people.countClosedPosts(1, of: person)
         }
         // Posts that are not public are on no topic's list, and neither are those from other instances.
         let isRemote = post.limited?.remote != nil
@@ -78,7 +78,7 @@ struct PostIndexer {
         for key in references.users where !post.isBackfilled {
             guard let account = state.accounts[key], account.name != post.user else { continue }
             state.notifier.notify(account.name, .init(id: NotificationID(id), kind: .mention, from: post.user, post: id))
-            mention(state.number(of: account.name), in: id, isPresent: true)
+            mention(state.people.register(account.name), in: id, isPresent: true)
         }
         if !post.isBackfilled { state.notifier.notifyWatchers(of: post.user, posted: id) }
     }
@@ -119,12 +119,12 @@ struct PostIndexer {
         let isRemote = state.federation.posts[id] != nil
         state.federation.remove(post: id)
         state.sharedPosts[id] = nil
-        let author = state.people[header.author].name
-        state.list(post: id, by: header.author, isPresent: false)
+        let author = state.people.name(of: header.author)
+        state.people.list(post: id, by: header.author, isPresent: false)
         let old = state.limited.remove(id)
         let isClosed = old?.visibility.isClosed ?? false
         if isClosed || !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: old?.topic ?? state.topics.key(of: header.topic)) {
-            state.countClosedPosts(-1, of: header.author)
+            state.people.countClosedPosts(-1, of: header.author)
         }
         if let old {
             for image in old.details.images where !isRemote {
@@ -143,16 +143,14 @@ struct PostIndexer {
         }
         for (person, _) in state.marks.all(.mention, on: id) {
             mention(person, in: id, isPresent: false)
-            state.notifier.retract(state.people[person].name, mentionIn: id, by: author)
+            state.notifier.retract(state.people.name(of: person), mentionIn: id, by: author)
         }
         state.notifier.retractFromWatchers(of: author, posted: id)
     }
 
     private func list(direct post: TupleID, for names: [AccountName], isPresent: Bool) {
         for name in Set(names) {
-            let person = state.number(of: name)
-            guard state.people[person].directs.set(post, isPresent: isPresent) else { continue }
-            state.facts.names.use(person, isPresent: isPresent)
+            state.people.list(direct: post, for: state.people.register(name), isPresent: isPresent)
         }
         state.knownConversations.forget(names)
     }
@@ -178,7 +176,7 @@ struct PostIndexer {
             return true
         }
         for post in found {
-            if let header = state.posts[post] { state.countClosedPosts(isClosed ? 1 : -1, of: header.author) }
+            if let header = state.posts[post] { state.people.countClosedPosts(isClosed ? 1 : -1, of: header.author) }
         }
     }
 
@@ -186,7 +184,7 @@ struct PostIndexer {
     ///
     /// While the index is being built, no topic is private yet, and nobody waits for posts: the tuples that say so come later.
     func add(plainPost id: TupleID, by person: PersonID, at topic: TopicID) {
-        state.list(post: id, by: person, isPresent: true)
+        state.people.list(post: id, by: person, isPresent: true)
         state.publicPosts.set(id, isPresent: true)
         state.localPosts.add(id)
         state.posts[id] = PostHeader(author: person, topic: topic)

@@ -7,37 +7,37 @@ struct RecordIndexer {
 
     /// Passes a record that was written or removed to its table. The switch has no `default`, so a new kind must name one.
     func change(_ record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
-        let person = state.number(of: record.by)
-        state.people[person].records[record.kind, default: [:]][id] = isPresent ? record : nil
+        let person = state.people.register(record.by)
+        state.people.change(record, id, by: person, isPresent: isPresent)
         switch record.kind {
-        case .pin: changePersonal(of: record.by) { $0.change(pin: record, id, isPresent: isPresent) }
-        case .mutedThread: changePersonal(of: record.by) { $0.change(mutedThread: record, id, isPresent: isPresent) }
+        case .pin: state.personal.change(of: record.by) { $0.change(pin: record, id, isPresent: isPresent) }
+        case .mutedThread: state.personal.change(of: record.by) { $0.change(mutedThread: record, id, isPresent: isPresent) }
         case .featuredTopic:
-            changePersonal(of: record.by) { $0.change(featuredTopic: record, id, isPresent: isPresent) }
-        case .endorsement: changePersonal(of: record.by) { $0.change(endorsement: record, id, isPresent: isPresent) }
-        case .note: changePersonal(of: record.by) { $0.change(note: record, id, isPresent: isPresent) }
-        case .list: changePersonal(of: record.by) { $0.change(list: record, id, isPresent: isPresent) }
-        case .listMember: changePersonal(of: record.by) { $0.change(listMember: record, id, isPresent: isPresent) }
-        case .collection: changePersonal(of: record.by) { $0.change(collection: record, id, isPresent: isPresent) }
+            state.personal.change(of: record.by) { $0.change(featuredTopic: record, id, isPresent: isPresent) }
+        case .endorsement: state.personal.change(of: record.by) { $0.change(endorsement: record, id, isPresent: isPresent) }
+        case .note: state.personal.change(of: record.by) { $0.change(note: record, id, isPresent: isPresent) }
+        case .list: state.personal.change(of: record.by) { $0.change(list: record, id, isPresent: isPresent) }
+        case .listMember: state.personal.change(of: record.by) { $0.change(listMember: record, id, isPresent: isPresent) }
+        case .collection: state.personal.change(of: record.by) { $0.change(collection: record, id, isPresent: isPresent) }
         case .collected:
-            changePersonal(of: record.by) { $0.change(collected: record, id, isPresent: isPresent) }
+            state.personal.change(of: record.by) { $0.change(collected: record, id, isPresent: isPresent) }
             guard let name = record[.user].name else { return }
             if isPresent {
                 state.notifier.notify(name, .init(id: NotificationID(id), kind: .addedToCollection, from: record.by))
             } else {
                 state.notifier.retract(name, id)
             }
-        case .filter: changePersonal(of: record.by) { $0.change(filter: record, id, isPresent: isPresent) }
+        case .filter: state.personal.change(of: record.by) { $0.change(filter: record, id, isPresent: isPresent) }
         case .preferences, .furtherPreferences:
-            changePersonal(of: record.by) { $0.change(preferences: record, id, isPresent: isPresent) }
+            state.personal.change(of: record.by) { $0.change(preferences: record, id, isPresent: isPresent) }
         case .followOptions:
             change(watching: record, id, isPresent: isPresent)
-            changePersonal(of: record.by) { $0.change(followOptions: record, id, isPresent: isPresent) }
-        case .marker: state.people[person].attention.change(marker: record, id, isPresent: isPresent)
-        case .notificationPolicy: state.people[person].attention.change(policy: record, isPresent: isPresent)
-        case .acceptedNotifications: state.people[person].attention.change(accepted: record, id, isPresent: isPresent)
-        case .refusedNotifications: state.people[person].attention.change(refused: record, isPresent: isPresent)
-        case .notificationNumbers: state.people[person].attention.number(record, isPresent: isPresent)
+            state.personal.change(of: record.by) { $0.change(followOptions: record, id, isPresent: isPresent) }
+        case .marker: state.people.changeAttention(of: person) { $0.change(marker: record, id, isPresent: isPresent) }
+        case .notificationPolicy: state.people.changeAttention(of: person) { $0.change(policy: record, isPresent: isPresent) }
+        case .acceptedNotifications: state.people.changeAttention(of: person) { $0.change(accepted: record, id, isPresent: isPresent) }
+        case .refusedNotifications: state.people.changeAttention(of: person) { $0.change(refused: record, isPresent: isPresent) }
+        case .notificationNumbers: state.people.changeAttention(of: person) { $0.change(numbers: record, isPresent: isPresent) }
         case .severed, .undelivered, .overQuota, .notice:
             if let notice = AccountNotice(record) { change(notice, id, for: record.by, isPresent: isPresent) }
         case .conversation: state.knownConversations.forget([record.by])
@@ -45,7 +45,7 @@ struct RecordIndexer {
         case .approval: if let approval = Approval(record) { state.federation.change(approval, isPresent: isPresent) }
         case .vote: if let vote = Vote(record, id: id) { state.polls.change(vote, isPresent: isPresent) }
         case .scheduled: if let post = ScheduledPost(record, id: id) { schedule(post, isPresent: isPresent) }
-        case .autoDeletion: change(autoDeletion: record, id, isPresent: isPresent)
+        case .autoDeletion: state.autoDeletions.change(record, id, isPresent: isPresent)
         case .announcementRead, .announcementReaction: state.announcements.change(record, id, isPresent: isPresent)
         case .approvesFollowers: state.followIndexer.change(approvesFollowers: record, id, isPresent: isPresent)
         case .approvedFollower: state.followIndexer.change(approvedFollower: record, id, isPresent: isPresent)
@@ -54,18 +54,11 @@ struct RecordIndexer {
         case .successor: state.followIndexer.change(successor: record, id, isPresent: isPresent)
         case .blockedHost:
             guard record.isWellFormed, let host = record[.host].text else { return }
-            state.people[person].blockedHosts.change(host, id, isPresent: isPresent)
+            state.people.change(blockedHost: host, id, by: person, isPresent: isPresent)
             state.knownConversations.forget([record.by])
         // These are read from `Person.records`.
         case .alias, .formerFollower, .push: break
         }
-    }
-
-    private func change(autoDeletion record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
-        guard let rule = ConfirmedRule(record, id: id), isPresent || state.autoDeletions[record.by]?.id == rule.id else {
-            return
-        }
-        state.autoDeletions[record.by] = isPresent ? rule : nil
     }
 
     /// Applies the part of `FollowOptions` that asks for a notification of each post.
@@ -74,13 +67,6 @@ struct RecordIndexer {
         let since = isPresent ? FollowOptions.notifiesSince(record, id) : nil
         state.followers.set(watcher: record.by, of: other, since: since)
         if since != nil, !state.isReopening { state.fanOut.schedule(.watched(other, by: record.by)) }
-    }
-
-    private func changePersonal(of name: AccountName, _ change: (inout BlogIndex.Personal) -> Void) {
-        // The value is removed from the dictionary first, so that it is changed in place and not copied.
-        var personal = state.personal.removeValue(forKey: name) ?? .init()
-        change(&personal)
-        if !personal.isBlank { state.personal[name] = personal }
     }
 
     private func change(_ notice: AccountNotice, _ id: TupleID, for name: AccountName, isPresent: Bool) {
@@ -99,7 +85,7 @@ struct RecordIndexer {
         guard isPresent else { return state.scheduledPosts.remove(id, at: later.time) }
         guard !later.isHeld else { return }
         // Any program may write any number of such records.
-        let count = state.person(later.by)?.records[.scheduled]?.count ?? 0
+        let count = state.people.records(.scheduled, of: later.by).count
         if count <= BlogLimits.scheduledPosts { state.scheduledPosts.add(id, at: later.time) }
     }
 }

@@ -20,7 +20,7 @@ extension BlogDatabase {
 
     /// Whom people can ask about a decision: the site's contact, or else its first admins.
     package var moderationContact: String {
-        index.read { Self.moderationContact($0.settings.site, $0.accounts.values) }
+        index.read { Self.moderationContact($0.settings.site, $0.accounts.all) }
     }
 
     /// The same from the tuplespace, for a program without an index.

@@ -1,21 +1,47 @@
 import TupleSpace
 
 /// The local accounts and their sessions.
+///
+/// An account is found by its key, `AccountName.key`, which ignores case. A deleted account keeps its name taken, but
+/// only `key(forID:)` and the members that say "deleted" know of it.
 final class AccountTable: IndexTable {
     /// By account key, without deleted accounts.
-    @exclusivity(unchecked) private(set) var byKey: [String: Account] = [:]
-    /// By account key. The clean-up after deleted accounts reads them. For all other code, these names do not exist.
-    @exclusivity(unchecked) private(set) var deleted: [String: Account] = [:]
+    @exclusivity(unchecked) private var byKey: [String: Account] = [:]
+    /// By account key.
+    @exclusivity(unchecked) private var deleted: [String: Account] = [:]
     /// The keys in `byKey` and `deleted`, by tuple id.
-    @exclusivity(unchecked) private(set) var keysByID: [TupleID: String] = [:]
+    @exclusivity(unchecked) private var keysByID: [TupleID: String] = [:]
     /// By the digest of the session's token.
-    @exclusivity(unchecked) private(set) var sessions: [TokenDigest: SessionRecord] = [:]
+    @exclusivity(unchecked) private var sessions: [TokenDigest: SessionRecord] = [:]
 
-    @exclusivity(unchecked) private(set) var suspended: Set<AccountName> = []
+    @exclusivity(unchecked) private var suspended: Set<AccountName> = []
 
     subscript(key: String) -> Account? { byKey[key] }
-    var values: Dictionary<String, Account>.Values { byKey.values }
+    var all: Dictionary<String, Account>.Values { byKey.values }
     var count: Int { byKey.count }
+    var isEmpty: Bool { byKey.isEmpty }
+
+    func key(forID id: TupleID) -> String? { keysByID[id] }
+    func isActive(_ name: AccountName) -> Bool { byKey[name.key]?.standing == .active }
+
+    func hasActiveAdmin(besides name: AccountName) -> Bool {
+        all.contains { $0.role == .admin && $0.standing == .active && $0.name != name }
+    }
+
+    /// - Parameter name: in the account's own spelling.
+    func isSuspended(_ name: AccountName) -> Bool { suspended.contains(name) }
+    var suspendedCount: Int { suspended.count }
+
+    func isDeleted(key: String) -> Bool { deleted[key] != nil }
+    var allDeleted: Dictionary<String, Account>.Values { deleted.values }
+    var byKeyWithDeleted: [String: Account] { byKey.merging(deleted) { existing, _ in existing } }
+
+    func session(for digest: TokenDigest) -> SessionRecord? { sessions[digest] }
+    var allSessions: Dictionary<TokenDigest, SessionRecord>.Values { sessions.values }
+
+    func mapSessions(_ transform: (SessionRecord) -> SessionRecord) -> [TokenDigest: SessionRecord] {
+        sessions.mapValues(transform)
+    }
 
     /// Applies a tuple of `BlogSpaces.accounts`.
     /// - Returns: the account, if it was written or changed.

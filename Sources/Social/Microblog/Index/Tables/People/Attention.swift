@@ -6,13 +6,18 @@ extension BlogIndex {
         private(set) var markers: [Marker.Timeline: Marker] = [:]
         private(set) var policies = PolicyHistory()
         /// Users whose notifications are shown whatever the policy says, each with the id of the tuple.
-        private(set) var accepted: [AccountName: TupleID] = [:]
+        private var accepted: [AccountName: TupleID] = [:]
         /// Users whose filtered notifications were refused, each with the last refused notification.
-        private(set) var refused: [AccountName: NotificationID] = [:]
+        private var refused: [AccountName: NotificationID] = [:]
         /// The stored numbers of notifications: see `NotificationNumbers`.
-        var numbers: [NotificationID: UInt64] = [:]
+        private(set) var numbers: [NotificationID: UInt64] = [:]
         /// The newest notification that was withdrawn since this server started.
-        var lastWithdrawn: NotificationID = .zero
+        private(set) var lastWithdrawn: NotificationID = .zero
+
+        func accepts(_ sender: AccountName) -> Bool { accepted[sender] != nil }
+        func lastRefused(from sender: AccountName) -> NotificationID { refused[sender] ?? .zero }
+
+        mutating func noteWithdrawal(of id: NotificationID) { lastWithdrawn = max(lastWithdrawn, id) }
     }
 }
 
@@ -38,13 +43,11 @@ extension BlogIndex.Attention {
         }
         refused[other] = isPresent ? last : nil
     }
-}
 
-extension BlogIndex.Attention {
     /// Users may write any number of such records in their own name, so those beyond this limit are ignored.
     private static let numberLimit = 4 * NotificationRetention.longestList
 
-    mutating func number(_ record: PersonalRecord, isPresent: Bool) {
+    mutating func change(numbers record: PersonalRecord, isPresent: Bool) {
         for entry in NumberBatch(record)?.entries ?? [] where !isPresent || numbers.count < Self.numberLimit {
             numbers[entry.id] = isPresent ? entry.number : nil
         }

@@ -19,25 +19,42 @@ final class FollowRequests: IndexTable {
     }
 
     /// By the person who has to accept, the people who wait, each with the id of the follow.
-    @exclusivity(unchecked) var waiting: [AccountName: [AccountName: TupleID]] = [:]
-    /// By the person who waits, the people who have to accept.
-    @exclusivity(unchecked) var asked: [AccountName: Set<AccountName>] = [:]
+    @exclusivity(unchecked) private var waiting: [AccountName: [AccountName: TupleID]] = [:]
+    /// By the person who waits, the people who have to accept: the inverse of `waiting`.
+    @exclusivity(unchecked) private var asked: [AccountName: Set<AccountName>] = [:]
     /// By person, the records that say that follows must wait. The oldest one counts.
     @exclusivity(unchecked) private var approving: [AccountName: SortedIDs] = [:]
     /// The records that say that one follow must wait: see `PersonalRecord.Kind.heldFollower`.
-    @exclusivity(unchecked) var held: [Pair: TupleID] = [:]
+    @exclusivity(unchecked) private var held: [Pair: TupleID] = [:]
     /// By limited local user, the id above which their follows must wait.
-    @exclusivity(unchecked) var limited: [AccountName: TupleID] = [:]
+    @exclusivity(unchecked) private var limited: [AccountName: TupleID] = [:]
     /// The tuples by which the followed person agreed.
     @exclusivity(unchecked) private var agreements: [Pair: SortedIDs] = [:]
     /// The records of people who no longer approve followers, by tuple id: see `PersonalRecord.Kind.acceptingFollowers`.
-    @exclusivity(unchecked) private(set) var accepting: [TupleID: PersonalRecord] = [:]
-    /// By old account, the id of the new one, as the old account's owner says. See `BlogIndex.State.successor`.
-    @exclusivity(unchecked) var successors: [AccountName: (tuple: TupleID, id: String)] = [:]
+    @exclusivity(unchecked) private var accepting: [TupleID: PersonalRecord] = [:]
+    /// By old account, the id of the new one, as the old account's owner says. See `MovedAccounts`.
+    @exclusivity(unchecked) private var successors: [AccountName: (tuple: TupleID, id: String)] = [:]
     /// Follows in tuples that are older than the follows themselves. They do not count before a server has written them anew.
-    @exclusivity(unchecked) private(set) var inOldTuples: Set<TupleID> = []
+    @exclusivity(unchecked) private var inOldTuples: Set<TupleID> = []
     /// Whether federation was ever turned on. Before that, a name such as `bot@machine` belongs to a local program.
-    @exclusivity(unchecked) var knowsOthers = false
+    @exclusivity(unchecked) private var needsRemoteAccepts = false
+
+    /// Whether no follow waits.
+    var isEmpty: Bool { waiting.isEmpty && asked.isEmpty }
+
+    /// The people who wait for somebody's approval, each with the id of the follow.
+    func waiting(for name: AccountName) -> [AccountName: TupleID] { waiting[name] ?? [:] }
+
+    /// The people for whose approval somebody waits.
+    func asked(by name: AccountName) -> Set<AccountName> { asked[name] ?? [] }
+
+    func request(to other: AccountName, by name: AccountName) -> TupleID? { waiting[other]?[name] }
+    func hasAsked(_ name: AccountName, toFollow other: AccountName) -> Bool { request(to: other, by: name) != nil }
+
+    /// For each person who no longer approves followers, the records that say so, each under the id of its tuple.
+    var acceptingByOwner: [[(key: TupleID, value: PersonalRecord)]] {
+        Array(Dictionary(grouping: accepting, by: \.value.by).values)
+    }
 
     /// Whether the person approves each new follower.
     func approves(_ name: AccountName) -> Bool { !approving.isEmpty && approving[name] != nil }
@@ -58,7 +75,7 @@ final class FollowRequests: IndexTable {
 
     /// A follow counts if its id is below this one.
     func limit(_ pair: Pair) -> TupleID {
-        if knowsOthers, pair.followed.isRemote { return agreements[pair]?.newest ?? .zero }
+        if needsRemoteAccepts, pair.followed.isRemote { return agreements[pair]?.newest ?? .zero }
         guard let start = start(of: pair) else { return .max }
         return max(start, agreements[pair]?.newest ?? .zero)
     }
@@ -75,7 +92,27 @@ final class FollowRequests: IndexTable {
         return agreement ?? follow
     }
 
+    // MARK: - Moves
+
+    var hasSuccessors: Bool { !successors.isEmpty }
+    var peopleWithSuccessors: [AccountName] { Array(successors.keys) }
+
+    /// The actor id of the account to which somebody says they have moved.
+    func claimedSuccessor(of name: AccountName) -> String? { successors[name]?.id }
+
+    /// - Parameter account: nil if the tuple names no successor any more.
+    func setSuccessor(of name: AccountName, to account: String?, _ id: TupleID) {
+        if let account {
+            successors[name] = (id, account)
+        } else if hasSuccessors, successors[name]?.tuple == id {
+            successors[name] = nil
+        }
+    }
+
     // MARK: - Old tuples
+
+    /// The follows for which `mustRenew` was true, oldest first.
+    var followsToRenew: [TupleID] { inOldTuples.sorted() }
 
     /// Whether a follow must be written anew, because the id of its tuple does not tell since when there is the follow.
     ///
@@ -91,6 +128,31 @@ final class FollowRequests: IndexTable {
     func forget(oldTuple id: TupleID) { if !inOldTuples.isEmpty { inOldTuples.remove(id) } }
 
     // MARK: - Changing
+
+    /// - Parameter id: the follow that waits; nil if none does.
+    func setWaiting(_ pair: Pair, to id: TupleID?) {
+        let (name, other) = (pair.follower, pair.followed)
+        waiting[other, default: [:]][name] = id
+        if waiting[other]?.isEmpty ?? false { waiting[other] = nil }
+        if id == nil { asked[name]?.remove(other) } else { asked[name, default: []].insert(other) }
+        if asked[name]?.isEmpty ?? false { asked[name] = nil }
+    }
+
+    func hold(_ pair: Pair, _ id: TupleID, isPresent: Bool) { held.set(pair, id, isPresent: isPresent) }
+
+    /// Lets a limited user's follows above an id wait, or none.
+    /// - Returns: whether this is a change.
+    func holdFollows(by name: AccountName, above id: TupleID?) -> Bool {
+        defer { limited[name] = id }
+        return limited[name] != id
+    }
+
+    /// From now on, a follow of a remote user counts only after an `Accept`.
+    /// - Returns: whether this is a change.
+    func requireRemoteAccepts() -> Bool {
+        defer { needsRemoteAccepts = true }
+        return !needsRemoteAccepts
+    }
 
     func change(accepting record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
         accepting[id] = isPresent ? record : nil

@@ -1,19 +1,31 @@
 import TupleSpace
 
 /// The followers of each user. Follows that do not count yet are in `FollowRequests`.
+///
+/// `PeopleTable` has the other direction, and its `setFollow` changes both. No inner dictionary is empty.
 final class FollowerTable: IndexTable {
     @exclusivity(unchecked) private var followers: [AccountName: [AccountName: TupleID]] = [:]
-    /// By author, the users who want a notification of each new post, each with the id after which they want it.
-    @exclusivity(unchecked) private(set) var watchers: [AccountName: [AccountName: TupleID]] = [:]
+    /// By author.
+    @exclusivity(unchecked) private var watchers: [AccountName: [AccountName: TupleID]] = [:]
 
     /// The remote actors whom lists of followers leave out.
-    @exclusivity(unchecked) private(set) var hidden: Set<AccountName> = []
+    @exclusivity(unchecked) private var hidden: Set<AccountName> = []
     /// For each user, the number of hidden followers, and of hidden actors whom the user follows. Each post on a timeline
     /// has its author's numbers, so they are not counted there.
-    @exclusivity(unchecked) private(set) var hiddenCounts: [AccountName: (followers: Int, following: Int)] = [:]
+    @exclusivity(unchecked) private var hiddenCounts: [AccountName: (followers: Int, following: Int)] = [:]
 
     /// The followers of a user, each with the id of the tuple; nil if there are none. The followed user need not exist.
     subscript(followed: AccountName) -> [AccountName: TupleID]? { followers[followed] }
+
+    func names(of followed: AccountName) -> Dictionary<AccountName, TupleID>.Keys { (followers[followed] ?? [:]).keys }
+    func follow(of followed: AccountName, by follower: AccountName) -> TupleID? { followers[followed]?[follower] }
+    func contains(_ follower: AccountName, of followed: AccountName) -> Bool { followers[followed]?[follower] != nil }
+
+    /// The users who want a notification of each new post, each with the id after which they want it.
+    func watchers(of author: AccountName) -> [AccountName: TupleID] { watchers[author] ?? [:] }
+
+    func isHidden(_ name: AccountName) -> Bool { hidden.contains(name) }
+    func hiddenCounts(of name: AccountName) -> (followers: Int, following: Int) { hiddenCounts[name] ?? (0, 0) }
 
     /// The users who have followers.
     var followed: some Collection<AccountName> { followers.keys }
@@ -44,7 +56,7 @@ final class FollowerTable: IndexTable {
     }
 
     private func countHidden(of name: AccountName, followers: Int = 0, following: Int = 0) {
-        let old = hiddenCounts[name] ?? (0, 0)
+        let old = hiddenCounts(of: name)
         let new = (old.followers + followers, old.following + following)
         hiddenCounts[name] = new == (0, 0) ? nil : new
     }

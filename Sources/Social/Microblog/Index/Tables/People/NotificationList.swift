@@ -11,7 +11,7 @@ struct NotificationList: RandomAccessCollection, Sendable {
     struct Item: Sendable {
         var id: NotificationID
         var kind: Kind
-        /// The index in `BlogIndex.State.people` of the person who caused the notification.
+        /// The person who caused the notification.
         var from: PersonID
         var post: TupleID?
         var pollEnd: WallTime?
@@ -40,7 +40,7 @@ struct NotificationList: RandomAccessCollection, Sendable {
     private var pollEnds: [NotificationID: WallTime] = [:]
 
     /// The index file lacks the changes from this id on; nil if it has all. It is `max` if only old notifications were dropped.
-    var unsavedFrom: NotificationID?
+    private(set) var unsavedFrom: NotificationID?
 
     var startIndex: Int { 0 }
     var endIndex: Int { rows.count }
@@ -150,6 +150,35 @@ struct NotificationList: RandomAccessCollection, Sendable {
         }
         merged += old
         rows = merged
+    }
+
+    mutating func markSaved() { unsavedFrom = nil }
+    mutating func markAllUnsaved() { unsavedFrom = .zero }
+
+    /// Gives the mention in a post the id of a later edit.
+    /// - Returns: whether there was an earlier mention.
+    mutating func moveMention(in post: TupleID, to edit: NotificationID) -> Bool {
+        guard let old = position(ofMentionIn: post), self[old].id < edit else { return false }
+        var item = self[old]
+        item.id = edit
+        remove(at: old)
+        _ = insert(item)
+        return true
+    }
+
+    mutating func removeMentions(in post: TupleID) {
+        while let position = position(ofMentionIn: post) { remove(at: position) }
+    }
+
+    /// - Parameter kind: nil for all notifications with this id.
+    /// - Returns: whether there was any.
+    mutating func remove(_ id: NotificationID, only kind: Kind?) -> Bool {
+        let former = count
+        var position = position(of: id)
+        while position < count, self[position].id == id {
+            if kind == nil || kind == self[position].kind { remove(at: position) } else { position += 1 }
+        }
+        return count < former
     }
 
     mutating func remove(at position: Int) {

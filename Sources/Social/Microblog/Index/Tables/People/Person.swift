@@ -2,6 +2,8 @@ import TupleSpace
 
 extension BlogIndex {
     /// A user who has an account, wrote a post, or is named in a tuple.
+    ///
+    /// This is a row of `PeopleTable`, which hands out only copies. A copy is valid within one read of the index.
     struct Person {
         var name: AccountName
         var posts = StoredList.empty
@@ -14,7 +16,7 @@ extension BlogIndex {
         var bookmarks = StoredList.empty
         /// The followed names, each with the id of the tuple.
         var following: [AccountName: TupleID] = [:]
-        /// The indexes in `people` of the followed users who have an entry there. The home timeline reads all of them.
+        /// The numbers of the names in `following` that have one. The home timeline reads all of them.
         var followed: [PersonID] = []
         var muted: [AccountName: TupleID] = [:]
         var blocked: [AccountName: TupleID] = [:]
@@ -26,5 +28,9 @@ extension BlogIndex {
         /// By tuple id.
         var records: [PersonalRecord.Kind: [TupleID: PersonalRecord]] = [:]
         var attention = Attention()
+
+        func follows(_ other: AccountName) -> Bool { following[other] != nil }
+        func mutes(_ other: AccountName) -> Bool { muted[other] != nil }
+        func blocks(_ other: AccountName) -> Bool { blocked[other] != nil }
     }
 }

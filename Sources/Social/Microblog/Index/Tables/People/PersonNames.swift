@@ -1,4 +1,4 @@
-/// The names of people by their numbers in `BlogIndex.State.people`.
+/// The names of people by their numbers in `PeopleTable`.
 ///
 /// The index file has a name only while one of its rows needs the number. So the name of a deleted account leaves the file with its last post.
 final class PersonNames: IndexTable {

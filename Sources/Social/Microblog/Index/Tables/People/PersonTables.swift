@@ -2,12 +2,12 @@ import TupleSpace
 
 /// The parts of each `BlogIndex.Person` that the index file keeps, by the person's number.
 struct PersonTables {
-    let posts = StoredLists()
-    let boosts = StoredLists()
-    let directs = StoredLists()
-    let favourites = StoredLists()
-    let bookmarks = StoredLists()
-    let closedPosts = StoredIDTable<PersonID, Int>()
+    private let posts = StoredLists()
+    private let boosts = StoredLists()
+    private let directs = StoredLists()
+    private let favourites = StoredLists()
+    private let bookmarks = StoredLists()
+    private let closedPosts = StoredIDTable<PersonID, Int>()
     let notifications = StoredNotifications()
 
     /// - Parameter isNew: whether the tables have nothing under this number, so that they need not be read.
@@ -17,4 +17,6 @@ struct PersonTables {
             name: name, posts: list(posts), closedPosts: isNew ? 0 : closedPosts[number] ?? 0, boosts: list(boosts),
             directs: list(directs), favourites: list(favourites), bookmarks: list(bookmarks))
     }
+
+    func countClosedPosts(_ step: Int, of person: PersonID) { closedPosts.add(step, to: person) }
 }

@@ -1,7 +1,7 @@
 import TupleSpace
 
 extension BlogIndex {
-    /// A user's own records (`PersonalRecord`), in a form for quick look-ups. Users without records have no entry.
+    /// A user's own records (`PersonalRecord`), in a form for quick look-ups. A row of `PersonalTable`.
     ///
     /// Users may write any number of such tuples in their own name. Those beyond the limits are ignored.
     struct Personal: Sendable {
@@ -121,7 +121,7 @@ extension BlogIndex.Personal {
 }
 
 extension Dictionary where Value == TupleID {
-    mutating func set(_ key: Key, _ id: TupleID, _ isPresent: Bool, upTo limit: Int) {
+    fileprivate mutating func set(_ key: Key, _ id: TupleID, _ isPresent: Bool, upTo limit: Int) {
         guard !isPresent || count < limit || self[key] != nil else { return }
         set(key, id, isPresent: isPresent)
     }

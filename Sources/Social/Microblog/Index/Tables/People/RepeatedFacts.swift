@@ -9,13 +9,13 @@ final class RepeatedFacts: IndexTable {
     struct Key: Hashable, Sendable {
         private var kind: Kind
         private var name: AccountName
-        private var what: String
+        private var target: String
 
-        /// - Parameter what: the other person or the topic.
-        init(_ kind: Kind, by name: AccountName, _ what: String) {
+        /// - Parameter target: the other person or the topic.
+        init(_ kind: Kind, by name: AccountName, _ target: String) {
             self.kind = kind
             self.name = name
-            self.what = what
+            self.target = target
         }
     }
 

@@ -4,7 +4,7 @@ import TupleSpace
 ///
 /// The lists in memory are the originals. Their changes are copied before each save.
 struct StoredNotifications {
-    struct Row: FlatRow {
+    private struct Row: FlatRow {
         struct Key: FlatKey {
             var person: PersonID
             var id: Halves
@@ -24,9 +24,9 @@ struct StoredNotifications {
     }
 
     /// The tag of a further row for the end of a poll, which it has in place of the post.
-    static let pollEnd = UInt32.max
+    private static let pollEnd = UInt32.max
 
-    let rows = StoredTable<Row>()
+    private let rows = StoredTable<Row>()
 
     /// - Returns: the number of removed rows.
     private func remove(of person: PersonID, _ ids: ClosedRange<NotificationID>) -> Int {
@@ -56,6 +56,30 @@ struct StoredNotifications {
             growth += 1
         }
         return growth
+    }
+
+    /// Reads the lists of all people, by their numbers.
+    /// - Parameter hasName: for each number, whether the file has a name for it.
+    func lists(hasName: [Bool]) -> [NotificationList] {
+        var lists = [NotificationList](repeating: NotificationList(), count: hasName.count)
+        var outdated: Set<Int> = []
+        rows.forEach { stored in
+            let (person, id) = (stored.key.person.index, stored.key.id)
+            if stored.key.tag == Self.pollEnd {
+                return lists[person].setPollEnd(WallTime(milliseconds: stored.post.value), of: NotificationID(id.id))
+            }
+            let row = NotificationList.Row(id: id, post: stored.post, tag: stored.key.tag)
+            // A sender without a name has no posts or marks left, so the notification is no longer true. The number
+            // will go to somebody else.
+            if row.from.index < hasName.count, hasName[row.from.index] {
+                lists[person].append(row)
+            } else {
+                outdated.insert(person)
+            }
+        }
+        for person in lists.indices { lists[person].markSaved() }
+        for person in outdated { lists[person].markAllUnsaved() }
+        return lists
     }
 }
 

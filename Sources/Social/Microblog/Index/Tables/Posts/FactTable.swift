@@ -3,7 +3,7 @@ import TupleSpace
 /// The content of all tuples in `BlogSpaces.relations` and `BlogSpaces.own`, by tuple id.
 ///
 /// Facts about posts are in the index file, and each common kind has a table of small rows. A row names people by their numbers in
-/// `BlogIndex.State.people`. A tuple may name somebody who has no number: then the row says `stranger`, and `strangers` has the name. Rare kinds
+/// `PeopleTable`. A tuple may name somebody who has no number: then the row says `stranger`, and `strangers` has the name. Rare kinds
 /// are stored whole. Follows and other facts about people stay in memory. The subscript assembles the `Fact` again.
 final class FactTable: IndexTable {
     /// A favourite, boost or bookmark.
