@@ -17,7 +17,7 @@ extension BlogIndex.State {
             "bookmarked": ids.filter { self.reactions.hasBookmarked($0, name) }, "dismissed": person.dismissed,
             "closed posts": person.closedPosts,
             "personal": personal[name] as Any, "auto-deletion": autoDeletions[name] as Any,
-            "waiting": Self.field("waiting", of: requests, as: Any.self), "accepting": Self.field("accepting", of: requests, as: Any.self), "successors": Self.field("successors", of: requests, as: Any.self),
+            "waiting": Self.field("waiting", of: requests), "accepting": Self.field("accepting", of: requests), "successors": Self.field("successors", of: requests),
             "votes": Self.field("votes", of: polls), "scheduled": Set(scheduledPosts.due(at: .distantFuture - 1).map { "\($0)" }),
             "announcements": Self.field("all", of: announcements),
             "read": Self.field("readers", of: announcements), "reactions": reactions.mapValues { $0.mapValues(\.members) },
