@@ -1,3 +1,4 @@
+import ByteCoding
 import Federation
 @testable import Microblog
 import TestIDs
@@ -182,7 +183,7 @@ struct FollowRequestTests {
             tuple: StoredTuple(id: id, tuple: Tuple(fields)), caller: "")
     }
 
-    private func anyTuple(_ random: inout SeededGenerator) -> (space: String, fields: [Value]) {
+    private func anyTuple(_ random: inout SplitMix) -> (space: String, fields: [Value]) {
         let name = Self.people[Int.random(in: 0..<3, using: &random)]
         let other = Self.people[Int.random(in: 0..<4, using: &random)]
         func own(_ fact: Fact) -> (String, [Value]) { (fact.space, fact.fields) }
@@ -218,7 +219,7 @@ struct FollowRequestTests {
 
     @Test("mean the same in whatever order a server learns of them, and after a restart", arguments: UInt64(1)...12)
     func orders(seed: UInt64) throws {
-        var random = SeededGenerator(state: seed)
+        var random = SplitMix(seed: seed)
         var (streams, left) = ([String: [Event]](), [TupleID: (space: String, fields: [Value])]())
         for id in TupleID(100)..<400 {
             let tuple = anyTuple(&random)

@@ -4,14 +4,6 @@ import TupleSpace
 
 @testable import Microblog
 
-extension PersonID: ExpressibleByIntegerLiteral {
-    public init(integerLiteral value: Int32) { self.init(rawValue: value) }
-}
-
-extension NotificationID: ExpressibleByIntegerLiteral {
-    public init(integerLiteral value: UInt64) { self.init(rawValue: value) }
-}
-
 @Suite("Ids")
 struct IDTests {
     @Test("the end of a poll gets the same id in every release")

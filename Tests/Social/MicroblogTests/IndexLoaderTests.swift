@@ -1,8 +1,7 @@
 import ByteCoding
+@testable import Microblog
 import TestIDs
 import Testing
-
-@testable import Microblog
 @testable import TupleSpace
 
 /// The loader has short ways for the usual tuples. They must lead to the same index as the way of events.
@@ -41,7 +40,7 @@ struct IndexLoaderTests {
     }
 
     /// Some facts are about posts that do not exist, or name the wrong author.
-    private func anyFact(withReplies: Bool, _ random: inout SeededGenerator) -> Fact {
+    private func anyFact(withReplies: Bool, _ random: inout SplitMix) -> Fact {
         let (post, other) = (TupleID.random(in: 8...49, using: &random), TupleID.random(in: 8...49, using: &random))
         let name = Self.people[Int.random(in: 0..<4, using: &random)]
         let author = (Self.people + ["eve"])[Int.random(in: 0..<5, using: &random)]
@@ -85,7 +84,7 @@ struct IndexLoaderTests {
 
     @Test("gives the same lists, replies and notifications as events do", arguments: UInt64(1)...8)
     func compared(seed: UInt64) throws {
-        var (random, indexes) = (SeededGenerator(state: seed), withPosts())
+        var (random, indexes) = (SplitMix(seed: seed), withPosts())
         for id in TupleID(100)..<300 {
             indexes.add(Tuple(anyFact(withReplies: true, &random).fields), id, in: BlogSpaces.relations)
         }
@@ -115,7 +114,7 @@ struct IndexLoaderTests {
 
     @Test("gives the same follows as events do, with approvals and repeated tuples", arguments: UInt64(1)...8)
     func follows(seed: UInt64) throws {
-        var (random, indexes) = (SeededGenerator(state: seed), withPosts())
+        var (random, indexes) = (SplitMix(seed: seed), withPosts())
         let names = Self.people + ["eve"]
         for id in TupleID(100)..<130 {
             let (name, other) = (names[.random(in: 0..<5, using: &random)], names[.random(in: 0..<5, using: &random)])

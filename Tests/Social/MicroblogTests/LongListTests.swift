@@ -1,3 +1,4 @@
+import ByteCoding
 import InputFiles
 @testable import Microblog
 import TestIDs
@@ -9,7 +10,7 @@ struct LongListTests {
     @Test(
         "pages return every match once and in order, and each scans a limited number of ids", arguments: UInt64(1)...30)
     func pages(seed: UInt64) {
-        var random = SeededGenerator(state: seed)
+        var random = SplitMix(seed: seed)
         let lists = (0..<Int.random(in: 1...6, using: &random)).map { _ in
             var list = StoredLists().list()
             for _ in 0..<Int.random(in: 0...200, using: &random) {
@@ -47,7 +48,7 @@ struct LongListTests {
 
     @Test("the home timeline is complete for a user who follows many people", arguments: UInt64(1)...4)
     func home(seed: UInt64) {
-        var (random, state) = (SeededGenerator(state: seed), BlogIndex.State())
+        var (random, state) = (SplitMix(seed: seed), BlogIndex.State())
         let names = (0..<80).map { AccountName("user\($0)") }
         for (number, name) in zip(TupleID(1)..., names) where number.rawValue % 8 > 0 {
             state.factIndexer.change(.follow(by: "ann", name), number, isPresent: true)
@@ -106,7 +107,7 @@ struct LongListTests {
     func conversation() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
-            var random = SeededGenerator(state: 7)
+            var random = SplitMix(seed: 7)
             var all = [try await blog.posts.post(.init(message: "0"), as: bob)]
             for number in 1...120 {
                 // Most reply to the first post, or to its first reply.

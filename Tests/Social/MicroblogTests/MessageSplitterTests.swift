@@ -1,3 +1,4 @@
+import ByteCoding
 import Microblog
 import Testing
 
@@ -39,7 +40,7 @@ struct MessageSplitterTests {
 
     @Test("loses no character and keeps every part within the limits, whatever the text")
     func property() {
-        var generator = SeededGenerator(state: 1)
+        var generator = SplitMix(seed: 1)
         let alphabet = [
             "a", "é", "e\u{301}", "👩‍👩‍👧", " ", "  ", "\n", "\n\n", "\t", "word ", ")", "(1/2) ", "\u{200d}", "𝄞", "\r\n",
         ]
@@ -88,17 +89,5 @@ struct MessageSplitterTests {
         #expect(joined(parts) == Array(text.utf8))
         #expect(parts.allSatisfy { $0.count <= 32 })
         #expect(parts.last?.hasPrefix("(\(parts.count)/\(parts.count)) ") == true)
-    }
-}
-
-/// SplitMix64: the same texts in every run.
-struct SeededGenerator: RandomNumberGenerator {
-    var state: UInt64
-
-    mutating func next() -> UInt64 {
-        state &+= 0x9e37_79b9_7f4a_7c15
-        var mixed = (state ^ (state >> 30)) &* 0xbf58_476d_1ce4_e5b9
-        mixed = (mixed ^ (mixed >> 27)) &* 0x94d0_49bb_1331_11eb
-        return mixed ^ (mixed >> 31)
     }
 }

@@ -1,3 +1,4 @@
+import ByteCoding
 @testable import Microblog
 import TestIDs
 import Testing
@@ -10,7 +11,7 @@ struct NewIndexTests {
     /// Performs the next action of one of the users. Some actions may be refused.
     func act(
         _ test: TestMicroblog, as users: [SignedInUser], _ posts: inout [(id: TupleID, author: SignedInUser)],
-        _ random: inout SeededGenerator
+        _ random: inout SplitMix
     ) async throws {
         let (blog, user) = (test.microblog, users[.random(in: 0..<users.count, using: &random)])
         let (other, isSet) = (Self.names[.random(in: 0..<4, using: &random)], Bool.random(using: &random))
@@ -85,7 +86,7 @@ struct NewIndexTests {
     @Test("builds the same index from the tuples as a server that saw each change", arguments: UInt64(1)...8)
     func same(seed: UInt64) async throws {
         try await TestMicroblog.use { test in
-            var (random, users) = (SeededGenerator(state: seed), [SignedInUser]())
+            var (random, users) = (SplitMix(seed: seed), [SignedInUser]())
             for name in Self.names { users.append(try await test.signIn(name)) }
             var posts = [
                 (id: try await test.microblog.posts.post(.init(message: "first"), as: users[1]), author: users[1])

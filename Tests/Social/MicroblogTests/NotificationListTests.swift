@@ -1,3 +1,4 @@
+import ByteCoding
 @testable import Microblog
 import TestIDs
 import Testing
@@ -25,7 +26,7 @@ struct NotificationListTests {
 
     @Test("matches a sorted model through random insertions and removals", arguments: UInt64(1)...4)
     func compared(seed: UInt64) {
-        var (random, list, model) = (SeededGenerator(state: seed), NotificationList(), [Entry]())
+        var (random, list, model) = (SplitMix(seed: seed), NotificationList(), [Entry]())
         let limit = 40
         for step in 0..<5_000 {
             // Most are newer than all others.

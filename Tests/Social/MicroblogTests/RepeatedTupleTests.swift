@@ -1,3 +1,4 @@
+import ByteCoding
 @testable import Microblog
 import TestIDs
 import Testing
@@ -18,7 +19,7 @@ struct RepeatedTupleTests {
         return state
     }
 
-    private func anyFact(_ random: inout SeededGenerator) -> Fact {
+    private func anyFact(_ random: inout SplitMix) -> Fact {
         let name = Self.people[Int.random(in: 0..<3, using: &random)]
         let post = TupleID.random(in: 1...4, using: &random)
         let other = TupleID.random(in: 1...4, using: &random)
@@ -58,7 +59,7 @@ struct RepeatedTupleTests {
 
     @Test("give the same index on a running server as on one that loads what remains", arguments: UInt64(1)...8)
     func compared(seed: UInt64) {
-        var (random, old, left) = (SeededGenerator(state: seed), beginning, [TupleID: Fact]())
+        var (random, old, left) = (SplitMix(seed: seed), beginning, [TupleID: Fact]())
         for id in TupleID(100)..<500 {
             let fact = anyFact(&random)
             old.factIndexer.change(fact, id, isPresent: true)

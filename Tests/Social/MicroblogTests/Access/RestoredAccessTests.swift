@@ -1,3 +1,4 @@
+import ByteCoding
 import Localization
 @testable import Microblog
 import Synchronization
@@ -19,7 +20,7 @@ struct RestoredAccessTests {
     }
 
     /// Makes one change. Some are refused.
-    private func act(_ blog: Microblog, _ history: inout History, _ random: inout SeededGenerator) async throws {
+    private func act(_ blog: Microblog, _ history: inout History, _ random: inout SplitMix) async throws {
         let name = Self.names[.random(in: 1..<4, using: &random)]
         let other = Self.names[.random(in: 0..<4, using: &random)]
         let (isSet, choice) = (Bool.random(using: &random), Int.random(in: 0..<28, using: &random))
@@ -154,7 +155,7 @@ struct RestoredAccessTests {
     @Test("Nobody can read or do more than before, whatever changed after the backup", arguments: UInt64(1)...12)
     func neverWidens(seed: UInt64) async throws {
         try await TestMicroblog.use { test in
-            var (random, history) = (SeededGenerator(state: seed), History())
+            var (random, history) = (SplitMix(seed: seed), History())
             func change(times: Int) async throws {
                 for _ in 0..<times {
                     do { try await act(test.microblog, &history, &random) } catch is BlogError {

@@ -108,3 +108,30 @@ struct FederatedMicroblog {
         try await blog.notifications.notifications(of: user, StatusPage())
     }
 }
+
+extension FederatedMicroblog {
+    /// Lets a local user follow a remote user, who accepts.
+    func letFollow(_ person: RemotePerson, as user: SignedInUser) async throws {
+        let name = AccountName(person.name)
+        try await federation.remember(person)
+        let fact = Fact.follow(by: user.name, name)
+        try await federation.run(Transaction([.init(.always, [.write(fact.fields, to: fact.space)])]))
+        let record = RemoteFollow(of: person.name, by: user.name.text, id: "\(Self.address)/users/\(user.name)#1")
+        try await federation.run(
+            Transaction([.init(.always, [.write(record.fields, to: FederationSpaces.people)])]))
+        try await eventually("the follow counts") {
+            blog.index.read { $0.people.follows(user.name, name) }
+        }
+    }
+
+    /// Receives a post by bea.
+    func deliver(_ note: Note) async throws -> TupleID {
+        let answered = note.inReplyTo.flatMap { federation.post(uri: $0) }
+        #expect(await receive(.post(note, answers: answered), id: "\(note.id)#create") == .done)
+        return try #require(federation.post(uri: note.id)).id
+    }
+
+    func home(of name: AccountName) async throws -> [TupleID] {
+        try await blog.timelines.statuses(.home, StatusPage(), for: .member(name)).statuses.map(\.id)
+    }
+}

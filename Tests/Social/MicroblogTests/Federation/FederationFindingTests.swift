@@ -1,3 +1,4 @@
+import ByteCoding
 import Federation
 @testable import Microblog
 import Synchronization
@@ -111,7 +112,7 @@ struct FederationFindingTests {
 struct RemotePostTableTests {
     @Test("a table of hashes finds the same as a dictionary", arguments: UInt64(1)...4)
     func compared(seed: UInt64) {
-        var (random, table, model) = (SeededGenerator(state: seed), RemotePostTable(), [TupleID: RemoteOrigin]())
+        var (random, table, model) = (SplitMix(seed: seed), RemotePostTable(), [TupleID: RemoteOrigin]())
         func uri(_ number: UInt64) -> String { "https://b.example/p/\(number)" }
         for _ in 0..<5_000 {
             let post = TupleID.random(in: 1...800, using: &random)

@@ -1,3 +1,4 @@
+import ByteCoding
 import Federation
 @testable import Microblog
 import TestIDs
@@ -66,7 +67,7 @@ struct FederationLoadTests {
 
     @Test("an instance is linked only while an actor there has a follow, in any tuple order", arguments: UInt64(1)...4)
     func links(seed: UInt64) {
-        var random = SeededGenerator(state: seed)
+        var random = SplitMix(seed: seed)
         let index = FederationIndex()
         let people = (0..<6).map { Site.person("p\($0)", at: "\($0 % 2).example") }
         for _ in 0..<500 {

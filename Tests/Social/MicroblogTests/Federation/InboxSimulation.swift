@@ -1,3 +1,4 @@
+import ByteCoding
 import Federation
 @testable import Microblog
 import TupleJSON
@@ -28,7 +29,7 @@ final class InboxSimulation {
     /// A post of the first user, which actors like.
     private let localPost: TupleID
     private let key: SigningKey
-    private var random: SeededGenerator
+    private var random: SplitMix
     private var actors: [ModelActor] = []
     /// Applied activities, which may arrive again at any later time.
     private var applied: [SignedRequest] = []
@@ -42,7 +43,7 @@ final class InboxSimulation {
         self.users = users
         self.key = key
         localPost = post
-        random = SeededGenerator(state: seed)
+        random = SplitMix(seed: seed)
     }
 
     func run(steps: Int) async throws {

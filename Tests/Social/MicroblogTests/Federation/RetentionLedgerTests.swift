@@ -1,9 +1,9 @@
+import ByteCoding
 import Federation
+@testable import Microblog
 import TestIDs
 import Testing
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("The ledger of remote posts")
 struct RetentionLedgerTests {
@@ -99,7 +99,7 @@ struct RetentionLedgerTests {
 
     @Test("decides the same as a plan that is made from all posts", arguments: UInt64(1)...12)
     func model(seed: UInt64) throws {
-        var (random, posts) = (SeededGenerator(state: seed), Posts())
+        var (random, posts) = (SplitMix(seed: seed), Posts())
         var (now, swept, tuple) = (100 * Self.day, UInt64(0), TupleID(1_000))
         var limits = Self.roomy
         func chance(_ one: Int) -> Bool { Int.random(in: 0..<one, using: &random) == 0 }
@@ -137,7 +137,7 @@ struct RetentionLedgerTests {
 
     /// Performs one action that may change what a remote post is kept for.
     private func act(
-        _ site: FederatedMicroblog, _ posts: inout [TupleID], _ random: inout SeededGenerator
+        _ site: FederatedMicroblog, _ posts: inout [TupleID], _ random: inout SplitMix
     ) async throws {
         let (blog, isSet) = (site.blog, Bool.random(using: &random))
         let post = posts[.random(in: 0..<posts.count, using: &random)]
@@ -195,7 +195,7 @@ struct RetentionLedgerTests {
             // The site's own sweeps take the changes of its index.
             let other = Microblog(store: site.test.store)
             try await site.test.following(other) {
-                var random = SeededGenerator(state: seed)
+                var random = SplitMix(seed: seed)
                 var (posts, known) = ([try await site.post("first")], [TupleID: Post]())
                 var changeCount = 0
                 _ = IndexedRemotePosts(index: other.index)

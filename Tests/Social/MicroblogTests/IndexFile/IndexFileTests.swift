@@ -1,12 +1,12 @@
+import ByteCoding
 import Federation
 import FileSystems
 import InputFiles
+@testable import Microblog
 import Simulation
 import Synchronization
 import Testing
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("The index file")
 struct IndexFileTests {
@@ -61,7 +61,7 @@ struct IndexFileTests {
             let (test, actions) = (site.test, NewIndexTests())
             await site.receive(.follow("bob"))
             for number in 0...3 { try await keepPreview(of: "https://pages.example/\(number)", site.blog) }
-            var (random, users) = (SeededGenerator(state: seed), [SignedInUser]())
+            var (random, users) = (SplitMix(seed: seed), [SignedInUser]())
             for name in NewIndexTests.names { users.append(try await test.signIn(name)) }
             var posts = try await writePosts(0, site).map { (id: $0, author: site.bob) }
             func act(_ count: Int) async throws {

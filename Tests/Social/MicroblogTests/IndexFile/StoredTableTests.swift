@@ -1,13 +1,13 @@
+import ByteCoding
 import FileSystems
 import Foundation
+@testable import Microblog
 import Simulation
 import Synchronization
 import TestIDs
 import Testing
 import Timeouts
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("The containers of the index file")
 struct StoredTableTests {
@@ -97,7 +97,7 @@ struct StoredTableTests {
     @Test("have the rows of a dictionary through saves, failed saves and restarts", arguments: UInt64(1)...4)
     func compared(seed: UInt64) throws {
         let disk = try newDisk(seed: seed)
-        var (random, process) = (SeededGenerator(state: seed), try Process(disk))
+        var (random, process) = (SplitMix(seed: seed), try Process(disk))
         var (model, saved) = ([UInt64: Int](), [UInt64: Int]())
         let (steps, highest) = (4_000, seed.isMultiple(of: 2) ? 1_500 : 400 as UInt64)
         for step in 0..<steps {
@@ -130,7 +130,7 @@ struct StoredTableTests {
     }
 
     private func compare(
-        _ table: StoredTable<Wide>, _ model: [UInt64: Int], upTo highest: UInt64, _ random: inout SeededGenerator
+        _ table: StoredTable<Wide>, _ model: [UInt64: Int], upTo highest: UInt64, _ random: inout SplitMix
     ) {
         let bounds = (0..<2).map { _ in UInt64.random(in: 0...highest + 20, using: &random) }.sorted()
         let between = model.keys.filter { (bounds[0]...bounds[1]).contains($0) }.sorted()
