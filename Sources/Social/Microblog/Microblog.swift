@@ -9,7 +9,6 @@ import TupleSpace
 /// together do so in one transaction.
 package final class Microblog: Sendable {
     let database: BlogDatabase
-    // Each service calls only those above it.
     package let pictures: PictureService
     package let sessions: SessionService
     package let timelines: TimelineService

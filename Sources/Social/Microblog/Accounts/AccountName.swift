@@ -34,6 +34,10 @@ package struct AccountName: Hashable, Sendable {
         default: false
         }
     }
+
+    // Written out, because other modules cannot inline the synthesized forms.
+    package static func == (one: Self, other: Self) -> Bool { one.text == other.text }
+    package func hash(into hasher: inout Hasher) { hasher.combine(text) }
 }
 
 extension AccountName: Comparable {

@@ -1,6 +1,6 @@
 import TupleSpace
 
-/// A part of the microblog with one subject. A service calls only those that `Microblog` declares above it.
+/// A part of the microblog with one subject. It calls only the services that it is given.
 ///
 /// A large service that others contain is a class. Each call would copy a struct field by field, which is slow to run and to compile.
 protocol BlogService: Sendable {

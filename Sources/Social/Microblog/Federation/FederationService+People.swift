@@ -100,12 +100,6 @@ extension FederationService {
             try await database.takeAll(template, space)
         }
     }
-
-    /// Runs a transaction of the server, and waits until this server's index has its effects. They are not federated.
-    func run(_ transaction: Transaction) async throws {
-        let (done, position) = try await LocalAction.$current.withValue(.nothing) { try await server.run(transaction) }
-        if done != nil { await index.wait(for: position) }
-    }
 }
 
 extension RemotePerson {

@@ -115,9 +115,9 @@ extension FederatedMicroblog {
         let name = AccountName(person.name)
         try await federation.remember(person)
         let fact = Fact.follow(by: user.name, name)
-        try await federation.run(Transaction([.init(.always, [.write(fact.fields, to: fact.space)])]))
+        try await federation.database.run(Transaction([.init(.always, [.write(fact.fields, to: fact.space)])]))
         let record = RemoteFollow(of: person.name, by: user.name.text, id: "\(Self.address)/users/\(user.name)#1")
-        try await federation.run(
+        try await federation.database.run(
             Transaction([.init(.always, [.write(record.fields, to: FederationSpaces.people)])]))
         try await eventually("the follow counts") {
             blog.index.read { $0.people.follows(user.name, name) }

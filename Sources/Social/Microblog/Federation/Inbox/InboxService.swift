@@ -35,7 +35,7 @@ package struct InboxService: BlogService {
             do {
                 var activity = activity
                 activity.person = federation.identify(activity.person)
-                if let transaction = try await transaction(for: activity) { try await federation.run(transaction) }
+                if let transaction = try await transaction(for: activity) { try await database.run(transaction) }
                 if case .vote(_, let poll) = activity.kind { federation.refreshSoon([poll.id]) }
                 return
             } catch is RefusedPost.Reason {
