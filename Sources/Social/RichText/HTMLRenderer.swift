@@ -49,8 +49,10 @@ package struct HTMLRenderer {
             "<span class=\"\(name)\">\(Self.readable(HTML(text: String(text))))</span>"
         }
         let end = rest.dropFirst(30)
-        return [span("invisible", scheme), span(end.isEmpty ? "" : "ellipsis", rest.prefix(30)), span("invisible", end)]
-            .joined()
+        return [
+            span("invisible", scheme), span(end.isEmpty ? "" : "ellipsis", rest.prefix(30)), span("invisible", end),
+        ]
+        .joined()
     }
 
     /// Escapes plain text, such as a name, and replaces the codes of emoji.
@@ -104,8 +106,7 @@ package struct HTMLRenderer {
     }
 
     /// Renders content that may have paragraphs and blocks.
-    private func blocks(_ text: FormattedText, _ range: Range<Int>, _ spans: inout Spans, _ context: Context) -> HTML
-    {
+    private func blocks(_ text: FormattedText, _ range: Range<Int>, _ spans: inout Spans, _ context: Context) -> HTML {
         var html: HTML = ""
         var run: HTML = ""
         var offset = range.lowerBound
@@ -131,19 +132,23 @@ package struct HTMLRenderer {
     /// - Parameter isTrimmed: whether the line breaks at the ends only separate blocks.
     private func paragraphs(_ html: HTML, isTrimmed: Bool, _ context: Context) -> HTML {
         let isBare = layout == .preserved || context.parent == .item || context.parent == .list
-        guard html.markup.utf8.contains(UInt8(ascii: "\n")) else { return isBare || html.isEmpty ? html : "<p>\(html)</p>" }
+        guard html.markup.utf8.contains(UInt8(ascii: "\n")) else {
+            return isBare || html.isEmpty ? html : "<p>\(html)</p>"
+        }
         if layout == .preserved, !isTrimmed { return html }
         // Several empty lines make one gap.
         let lines = html.markup.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map {
             Substring($0)
         }
         let lineBreak: HTML = layout == .preserved ? "\n" : "<br />"
-        let paragraphs = lines.split(whereSeparator: \.isEmpty).map { HTML(trusted: $0.joined(separator: lineBreak.markup)) }
-        return isBare ? paragraphs.joined(separator: "\(lineBreak)\(lineBreak)") : paragraphs.map { "<p>\($0)</p>" }.joined()
+        let paragraphs = lines.split(whereSeparator: \.isEmpty).map {
+            HTML(trusted: $0.joined(separator: lineBreak.markup))
+        }
+        return isBare
+            ? paragraphs.joined(separator: "\(lineBreak)\(lineBreak)") : paragraphs.map { "<p>\($0)</p>" }.joined()
     }
 
-    private func inline(_ text: FormattedText, _ range: Range<Int>, _ spans: inout Spans, _ context: Context) -> HTML
-    {
+    private func inline(_ text: FormattedText, _ range: Range<Int>, _ spans: inout Spans, _ context: Context) -> HTML {
         var html: HTML = ""
         var offset = range.lowerBound
         while let span = next(&spans, in: offset..<range.upperBound, context) {
@@ -184,7 +189,8 @@ package struct HTMLRenderer {
             let isLong = span.target.isEmpty && address.count > shown + 15
             let words = isLong ? "\(address.prefix(shown))…" : html
             let isBare = hidesScheme && span.target.isEmpty && words.markup.hasPrefix("https://")
-            return outer.isInLink ? html : link(to: address, isBare ? HTML(trusted: String(words.markup.dropFirst(8))) : words)
+            return outer.isInLink
+                ? html : link(to: address, isBare ? HTML(trusted: String(words.markup.dropFirst(8))) : words)
         case .mention, .hashtag: return outer.isInLink ? html : reference(span, text[span.range]) ?? html
         case .quoteLink:
             return !hidesQuoteLink ? html : layout == .preserved ? "" : "<span class=\"quote-inline\">\(html)</span>"

@@ -24,7 +24,9 @@ package enum OutgoingCollection {
 
     /// The public replies to a post, the oldest first: all of them, or only the first ones.
     /// - Parameter answers: the ids of the local and remote replies.
-    package static func replies(to post: TupleID, _ answers: [String], asPage isPage: Bool = false, at site: SiteAddress)
+    package static func replies(
+        to post: TupleID, _ answers: [String], asPage isPage: Bool = false, at site: SiteAddress
+    )
         -> JSON
     {
         let id = site.replies(to: post)

@@ -47,7 +47,9 @@ struct OutboxQueue: Sendable {
     }
 
     /// The oldest activity in a range of ids for which a condition holds.
-    func first(after id: TupleID, upTo last: TupleID = TupleID(.max), where isWanted: (OutboxEntry) -> Bool) -> OutboxEntry? {
+    func first(after id: TupleID, upTo last: TupleID = TupleID(.max), where isWanted: (OutboxEntry) -> Bool)
+        -> OutboxEntry?
+    {
         var (low, high) = (0, order.count)
         while low < high {
             let middle = (low + high) / 2

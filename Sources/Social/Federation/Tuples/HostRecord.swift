@@ -249,7 +249,8 @@ package struct HostRule: Hashable, Sendable {
 
     /// Returns nil also for rules of later releases.
     package init?(_ fields: [Value]) {
-        guard let row = Self.format.row(fields), let host = row[.target].text, let words = row[.rule].text?.split(separator: " "),
+        guard let row = Self.format.row(fields), let host = row[.target].text,
+            let words = row[.rule].text?.split(separator: " "),
             let kind = words.first.flatMap({ Kind(rawValue: String($0)) }), let comment = row[.comment].text
         else { return nil }
         self.init(kind, host, comment: comment)

@@ -90,7 +90,10 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     /// - Parameters:
     ///   - id: the id of the tuple; 0 for an entry that is not written yet.
     ///   - object: 0 if only the transaction knows it: see `step(object:)`.
-    package init(_ action: Action, by person: String, isByServer: Bool = false, id: TupleID = TupleID(0), object: TupleID = TupleID(0)) {
+    package init(
+        _ action: Action, by person: String, isByServer: Bool = false, id: TupleID = TupleID(0),
+        object: TupleID = TupleID(0)
+    ) {
         self.action = action
         self.person = person
         self.isByServer = isByServer
@@ -103,7 +106,8 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
 
     /// Returns nil also for an entry that its writer may not write.
     package init?(_ stored: StoredTuple) {
-        guard let row = Self.format.row(stored.tuple.fields), let writer = row[.writer].text, let action = row[.action].text.flatMap(Action.init),
+        guard let row = Self.format.row(stored.tuple.fields), let writer = row[.writer].text,
+            let action = row[.action].text.flatMap(Action.init),
             let object = row[.object].tupleID, let post = row[.post].tupleID, case .map(let entries) = row[.map]
         else { return nil }
         let isByServer = writer == Credential.serverName
@@ -136,11 +140,12 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
             case .action: .string(action.rawValue)
             case .object: .id(object)
             case .post: .id(post)
-            case .map: .map([
-                "by": isByServer ? .string(person) : nil, "to": to.isEmpty ? nil : .list(to.map { .string($0) }),
-                "followers": isForFollowers ? .bool(true) : nil, "uri": uri.map { .string($0) },
-                "seal": seal.map { .id($0) }, "subject": subject.map { .string($0) },
-            ])
+            case .map:
+                .map([
+                    "by": isByServer ? .string(person) : nil, "to": to.isEmpty ? nil : .list(to.map { .string($0) }),
+                    "followers": isForFollowers ? .bool(true) : nil, "uri": uri.map { .string($0) },
+                    "seal": seal.map { .id($0) }, "subject": subject.map { .string($0) },
+                ])
             }
         }
     }

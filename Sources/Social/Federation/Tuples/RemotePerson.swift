@@ -132,7 +132,8 @@ package struct RemotePerson: Hashable, Sendable {
     }
 
     package init?(_ fields: [Value]) {
-        guard let row = Self.format.row(fields), let id = row[.id].text, let name = row[.name].text, case .map(let entries) = row[.map],
+        guard let row = Self.format.row(fields), let id = row[.id].text, let name = row[.name].text,
+            case .map(let entries) = row[.map],
             let inbox = entries["inbox"]?.text
         else { return nil }
         self.init(id: id, name: name, inbox: inbox)
@@ -177,29 +178,30 @@ package struct RemotePerson: Hashable, Sendable {
             switch $0 {
             case .id: .string(id)
             case .name: .string(name)
-            case .map: .map([
-                "inbox": .string(inbox), "shared": sharedInbox.map { .string($0) }, "key id": .written(keyID),
-                "key": .written(key), "url": .written(url), "name": .written(displayName), "note": .written(note),
-                "properties": properties.isEmpty
-                    ? nil : .list(properties.map { .list([.string($0.name), .string($0.value)]) }),
-                "avatar": avatar.map { .string($0) }, "header": header.map { .string($0) },
-                "avatar text": .written(avatarDescription), "header text": .written(headerDescription),
-                "discoverable": isDiscoverable ? .bool(true) : nil,
-                "bot": isBot ? .bool(true) : nil, "indexable": isIndexable ? .bool(true) : nil,
-                "group": isGroup ? .bool(true) : nil, "created": created.map { .id($0) },
-                "approves": approvesFollowers ? .bool(true) : nil, "outbox": outbox.map { .string($0) },
-                "successor": successor.map { .string($0) },
-                "aliases": aliases.isEmpty ? nil : .list(aliases.map { .string($0) }),
-                "fetched": .id(fetched), "handle": newHandle.map { .string($0) },
-                "renamed": renamed == 0 ? nil : .id(renamed), "suspended": isSuspended ? .bool(true) : nil,
-                "blocked": blockedSince.map { .id($0) },
-                "spans": noteSpans.map { .list(([$0] + properties.map(\.spans)).map(Value.spans)) },
-                "emoji": .pairs(emoji.map { ($0.code, $0.url) }), "followers": followers.map(Value.string),
-                "following": following.map(Value.string), "featured": featured.map(Value.string),
-                "surveyed": survey.map { .id($0.time) },
-                "totals": survey.map { .list($0.totals.map { .int(Int64($0)) }) },
-                "verified": survey.map { .list($0.verified.map(Value.string)) },
-            ])
+            case .map:
+                .map([
+                    "inbox": .string(inbox), "shared": sharedInbox.map { .string($0) }, "key id": .written(keyID),
+                    "key": .written(key), "url": .written(url), "name": .written(displayName), "note": .written(note),
+                    "properties": properties.isEmpty
+                        ? nil : .list(properties.map { .list([.string($0.name), .string($0.value)]) }),
+                    "avatar": avatar.map { .string($0) }, "header": header.map { .string($0) },
+                    "avatar text": .written(avatarDescription), "header text": .written(headerDescription),
+                    "discoverable": isDiscoverable ? .bool(true) : nil,
+                    "bot": isBot ? .bool(true) : nil, "indexable": isIndexable ? .bool(true) : nil,
+                    "group": isGroup ? .bool(true) : nil, "created": created.map { .id($0) },
+                    "approves": approvesFollowers ? .bool(true) : nil, "outbox": outbox.map { .string($0) },
+                    "successor": successor.map { .string($0) },
+                    "aliases": aliases.isEmpty ? nil : .list(aliases.map { .string($0) }),
+                    "fetched": .id(fetched), "handle": newHandle.map { .string($0) },
+                    "renamed": renamed == 0 ? nil : .id(renamed), "suspended": isSuspended ? .bool(true) : nil,
+                    "blocked": blockedSince.map { .id($0) },
+                    "spans": noteSpans.map { .list(([$0] + properties.map(\.spans)).map(Value.spans)) },
+                    "emoji": .pairs(emoji.map { ($0.code, $0.url) }), "followers": followers.map(Value.string),
+                    "following": following.map(Value.string), "featured": featured.map(Value.string),
+                    "surveyed": survey.map { .id($0.time) },
+                    "totals": survey.map { .list($0.totals.map { .int(Int64($0)) }) },
+                    "verified": survey.map { .list($0.verified.map(Value.string)) },
+                ])
             }
         }
     }
