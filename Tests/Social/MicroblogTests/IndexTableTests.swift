@@ -63,7 +63,7 @@ struct IndexTableTests {
 
     @Test("has one mark of each kind for a person and a post: the latest")
     func marks() {
-        var marks = MarkTable()
+        let marks = MarkTable()
         for (id, person) in [(10, 1), (11, 2), (12, 1)] as [(TupleID, PersonID)] {
             marks.set(.favourite, id, by: person, on: 5, isPresent: true)
             marks.set(.boost, id + 10, by: person, on: 6, isPresent: true)
@@ -88,7 +88,7 @@ struct IndexTableTests {
 
     @Test("yields only a post's latest edit when its claims are listed")
     func edits() {
-        var marks = MarkTable()
+        let marks = MarkTable()
         marks.set(.details, 10, by: 1, on: 5, isPresent: true)
         for id in TupleID(11)...2_000 { marks.set(.edit, id, by: 1, on: 5, isPresent: true) }
         var claims: [TupleID] = []

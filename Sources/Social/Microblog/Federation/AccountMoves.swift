@@ -176,7 +176,7 @@ extension FederationService {
             transaction.add(undo.step(object: taken.id))
         }
         let isKnown = state.followers.contains(follower, of: new) || state.requests.hasAsked(follower, toFollow: new)
-        guard follower != new, !isKnown, !state.blocks.separate(follower, new) else { return }
+        guard follower != new, !isKnown, !state.blocks.areApartOrHostBlocked(follower, new) else { return }
         let follow = Fact.follow(by: follower, new)
         let written = transaction.add(.write(follow.fields, to: follow.space))
         if new.isRemote {

@@ -41,7 +41,7 @@ extension FederationService: KnownState {
     package func isBlocked(host: String) -> Bool { index.read { $0.federation.isBlocked(host) } }
 
     package func isBlocked(_ name: String, _ other: String) -> Bool {
-        index.read { $0.blocks.separate(AccountName(name), AccountName(other)) }
+        index.read { $0.blocks.areApartOrHostBlocked(AccountName(name), AccountName(other)) }
     }
 
     /// The first posts may arrive before the `Accept` of a follow, so actors who have not accepted yet count, too.

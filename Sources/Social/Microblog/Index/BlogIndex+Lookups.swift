@@ -1,8 +1,5 @@
-import Blobs
 import Federation
-import Glibc
 import Sodium
-import Synchronization
 import TupleSpace
 
 /// The look-ups that nearly every query needs. Each joins a few tables, and decides nothing about a reader.

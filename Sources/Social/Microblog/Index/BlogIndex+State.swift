@@ -62,7 +62,8 @@ extension BlogIndex {
         let newNotifications = NewNotifications()
         let pendingFanOut = PendingFanOut()
         @exclusivity(unchecked) var leftOut: LeftOutRecords?
-        /// True while a start applies the tuples in memory again. The file has their effects already, so the stored containers ignore changes.
+        /// True while a start applies the tuples in memory again. The file has their effects already, so the stored
+        /// containers ignore changes.
         @exclusivity(unchecked) var isReopening = false
         /// Nil for an index that is only in memory.
         @exclusivity(unchecked) var store: IndexStore?

@@ -10,7 +10,7 @@ extension NotificationService {
         guard case .notified(let name, let notification) = change else { return [] }
         // If the user was mentioned by an edit, the notification has the edit's id.
         let mention = notification.kind == .mention ? notification.post : nil
-        let id = mention.flatMap { post in index.read { $0.notifier.mention(of: name, in: post) } }.map(NotificationID.init(_:)) ?? notification.id
+        let id = mention.flatMap { post in index.read { $0.notificationFeed.mention(of: name, in: post) } }.map(NotificationID.init(_:)) ?? notification.id
         let found = await log.attempt(to: "read a new notification") {
             try await self.notice(id, for: .addressee(name))
         }

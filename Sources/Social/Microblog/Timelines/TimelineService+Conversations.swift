@@ -9,14 +9,14 @@ extension TimelineService {
         return try await conversations(index.conversations(of: user.name, page), for: user.name)
     }
 
-    private func conversations(_ talks: [Conversations.Talk], for name: AccountName) async throws -> [Conversation] {
-        let posts = try await statuses(talks.map { $0.last }, for: .member(name))
+    private func conversations(_ summaries: [Conversations.Summary], for name: AccountName) async throws -> [Conversation] {
+        let posts = try await statuses(summaries.map { $0.last }, for: .member(name))
         let byID = Dictionary(posts.map { ($0.id, $0) }) { first, _ in first }
         return index.read { state in
-            talks.compactMap { talk in
-                byID[talk.last].map { last in
-                    let people = (talk.people.isEmpty ? [name] : talk.people).map(state.author)
-                    return Conversation(id: talk.id, people: people, last: last, isUnread: talk.isUnread)
+            summaries.compactMap { summary in
+                byID[summary.last].map { last in
+                    let people = (summary.people.isEmpty ? [name] : summary.people).map(state.author)
+                    return Conversation(id: summary.id, people: people, last: last, isUnread: summary.isUnread)
                 }
             }
         }
@@ -24,15 +24,15 @@ extension TimelineService {
 
     /// The conversation that ends with this direct post; nil if it is no direct post, or not for this user.
     package func conversation(withLast post: TupleID, for name: AccountName) async throws -> Conversation? {
-        let talks = index.conversations(of: name, StatusPage(only: post))
-        return try await conversations(talks, for: name).first
+        let summaries = index.conversations(of: name, StatusPage(only: post))
+        return try await conversations(summaries, for: name).first
     }
 
     /// The conversation that the user has just marked; nil for other records, and if the conversation is not on the user's list.
     package func conversation(markedBy record: PersonalRecord) async throws -> Conversation? {
         guard let id = ConversationMark(record)?.conversation else { return nil }
-        let talks = index.conversations(of: record.by, StatusPage(limit: 1), only: id)
-        return try await conversations(talks, for: record.by).first
+        let summaries = index.conversations(of: record.by, StatusPage(limit: 1), only: id)
+        return try await conversations(summaries, for: record.by).first
     }
 
     /// The id of the conversation with this direct post; nil if the user sees no such post.
@@ -46,8 +46,8 @@ extension TimelineService {
         _ id: UInt64, before last: TupleID?, upTo limit: Int, of user: SignedInUser
     ) async throws -> ConversationPage {
         guard index.isServing else { throw BlogError.reading }
-        guard let (talk, all) = index.conversation(id, of: user.name), let first = all.last,
-            let conversation = try await conversations([talk], for: user.name).first
+        guard let (summary, all) = index.conversation(id, of: user.name), let first = all.last,
+            let conversation = try await conversations([summary], for: user.name).first
         else { throw Self.noConversation }
         let wanted = all.drop { post in last.map { post >= $0 } ?? false }
         let posts = try await statuses(wanted.prefix(limit).reversed(), for: user.reader)
@@ -80,19 +80,19 @@ extension TimelineService {
 
     private static let noConversation = BlogError(.notFound, "There is no such conversation.")
 
-    private func talk(_ id: UInt64, of user: SignedInUser) throws -> Conversations.Talk {
-        guard let talk = index.conversations(of: user.name, StatusPage(limit: 1), only: id).first else {
+    private func summary(_ id: UInt64, of user: SignedInUser) throws -> Conversations.Summary {
+        guard let summary = index.conversations(of: user.name, StatusPage(limit: 1), only: id).first else {
             throw Self.noConversation
         }
-        return talk
+        return summary
     }
 
     /// Marks a conversation as read or unread.
     package func mark(conversation id: UInt64, asRead isRead: Bool, as user: SignedInUser) async throws -> Conversation
     {
-        let talk = try talk(id, of: user)
-        try await mark(id, as: user) { $0.readUpTo = isRead ? talk.last : talk.last.previous }
-        guard let conversation = try await conversations([try self.talk(id, of: user)], for: user.name).first else {
+        let summary = try summary(id, of: user)
+        try await mark(id, as: user) { $0.readUpTo = isRead ? summary.last : summary.last.previous }
+        guard let conversation = try await conversations([try self.summary(id, of: user)], for: user.name).first else {
             throw BlogError.noPost
         }
         return conversation
@@ -100,7 +100,7 @@ extension TimelineService {
 
     /// Marks the conversation with this direct post as read, if it is unread.
     package func readConversation(with post: TupleID, as user: SignedInUser) async throws {
-        guard let id = conversation(with: post, of: user), try talk(id, of: user).isUnread else { return }
+        guard let id = conversation(with: post, of: user), try summary(id, of: user).isUnread else { return }
         _ = try await mark(conversation: id, asRead: true, as: user)
     }
 
@@ -108,12 +108,12 @@ extension TimelineService {
     package func markAllConversationsAsRead(as user: SignedInUser) async throws {
         var page = StatusPage(limit: StatusPage.limits.upperBound)
         while true {
-            let talks = index.conversations(of: user.name, page)
-            let marks = talks.filter(\.isUnread).map { talk in
-                steps(toMark: talk.id, by: user.name) { $0.readUpTo = talk.last }
+            let summaries = index.conversations(of: user.name, page)
+            let marks = summaries.filter(\.isUnread).map { summary in
+                steps(toMark: summary.id, by: user.name) { $0.readUpTo = summary.last }
             }
             if !marks.isEmpty { try await database.commit(as: user, groups: marks) }
-            guard talks.count == page.limit, let last = talks.last else { return }
+            guard summaries.count == page.limit, let last = summaries.last else { return }
             page.maxID = last.last
         }
     }
@@ -121,8 +121,8 @@ extension TimelineService {
     /// Removes a conversation from the list until somebody posts in it again.
     /// - Parameter isForGood: whether it stays away also after new posts.
     package func remove(conversation id: UInt64, isForGood: Bool = false, as user: SignedInUser) async throws {
-        let talk = try talk(id, of: user)
-        try await mark(id, as: user) { $0.removedUpTo = isForGood ? .max : talk.last }
+        let summary = try summary(id, of: user)
+        try await mark(id, as: user) { $0.removedUpTo = isForGood ? .max : summary.last }
     }
 
     /// Undoes the removal.

@@ -145,7 +145,7 @@ struct RecipientFinder {
         if [.reject, .undoFollow].contains(entry.action) { return true }
         guard !state.federation.isBlocked(other) else { return false }
         let (user, name) = (AccountName(entry.person), AccountName(other.name))
-        guard state.blocks.separate(user, name) else { return true }
+        guard state.blocks.areApartOrHostBlocked(user, name) else { return true }
         // The instance may have a copy of a post from before the block.
         let start = [state.person(user)?.blocked[name], state.person(name)?.blocked[user]].compactMap { $0 }.min()
         let isBeforeBlock = entry.object < start ?? .zero

@@ -6,8 +6,8 @@ import TupleSpace
 struct Blocks {
     let state: BlogIndex.State
 
-    /// Whether one of two people blocks the other. This has no exception for moderators.
-    func separate(_ name: AccountName, _ other: AccountName) -> Bool {
+    /// Whether one of two people blocks the other, or the other's instance. This has no exception for moderators.
+    func areApartOrHostBlocked(_ name: AccountName, _ other: AccountName) -> Bool {
         func isBlocked(_ other: AccountName, by name: AccountName) -> Bool {
             guard let number = state.people.number(of: name) else { return false }
             return state.people.blocks(number, other) || state.people[number].blockedHosts.contain(other, state.federation)
@@ -34,10 +34,8 @@ struct Blocks {
         return state.people.blocks(other, reader.name) && !reader.isStaff
     }
 
-    /// Whether one of two users blocks the other, whatever their roles.
+    /// Whether one of two users blocks the other, whatever their roles. Blocked instances do not count.
     func areApart(_ one: AccountName, _ other: AccountName) -> Bool {
-        [(one, other), (other, one)].contains { name, blocked in
-            state.people.blocks(name, blocked)
-        }
+        state.people.blocks(one, other) || state.people.blocks(other, one)
     }
 }

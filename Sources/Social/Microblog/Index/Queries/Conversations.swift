@@ -8,7 +8,7 @@ struct Conversations {
     let state: BlogIndex.State
 
     /// A conversation with the id of its last post.
-    struct Talk {
+    struct Summary {
         var id: UInt64
         var people: [AccountName]
         var last: TupleID
@@ -156,31 +156,31 @@ extension BlogIndex {
 
     /// A page of the user's conversations, those with the newest posts first.
     /// - Parameter id: if set, only this conversation.
-    func conversations(of name: AccountName, _ page: StatusPage, only id: UInt64? = nil) -> [Conversations.Talk] {
+    func conversations(of name: AccountName, _ page: StatusPage, only id: UInt64? = nil) -> [Conversations.Summary] {
         let marks = read { state in state.person(name).map(state.conversations.conversationMarks) ?? [:] }
-        var (talks, seen): ([Conversations.Talk], Set<UInt64>) = ([], [])
+        var (summaries, seen): ([Conversations.Summary], Set<UInt64>) = ([], [])
         // Streams call this for every new direct post. The lower bound keeps that fast.
         forEachDirect(of: name, above: page.minID ?? page.sinceID) { direct in
             guard seen.insert(direct.conversation).inserted, id == nil || id == direct.conversation else { return true }
             let mark = marks[direct.conversation] ?? ConversationMark(of: direct.conversation)
             guard direct.post > mark.removedUpTo, page.contains(direct.post) else { return true }
-            talks.append(Conversations.Talk(direct, mark, of: name))
-            return page.minID != nil || talks.count < page.limit
+            summaries.append(Conversations.Summary(direct, mark, of: name))
+            return page.minID != nil || summaries.count < page.limit
         }
-        return Array(page.minID == nil ? talks.prefix(page.limit) : talks.suffix(page.limit))
+        return Array(page.minID == nil ? summaries.prefix(page.limit) : summaries.suffix(page.limit))
     }
 
     /// A conversation with all its posts, newest first. It may be one that the user has removed from the list.
-    func conversation(_ id: UInt64, of name: AccountName) -> (talk: Conversations.Talk, posts: [TupleID])? {
+    func conversation(_ id: UInt64, of name: AccountName) -> (summary: Conversations.Summary, posts: [TupleID])? {
         let mark = read { $0.conversations.conversationMark(id, of: name) }
-        var (talk, posts): (Conversations.Talk?, [TupleID]) = (nil, [])
+        var (summary, posts): (Conversations.Summary?, [TupleID]) = (nil, [])
         forEachDirect(of: name) { direct in
             guard direct.conversation == id else { return true }
             posts.append(direct.post)
-            talk = talk ?? Conversations.Talk(direct, mark, of: name)
+            summary = summary ?? Conversations.Summary(direct, mark, of: name)
             return true
         }
-        return talk.map { ($0, posts) }
+        return summary.map { ($0, posts) }
     }
 
     /// The conversation with a direct post; nil if the user sees no such post.

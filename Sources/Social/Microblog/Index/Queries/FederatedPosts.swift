@@ -1,6 +1,5 @@
 import Federation
 import RecordCoding
-import Sodium
 import TupleSpace
 
 /// Decides which local posts leave this site, and which remote actors may have them.
@@ -104,7 +103,7 @@ struct FederatedPosts {
         guard let author = state.author(ofPost: post) else { return false }
         // The author's instance may have sent the post to several others.
         if state.federation.posts[post] != nil { return true }
-        guard !state.blocks.separate(author, name), !state.federation.isCutOff(name) else { return false }
+        guard !state.blocks.areApartOrHostBlocked(author, name), !state.federation.isCutOff(name) else { return false }
         if isPublic(post) { return true }
         guard state.limited.visibility(of: post)?.isClosed ?? false, mayBeFederated(post) else { return false }
         return isAddressed(by: post, name)

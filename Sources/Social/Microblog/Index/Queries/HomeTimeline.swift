@@ -14,7 +14,7 @@ struct HomeTimeline {
         let tests = HomeTests(
             access: state.access(for: .member(name)), passesOptions: passesFollowOptions(of: name, atHome: true))
         func isShown(_ id: TupleID) -> Bool {
-            isMeant(id, for: person, tests) && (withRepeats || !isRepeated(id, for: person, tests))
+            passes(id, for: person, tests) && (withRepeats || !isRepeated(id, for: person, tests))
         }
         if let found = newestAtHome(of: person, page, where: isShown) { return found }
         let followed = person.topics.keys.flatMap(state.hashtags.spellings(of:))
@@ -60,7 +60,7 @@ struct HomeTimeline {
 
     /// Whether a post or boost by a followed user, or a post in a followed topic, belongs on the person's home timeline.
     func isWanted(_ id: TupleID, atHomeOf person: BlogIndex.Person) -> Bool {
-        guard state.timelines.isWhole(id), isMeantForHome(id, of: person) else { return false }
+        guard state.timelines.hasOriginal(id), isMeantForHome(id, of: person) else { return false }
         // The people named in a direct post are notified of it.
         if state.limited.visibility(of: id) == .direct, state.author(ofPost: id) != person.name { return false }
         // A reply to somebody whom the person does not follow is half a conversation.
@@ -92,12 +92,12 @@ struct HomeTimeline {
         var passesOptions: ((TupleID) -> Bool)?
     }
 
-    private func isMeant(_ id: TupleID, for person: BlogIndex.Person, _ tests: HomeTests) -> Bool {
+    private func passes(_ id: TupleID, for person: BlogIndex.Person, _ tests: HomeTests) -> Bool {
         tests.access.allows(id) && isWanted(id, atHomeOf: person) && tests.passesOptions?(id) ?? true
     }
 
     /// For so long, nobody needs to see a post again because somebody boosted it.
-    private static let rememberedPost = TimeSpan.hours(12)
+    private static let repeatInterval = TimeSpan.hours(12)
 
     /// Whether a boost shows a post that came to somebody's home timeline not long before: by itself, or by an earlier boost. Pages name all who boosted
     /// a post, but apps would show it once for each of them.
@@ -105,9 +105,9 @@ struct HomeTimeline {
         guard let boost = state.facts.boost(id), let reader = state.people.number(of: person.name) else { return false }
         let post = boost.post
         func cameBefore(_ other: TupleID, by publisher: PersonID) -> Bool {
-            other < id && state.clock.time(of: id) < state.clock.time(of: other) + Self.rememberedPost
+            other < id && state.clock.time(of: id) < state.clock.time(of: other) + Self.repeatInterval
                 && (publisher == reader || person.follows(state.people.name(of: publisher)))
-                && isMeant(other, for: person, tests)
+                && passes(other, for: person, tests)
         }
         if let author = state.posts[post]?.author, cameBefore(post, by: author) { return true }
         // Thousands may have boosted the post, or the reader may follow thousands.
@@ -127,7 +127,7 @@ struct HomeTimeline {
         else { return false }
         let tests = HomeTests(
             access: state.access(for: .member(name)), passesOptions: passesFollowOptions(of: name, atHome: true))
-        return isMeant(id, for: person, tests) && !isRepeated(id, for: person, tests)
+        return passes(id, for: person, tests) && !isRepeated(id, for: person, tests)
     }
 
     /// False if the only reason to show the post is a `#word` whose topic its author may not post to, or if an admin limits that author.

@@ -13,6 +13,12 @@ struct NotificationFeed {
             id: item.id, kind: item.kind, from: state.people.name(of: item.from), post: item.post, pollEnd: item.pollEnd)
     }
 
+    /// The id of the notification that a post names this user.
+    func mention(of name: AccountName, in post: TupleID) -> TupleID? {
+        guard let list = state.people.number(of: name).map({ state.people[$0].notifications }) else { return nil }
+        return list.position(ofMentionIn: post).map { list[$0].id.tuple }
+    }
+
     /// A page of notifications, newest first.
     func notifications(
         of reader: Reader, only selection: NotificationSelection, _ page: StatusPage

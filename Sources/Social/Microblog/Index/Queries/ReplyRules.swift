@@ -1,5 +1,4 @@
 import Federation
-import Sodium
 import TupleSpace
 
 /// Decides who may reply to a post. Programs can write any reply, so the rules are checked again whenever one is read.

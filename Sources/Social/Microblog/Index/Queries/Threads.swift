@@ -1,9 +1,13 @@
 import ByteCoding
 import TupleSpace
 
-extension BlogIndex {
+/// Walks from posts to their parents and replies.
+///
+/// A reply names its parent in a tuple that any program can write, so the claims may form cycles or very long chains.
+/// Each walk therefore has a limit, and follows a claim only if the parent is older than the reply.
+struct Threads {
     /// A page of the replies to a post.
-    struct AnswerPage: Sendable {
+    struct ReplyPage: Sendable {
         /// The replies and all posts shown below them, in the order in which they were written.
         var ids: [TupleID] = []
         /// Posts on this page with further replies. The posts' own pages show those.
@@ -11,13 +15,7 @@ extension BlogIndex {
         /// The next page has the replies before this one; nil if there is no next page.
         var earlier: TupleID?
     }
-}
 
-/// Walks from posts to their parents and replies.
-///
-/// A reply names its parent in a tuple that any program can write, so the claims may form cycles or very long chains.
-/// Each walk therefore has a limit, and follows a claim only if the parent is older than the reply.
-struct Threads {
     let state: BlogIndex.State
 
     static let threadLimit = 1_000
@@ -64,11 +62,11 @@ struct Threads {
     /// The posts above a post in its thread, oldest first. If there are more than `limit`, these are the nearest ones.
     func ancestors(of post: TupleID, upTo limit: Int) -> [TupleID] {
         var ancestors: [TupleID] = []
-        var place = post
+        var current = post
         // False claims could make a cycle of replies. The check that each parent is older prevents that.
-        while let parent = state.parent(of: place)?.post, parent < place, ancestors.count < limit {
+        while let parent = state.parent(of: current)?.post, parent < current, ancestors.count < limit {
             ancestors.append(parent)
-            place = parent
+            current = parent
         }
         return ancestors.reversed()
     }
@@ -79,9 +77,9 @@ struct Threads {
     /// The replies to a remote post that is not stored, or no longer.
     /// - Returns: the lowest ids first.
     func repliesWithoutParent(to uri: String) -> [(id: TupleID, author: AccountName)] {
-        state.federation.posts.replies(to: uri).compactMap { answer in
-            if let parent = state.parent(of: answer), state.posts[parent.post] != nil { return nil }
-            return state.author(ofPost: answer).map { (answer, $0) }
+        state.federation.posts.replies(to: uri).compactMap { reply in
+            if let parent = state.parent(of: reply), state.posts[parent.post] != nil { return nil }
+            return state.author(ofPost: reply).map { (reply, $0) }
         }
     }
 
@@ -117,26 +115,26 @@ struct Threads {
     ///   - last: returns the replies before this one; nil: the newest.
     ///   - limit: the page is full with this many posts, or a few more.
     func replies(to post: TupleID, before last: TupleID?, upTo limit: Int, for reader: Reader?)
-        -> BlogIndex.AnswerPage
+        -> ReplyPage
     {
         let (isListed, access) = (state.listings.isListed(for: reader), state.access(for: reader))
         // A thread that does not branch fills the page.
         let room = max(Self.shownBelow, limit / max(1, state.marks.count(.reply, on: post)))
-        var page = BlogIndex.AnswerPage()
+        var page = ReplyPage()
         var last = last
         var rest = StatusPage.lookedAt
-        state.marks.forEachReply(to: post, below: last, newestFirst: true) { answer in
+        state.marks.forEachReply(to: post, below: last, newestFirst: true) { reply in
             guard page.ids.count < limit, rest > 0 else {
                 // The next page can begin anywhere between two replies. The id of a hidden one would tell when it was
                 // written.
-                page.earlier = last.map { access.allows($0) ? $0 : answer.midpoint(to: $0) }
+                page.earlier = last.map { access.allows($0) ? $0 : reply.midpoint(to: $0) }
                 return false
             }
-            last = answer
+            last = reply
             rest = rest - 1
-            guard isReply(answer, to: post) else { return true }
+            guard isReply(reply, to: post) else { return true }
             // If the reader may not see the reply, its own page is not available, so this page has everything below it.
-            let branch = branch(from: answer, upTo: isListed(answer) ? room : limit, lookingAt: &rest, isListed)
+            let branch = branch(from: reply, upTo: isListed(reply) ? room : limit, lookingAt: &rest, isListed)
             page.ids += branch.ids.filter(isListed)
             page.cut.formUnion(branch.cut)
             return true
@@ -146,22 +144,22 @@ struct Threads {
     }
 
     /// A post and the nearest posts below it that are listed.
-    /// - Parameter most: the number of replies that may still be examined for the whole page.
+    /// - Parameter maximum: the number of replies that may still be examined for the whole page.
     /// - Returns: also those of the posts that have further replies.
     private func branch(
         from root: TupleID, upTo room: Int, lookingAt maximum: inout Int, _ isListed: (TupleID) -> Bool
     ) -> (ids: [TupleID], cut: [TupleID]) {
         var ids = [root]
         var cut = [TupleID]()
-        var place = 0
-        while place < ids.count {
+        var current = 0
+        while current < ids.count {
             let rest = room + 1 - ids.count
-            let answers = listedReplies(to: ids[place], upTo: rest + 1, lookingAt: &maximum, isListed)
-            if answers.count > rest || maximum == 0 && state.marks.count(.reply, on: ids[place]) > answers.count {
-                cut.append(ids[place])
+            let replies = listedReplies(to: ids[current], upTo: rest + 1, lookingAt: &maximum, isListed)
+            if replies.count > rest || maximum == 0 && state.marks.count(.reply, on: ids[current]) > replies.count {
+                cut.append(ids[current])
             }
-            ids += answers.prefix(rest)
-            place += 1
+            ids += replies.prefix(rest)
+            current += 1
         }
         return (ids, cut)
     }
@@ -186,7 +184,7 @@ struct Threads {
     // MARK: - News
 
     /// The most new replies of a thread that are counted and shown.
-    private static let newReplies = 100
+    private static let newReplyLimit = 100
 
     /// The newest replies anywhere below a post that others wrote after `last`, as far as the reader wants to see them.
     func newReplies(below post: TupleID, after last: TupleID, for reader: Reader?) -> [TupleID] {
@@ -197,11 +195,11 @@ struct Threads {
         var known = [post: true]
         var rest = StatusPage.lookedAt
         var steps = Self.longestWalk
-        state.allReplies.forEach(above: max(post, last), newestFirst: true) { answer in
-            guard found.count < Self.newReplies, rest > 0 else { return false }
+        state.allReplies.forEach(above: max(post, last), newestFirst: true) { reply in
+            guard found.count < Self.newReplyLimit, rest > 0 else { return false }
             rest -= 1
-            if isBelow(post, answer, &known, &steps), isListed(answer), state.author(ofPost: answer) != reader.name {
-                found.append(answer)
+            if isBelow(post, reply, &known, &steps), isListed(reply), state.author(ofPost: reply) != reader.name {
+                found.append(reply)
             }
             return true
         }
@@ -212,8 +210,8 @@ struct Threads {
     func newestReply(for reader: Reader?) -> TupleID? {
         let access = state.access(for: reader)
         var (newest, rest) = (TupleID?.none, StatusPage.lookedAt)
-        state.allReplies.forEach(newestFirst: true) { answer in
-            if access.allows(answer) { newest = answer }
+        state.allReplies.forEach(newestFirst: true) { reply in
+            if access.allows(reply) { newest = reply }
             rest -= 1
             return newest == nil && rest > 0
         }
@@ -223,7 +221,7 @@ struct Threads {
     /// Adds the replies that were written after `last` to a page, wherever they are in the thread, each with its
     /// parent.
     func addNewReplies(
-        to page: inout BlogIndex.AnswerPage, below post: TupleID, after last: TupleID, for reader: Reader?
+        to page: inout ReplyPage, below post: TupleID, after last: TupleID, for reader: Reader?
     ) {
         let (new, isListed) = (newReplies(below: post, after: last, for: reader), state.listings.isListed(for: reader))
         let answered = new.compactMap { state.parent(of: $0)?.post }.filter { $0 > post && isListed($0) }
@@ -237,20 +235,22 @@ struct Threads {
     ///     all of it.
     ///   - steps: the number of posts that may still be passed on the way, for all replies together.
     private func isBelow(
-        _ post: TupleID, _ answer: TupleID, _ known: inout [TupleID: Bool], _ steps: inout Int
+        _ post: TupleID, _ reply: TupleID, _ known: inout [TupleID: Bool], _ steps: inout Int
     ) -> Bool {
-        var (path, place) = ([TupleID](), answer)
-        while known[place] == nil, place > post, steps > 0, let parent = state.parent(of: place)?.post, parent < place,
-            !isUnwelcome(place, below: parent)
+        var (path, current) = ([TupleID](), reply)
+        while known[current] == nil, current > post, steps > 0, let parent = state.parent(of: current)?.post, parent < current,
+            !isUnwelcome(current, below: parent)
         {
-            path.append(place)
-            place = parent
+            path.append(current)
+            current = parent
             steps = steps - 1
         }
-        let isBelow = known[place] ?? false
+        let isBelow = known[current] ?? false
         for post in path { known[post] = isBelow }
         return isBelow
     }
+
+    // MARK: - Roots and counts
 
     /// The maximum number of replies to follow in the search for the root of one post.
     static let longestWalk = 20_000
@@ -275,23 +275,23 @@ struct Threads {
 
     /// The first post of a thread, as far as it is known. It may be deleted.
     func beginning(ofThreadWith post: TupleID) -> TupleID {
-        var header = post
+        var current = post
         for _ in 0..<Self.threadLimit {
             // False claims could make a cycle of replies. The check that each parent is older prevents that.
-            guard let parent = state.parent(of: header)?.post, parent < header else { break }
-            header = parent
+            guard let parent = state.parent(of: current)?.post, parent < current else { break }
+            current = parent
         }
-        return header
+        return current
     }
 
     /// Whether the author of a post blocks the author of a reply, or does not allow it. Then nobody sees the reply below that post.
     func isUnwelcome(_ reply: TupleID, below post: TupleID) -> Bool {
         if state.replyRules.permission(ofReply: reply, to: post) != .given { return true }
-        guard let place = state.posts[post]?.author,
-            !state.people[place].blocked.isEmpty || !state.people[place].blockedHosts.isEmpty,
+        guard let author = state.posts[post]?.author,
+            !state.people[author].blocked.isEmpty || !state.people[author].blockedHosts.isEmpty,
             let name = state.author(ofPost: reply)
         else { return false }
-        return state.people.blocks(place, name) || state.people[place].blockedHosts.contain(name, state.federation)
+        return state.people.blocks(author, name) || state.people[author].blockedHosts.contain(name, state.federation)
     }
 
     /// The maximum number of remote ancestors that are searched for a local post.
@@ -300,12 +300,12 @@ struct Threads {
     /// Whether a remote post is below a local one. Visitors who are not signed in see no other remote posts: this site
     /// does not publish what remote users say to each other.
     func isInLocalThread(_ post: TupleID) -> Bool {
-        var place = post
+        var current = post
         for _ in 0..<Self.longestRemoteWalk {
-            guard let parent = state.parent(of: place), !isUnwelcome(place, below: parent.post) else { return false }
+            guard let parent = state.parent(of: current), !isUnwelcome(current, below: parent.post) else { return false }
             if !parent.author.isRemote { return true }
-            guard parent.post < place else { return false }
-            place = parent.post
+            guard parent.post < current else { return false }
+            current = parent.post
         }
         return false
     }

@@ -26,19 +26,19 @@ struct Timelines {
         func isUnder(_ id: TupleID, _ keys: Set<String>) -> Bool {
             keys.contains { state.topicLists.isUnder($0, id) && (conditions.includesInherited || !state.hashtags.onlyInherits($0, id)) }
         }
-        let places = topic.map { conditions.anyTopics.reduce(keys($0)) { $0.union(keys($1)) } }
+        let wanted = topic.map { conditions.anyTopics.reduce(keys($0)) { $0.union(keys($1)) } }
         let (all, none) = (conditions.allTopics.map(keys), conditions.noTopics.map(keys))
         let (isListed, name) = (state.listings.isListed(for: reader), reader.name)
         var lists =
             conditions.origin == .remote
-            ? [] : places?.flatMap { state.topicLists.localLists(under: $0, for: name) } ?? state.topicLists.localLists(for: name)
+            ? [] : wanted?.flatMap { state.topicLists.localLists(under: $0, for: name) } ?? state.topicLists.localLists(for: name)
         if conditions.origin != .local, name != nil {
-            lists += places?.compactMap(state.topicLists.remotePosts(under:)) ?? [state.federation.timeline.posts]
+            lists += wanted?.compactMap(state.topicLists.remotePosts(under:)) ?? [state.federation.timeline.posts]
         }
         return page.merge(lists) { id in
-            if places == nil, conditions.links == nil, state.threads.isReplyToOther(id) { return false }
+            if wanted == nil, conditions.links == nil, state.threads.isReplyToOther(id) { return false }
             if let links = conditions.links, !(state.previews.link(of: id).map(links.contains) ?? false) { return false }
-            return isListed(id) && places.map { isUnder(id, $0) } ?? true && all.allSatisfy { isUnder(id, $0) }
+            return isListed(id) && wanted.map { isUnder(id, $0) } ?? true && all.allSatisfy { isUnder(id, $0) }
                 && !none.contains { isUnder(id, $0) } && (!conditions.hasImages || hasImages(id))
         }
     }
@@ -54,7 +54,7 @@ struct Timelines {
         let access = state.access(for: reader)
         let keys = topic.map { state.hashtags.spellings(of: TopicTable.key(PostRules.plain(topic: $0))) }
         return page.merge(without.contains(.boosts) ? [person.posts] : [person.posts, person.boosts]) { id in
-            guard access.allows(id), isWhole(id) else { return false }
+            guard access.allows(id), hasOriginal(id) else { return false }
             if without.contains(.replies), state.threads.isReplyToOther(id) { return false }
             if without.contains(.direct), state.limited.visibility(of: id) == .direct { return false }
             if without.contains(.plain), !hasImages(id) { return false }
@@ -74,5 +74,5 @@ struct Timelines {
     }
 
     /// False for a boost of a deleted post.
-    func isWhole(_ id: TupleID) -> Bool { state.facts.boost(id).map { state.posts[$0.post] != nil } ?? true }
+    func hasOriginal(_ id: TupleID) -> Bool { state.facts.boost(id).map { state.posts[$0.post] != nil } ?? true }
 }

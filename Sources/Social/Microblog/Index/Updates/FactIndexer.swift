@@ -28,13 +28,13 @@ struct FactIndexer {
             }
             let change = state.marks.set(.parent, id, by: person, on: post, isPresent: isPresent)
             guard change.former != change.now, state.author(ofPost: post) == name else { break }
-            if let parent = change.former.flatMap(state.facts.parent) { disconnect(answer: post, from: parent) }
-            if let parent = change.now.flatMap(state.facts.parent) { connect(answer: post, by: name, to: parent) }
+            if let parent = change.former.flatMap(state.facts.parent) { disconnect(reply: post, from: parent) }
+            if let parent = change.now.flatMap(state.facts.parent) { connect(reply: post, by: name, to: parent) }
         case .details(let name, let post, _):
             let change = state.marks.set(.details, id, by: person, on: post, isPresent: isPresent)
             guard change.former != change.now else { break }
-            if let old = change.former.flatMap(state.facts.details) { show(old, in: post, by: name, isPresent: false) }
-            if let new = change.now.flatMap(state.facts.details) { show(new, in: post, by: name, isPresent: true) }
+            if let old = change.former.flatMap(state.facts.details) { applyDetails(old, in: post, by: name, isPresent: false) }
+            if let new = change.now.flatMap(state.facts.details) { applyDetails(new, in: post, by: name, isPresent: true) }
         case .edit(let name, let post, _, _):
             state.marks.set(.edit, id, by: person, on: post, isPresent: isPresent)
             change(edit: id, of: post, by: name, isPresent: isPresent)
@@ -81,7 +81,7 @@ struct FactIndexer {
     }
 
     /// Notes the poll and the images that a user claims for a post, or no longer does.
-    private func show(_ details: PostDetails, in post: TupleID, by name: AccountName, isPresent: Bool) {
+    private func applyDetails(_ details: PostDetails, in post: TupleID, by name: AccountName, isPresent: Bool) {
         // The post may still have this poll: in another tuple with details, or in its own tuple if it got a warning.
         if isPresent || state.details(of: post)?.poll?.end != details.poll?.end {
             state.polls.schedule(end: details.poll?.end, of: post, isPresent: isPresent)
@@ -91,7 +91,7 @@ struct FactIndexer {
             if let now = state.limited[post], isPresent || now.details.images.contains(where: { $0.id == image.id }) {
                 continue
             }
-            state.postIndexer.picture(image.id, in: post, by: name, isPresent: isPresent)
+            state.picturedPosts.set(image.id, in: post, by: name, isPresent: isPresent)
         }
     }
 
@@ -109,7 +109,7 @@ struct FactIndexer {
     /// Applies the facts that arrived before their post.
     func connect(_ post: TupleID, of author: AccountName) {
         guard state.marks.contains(post) || state.quotes[post] != nil else { return }
-        if let parent = state.parent(of: post) { connect(answer: post, by: author, to: parent) }
+        if let parent = state.parent(of: post) { connect(reply: post, by: author, to: parent) }
         if let quoted = state.quoted(by: post) { connect(quote: post, by: author, to: quoted) }
         state.fanOut.schedule(.reactions(to: post))
         state.fanOut.schedule(.edit(of: post, isNews: false))
@@ -117,12 +117,12 @@ struct FactIndexer {
 
     /// Withdraws a removed post from the replies to its parent, and from the quotes of the post that it quotes.
     func disconnect(_ post: TupleID, of author: AccountName) {
-        if let parent = state.parent(of: post) { disconnect(answer: post, from: parent) }
+        if let parent = state.parent(of: post) { disconnect(reply: post, from: parent) }
         if let quoted = state.quoted(by: post) { disconnect(quote: post, from: quoted) }
     }
 
     private func connect(
-        answer post: TupleID, by name: AccountName, to parent: (post: TupleID, author: AccountName)
+        reply post: TupleID, by name: AccountName, to parent: (post: TupleID, author: AccountName)
     ) {
         state.marks.set(reply: post, to: parent.post, isPresent: true)
         state.changeTracker.noteChange(of: parent.post)
@@ -132,7 +132,7 @@ struct FactIndexer {
         state.notifier.notify(state.author(ofPost: parent.post) ?? parent.author, .init(id: NotificationID(post), kind: .mention, from: name, post: post))
     }
 
-    private func disconnect(answer post: TupleID, from parent: (post: TupleID, author: AccountName)) {
+    private func disconnect(reply post: TupleID, from parent: (post: TupleID, author: AccountName)) {
         state.marks.set(reply: post, to: parent.post, isPresent: false)
         state.changeTracker.noteChange(of: parent.post)
         state.replies.set(post, isPresent: false)

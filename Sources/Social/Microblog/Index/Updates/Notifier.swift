@@ -70,12 +70,6 @@ struct Notifier {
         state.newNotifications.moveMention(of: name, in: post, to: NotificationID(edit))
     }
 
-    /// The id of the notification that a post names this user.
-    func mention(of name: AccountName, in post: TupleID) -> TupleID? {
-        guard let list = state.people.number(of: name).map({ state.people[$0].notifications }) else { return nil }
-        return list.position(ofMentionIn: post).map { list[$0].id.tuple }
-    }
-
     /// Removes the mention of a user whom the post no longer names, or after the post is deleted.
     func retract(_ name: AccountName, mentionIn post: TupleID, by author: AccountName) {
         retract(name, post, only: .mention)
@@ -133,15 +127,13 @@ struct Notifier {
     /// Notifies a post's author of the likes, boosts and quotes that arrived before the post.
     func notifyOfReactions(to post: TupleID) {
         guard let author = state.author(ofPost: post) else { return }
-        for (kind, notification) in [(.favourite, .favourite), (.boost, .boost)] as [(MarkTable.Kind, Notice)] {
+        for (kind, notification) in [(.favourite, .favourite), (.boost, .boost)] as [(MarkTable.Kind, NotificationKind)] {
             for (person, id) in state.marks.all(kind, on: post) {
                 notify(author, .init(id: NotificationID(id), kind: notification, from: state.people.name(of: person), post: post))
             }
         }
         for quote in state.quoteRules.newestQuotes(of: post).reversed() { state.factIndexer.connect(quote: quote.id, by: quote.author, to: post) }
     }
-
-    private typealias Notice = NotificationKind
 
     /// Notifies the authors and voters of polls that have ended.
     func endPolls(upTo now: WallTime) {

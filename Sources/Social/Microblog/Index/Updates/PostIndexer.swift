@@ -1,7 +1,5 @@
-import Base64Coding
 import ByteCoding
 import Federation
-import Sodium
 import TupleSpace
 
 /// Adds posts to all tables that list them, and removes them. `remove` must undo exactly what `add` did, from the
@@ -24,7 +22,7 @@ struct PostIndexer {
         let stays = new != nil && new?.user == former && !isDelivered
         let readers = new == nil && former != nil ? state.audiences.readers(of: key) : .only([])
         let notifiedBefore = state.mentions.notifiedUsers(of: key)
-        let mentionIDs = stays ? notifiedBefore.map { state.notifier.mention(of: $0, in: key) } : []
+        let mentionIDs = stays ? notifiedBefore.map { state.notificationFeed.mention(of: $0, in: key) } : []
         if let former, !stays { state.factIndexer.disconnect(key, of: former) }
         remove(post: key)
         guard let new else { return former.map { .removed(id, by: $0, readers: readers) } }
@@ -105,7 +103,7 @@ struct PostIndexer {
             topic: TopicTable.key(post.topic), details: details, isBackfilled: new.isBackfilled)
         // Remote pictures are not stored here.
         for image in new.details.images where new.remote == nil {
-            picture(image.id, in: id, by: post.user, isPresent: true)
+            state.picturedPosts.set(image.id, in: id, by: post.user, isPresent: true)
         }
         state.polls.schedule(
             end: new.isBackfilled && new.remote == nil ? nil : new.details.poll?.end, of: id, isPresent: true)
@@ -128,7 +126,7 @@ struct PostIndexer {
         }
         if let old {
             for image in old.details.images where !isRemote {
-                picture(image.id, in: id, by: author, isPresent: false)
+                state.picturedPosts.set(image.id, in: id, by: author, isPresent: false)
             }
             state.polls.schedule(end: old.details.poll?.end, of: id, isPresent: false)
             if old.details.isMembersOnly { state.members.remove(id) }
@@ -153,11 +151,6 @@ struct PostIndexer {
             state.people.list(direct: post, for: state.people.register(name), isPresent: isPresent)
         }
         state.knownConversations.forget(names)
-    }
-
-    /// Notes that a user claims to show an image in a post, or no longer does.
-    func picture(_ image: TupleID, in post: TupleID, by name: AccountName, isPresent: Bool) {
-        state.picturedPosts.set(image, in: post, by: name, isPresent: isPresent)
     }
 
     /// - Parameter id: the id of the tuple that states the right.
