@@ -35,7 +35,8 @@ struct ServerProcess {
         self.endsWithInput = endsWithInput
         let environment = ProcessInfo.processInfo.environment
         sockets = InheritedSockets(environment, at: plan.storedPorts, ServiceManager(environment))
-        indexKeeper = IndexKeeper(directory: plan.configuration.dataDirectory) {
+        let cacheBytes = plan.gateway.memory.caches.index
+        indexKeeper = IndexKeeper(directory: plan.configuration.dataDirectory, cacheBytes: cacheBytes) {
             plan.log.say($0)
         } endProcess: {
             Self.fail(plan, because: $0)

@@ -13,6 +13,8 @@ package enum FederationLimits {
     package static let entriesPerHour = 500
     /// The same for follows.
     package static let followsPerHour = 5_000
+    /// The texts of an outbox entry that a user writes. The sender keeps all entries in memory.
+    package static let entryBytes = 8 << 10
     /// The time before other instances learn of a deletion. Mastodon never accepts a deleted post again, and people
     /// undo deletions.
     package static let deletionMilliseconds = minute

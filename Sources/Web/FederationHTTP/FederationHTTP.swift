@@ -71,7 +71,7 @@ package final class FederationHTTP: Sendable {
     ///   - turn: the number of servers that look at a task before this one. It depends on the given number.
     package init(
         microblog: Microblog, hosts: [OutgoingHost], limits: RequestLimits, logger: Logger, directory: String? = nil,
-        times: Times = Times(), turn: @escaping @Sendable (UInt64) async -> Int
+        times: Times = Times(), caches: CacheSizes, turn: @escaping @Sendable (UInt64) async -> Int
     ) {
         self.microblog = microblog
         self.limits = limits
@@ -83,12 +83,13 @@ package final class FederationHTTP: Sendable {
         fetches.connections = FederationClient.connections
         fetches.cutsReplies = true
         client = FederationClient(
-            microblog: microblog, http: OutgoingHTTP(reach: .publicHosts(and: hosts), limits: fetches))
+            microblog: microblog, http: OutgoingHTTP(reach: .publicHosts(and: hosts), limits: fetches),
+            cacheBytes: caches.fetchedDocuments)
         received = ReceivedActivities(microblog.inbox)
         refusals = Refusals(microblog, pause: times.refusals)
         finder = RemoteResolver(microblog: microblog, client: client)
         microblog.federation.use(finder)
-        signers = KnownSigners(microblog: microblog, client: client)
+        signers = KnownSigners(microblog: microblog, client: client, cacheBytes: caches.signers)
         media = RemoteMedia(hosts: hosts, directory: directory) { [federation = microblog.federation] in
             !federation.refusesPictures(from: $0)
         }

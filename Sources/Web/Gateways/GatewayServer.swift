@@ -107,7 +107,8 @@ package struct GatewayServer: Sendable {
         settings.largeResponses = configuration.memory.largeResponses
         settings.exportBytes = configuration.memory.exportBytes
         microblog = Microblog(store: store, settings: settings)
-        streams = MastodonStreams(microblog: microblog)
+        let caches = configuration.memory.caches
+        streams = MastodonStreams(microblog: microblog, caches: caches)
         push = PushDelivery(
             microblog: microblog, http: OutgoingHTTP(reach: .publicHosts(and: configuration.outgoingHosts)),
             times: configuration.pushTimes, logger: logger, server: { await cluster.snapshot().server },
@@ -119,7 +120,7 @@ package struct GatewayServer: Sendable {
         let limits = RequestLimits(isOn: configuration.limitsRequests)
         federation = FederationHTTP(
             microblog: microblog, hosts: configuration.outgoingHosts, limits: limits, logger: logger,
-            directory: configuration.microblog.directory, times: configuration.federationTimes,
+            directory: configuration.microblog.directory, times: configuration.federationTimes, caches: caches,
             turn: { await cluster.snapshot().place(for: $0) })
         let certificate = try configuration.certificate.map {
             try WebCertificate($0, logger: logger)
@@ -144,7 +145,8 @@ package struct GatewayServer: Sendable {
         tuples.sealed = (BlogSpaces.credentials, { [microblog] in try await microblog.accounts.hasAccounts() })
         let parts = PageParts(
             microblog: microblog, cluster: cluster, positions: positions, limits: limits, webSessions: sessions,
-            passwords: passwords, tuples: tuples, setupSecret: configuration.setupSecret ?? Secret().text)
+            passwords: passwords, tuples: tuples, setupSecret: configuration.setupSecret ?? Secret().text,
+            caches: caches)
         let pages = WebPages(microblog: microblog, parts: parts).makeRoutes()
         let staffPages = StaffPages(microblog: microblog, parts: parts).makeRoutes()
         operations = OperationsRoutes(
@@ -153,7 +155,7 @@ package struct GatewayServer: Sendable {
         let request = RequestRoute(store: store, timeout: configuration.legacyTimeout)
         let mastodon = MastodonAPI(
             microblog: microblog, limits: limits, passwords: passwords, openRequests: openRequests, streams: streams,
-            heartbeat: configuration.heartbeat)
+            heartbeat: configuration.heartbeat, caches: caches)
         var routes = Routes()
         for table in [
             tuples.routes, operations.routes, request.routes, pages, staffPages, mastodon.routes, federation.routes,

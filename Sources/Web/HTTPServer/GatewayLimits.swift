@@ -82,10 +82,10 @@ package enum GatewayLimits {
     package static let unknownMentions = 30
     /// Callers whose requests are counted, for each kind of request.
     package static let rememberedCounts = 100_000
-    /// Bytes of finished texts that are kept for the next reader, for each kind of text.
-    package static let cachedTextBytes = 16 << 20
-    /// Bytes of each cache of whole responses.
-    package static let cachedResponseBytes = 8 << 20
+    /// Bytes of the accounts in a response's lists that have no pages, such as all people on a list.
+    package static let unpagedAccountBytes = 16 << 20
+    /// Bytes of outgoing documents that are kept for further recipients.
+    package static let outgoingDocumentBytes = 4 << 20
     /// People at one address who wait for their password check at the same time. The checks run one after the other, and the addresses take turns.
     package static let waitingSignIns = 16
     package static let totalWaitingSignIns = 256

@@ -9,6 +9,7 @@ package struct GatewayMemory: Sendable {
     package var largeResponses: Int
     /// The largest estimated size of an account's export.
     package var exportBytes: Int
+    package var caches: CacheSizes
 
     /// - Parameter bytes: the server's memory.
     package init(bytes: Int = 4 << 30) {
@@ -17,5 +18,6 @@ package struct GatewayMemory: Sendable {
         connections = min(GatewayLimits.connections, max(2_048, bytes / (64 << 10)))
         largeResponses = max(1, bytes >> 30)
         exportBytes = max(64 << 20, bytes / 6)
+        caches = CacheSizes(memory: bytes)
     }
 }

@@ -10,10 +10,10 @@ package struct MastodonAPI: Sendable {
 
     package init(
         microblog blog: Microblog, limits: RequestLimits, passwords: PasswordGuard, openRequests: OpenRequests,
-        streams: MastodonStreams, heartbeat: Duration
+        streams: MastodonStreams, heartbeat: Duration, caches: CacheSizes
     ) {
         let sources = streams.sources
-        let cache = CallCache(view: blog.view)
+        let cache = CallCache(view: blog.view, bytes: caches.responses)
         let pager = TimelinePager(timelines: blog.timelines, view: blog.view)
         let drafts = DraftReader(accounts: blog.accounts, posts: blog.posts, pictures: blog.pictures, clock: blog.clock)
         let resolver = AddressResolver(accounts: blog.accounts, timelines: blog.timelines, federation: blog.federation, clock: blog.clock)
@@ -60,7 +60,7 @@ package struct MastodonAPI: Sendable {
             AdminDomainRoutes(federationAdmin: blog.federationAdmin),
             AdminSiteRoutes(accounts: blog.accounts, clock: blog.clock),
             MediaRoutes(sessions: blog.sessions, posts: blog.posts, pictures: blog.pictures, limits: limits),
-            AvatarRoutes(),
+            AvatarRoutes(cacheBytes: caches.avatars),
             StreamingRoutes(
                 sessions: blog.sessions, relationships: blog.relationships, access: blog.access, streams: streams,
                 openRequests: openRequests, heartbeat: heartbeat),

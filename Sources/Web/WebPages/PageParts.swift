@@ -14,6 +14,7 @@ package final class PageParts: Sendable {
     package let webSessions: WebSessions
     package let passwords: PasswordGuard
     package let tuples: TupleRoutes
+    let caches: CacheSizes
 
     // Each part uses only those above it.
     package let announcementViews: AnnouncementViews
@@ -38,7 +39,8 @@ package final class PageParts: Sendable {
 
     package init(
         microblog: Microblog, cluster: any ClusterView, positions: LatestPosition, limits: RequestLimits,
-        webSessions: WebSessions, passwords: PasswordGuard, tuples: TupleRoutes, setupSecret ownSecret: String
+        webSessions: WebSessions, passwords: PasswordGuard, tuples: TupleRoutes, setupSecret ownSecret: String,
+        caches: CacheSizes
     ) {
         self.cluster = cluster
         self.positions = positions
@@ -46,6 +48,7 @@ package final class PageParts: Sendable {
         self.webSessions = webSessions
         self.passwords = passwords
         self.tuples = tuples
+        self.caches = caches
         announcementViews = AnnouncementViews(
             accounts: microblog.accounts, announcements: microblog.announcements, clock: microblog.clock)
         guide = FirstStepsGuide(
@@ -69,7 +72,8 @@ package final class PageParts: Sendable {
         errorPages = ErrorPages(blogView: microblog.view, cluster: cluster, viewers: viewers, frames: frames)
         settingsFrames = SettingsFrames(mail: microblog.mail, frames: frames)
         postLists = PostLists(
-            clock: microblog.clock, relationships: microblog.relationships, timelines: microblog.timelines)
+            clock: microblog.clock, relationships: microblog.relationships, timelines: microblog.timelines,
+            cacheBytes: caches.renderedPosts)
         timelineViews = TimelineViews(
             relationships: microblog.relationships, timelines: microblog.timelines, frames: frames,
             postLists: postLists)

@@ -42,7 +42,7 @@ package struct WebPages {
             timelines: microblog.timelines, cluster: parts.cluster, positions: parts.positions, viewers: parts.viewers,
             frames: parts.frames, feeds: feeds, peopleLists: parts.peopleLists, personViews: parts.personViews,
             postLists: parts.postLists, remoteUsers: parts.remoteUsers, siteSummary: parts.siteSummary,
-            timelineViews: parts.timelineViews
+            timelineViews: parts.timelineViews, cacheBytes: parts.caches.responses
         ).addRoutes(to: &routes)
         let newcomerSteps = NewcomerSteps(
             accounts: microblog.accounts, clock: microblog.clock, mail: microblog.mail,
@@ -52,7 +52,7 @@ package struct WebPages {
         HomePages(
             accounts: microblog.accounts, notifications: microblog.notifications, cluster: parts.cluster,
             webSessions: parts.webSessions, viewers: parts.viewers, forms: parts.forms, newcomerSteps: newcomerSteps,
-            timelineViews: parts.timelineViews
+            timelineViews: parts.timelineViews, cacheBytes: parts.caches.responses
         ).addRoutes(to: &routes)
         FederatedTimelinePages(
             timelines: microblog.timelines, viewers: parts.viewers, frames: parts.frames, postLists: parts.postLists

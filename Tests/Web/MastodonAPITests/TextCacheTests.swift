@@ -50,7 +50,7 @@ struct TextCacheTests {
 
     @Test("of accounts are reused only until the index changes, and never for a former profile")
     func accounts() {
-        let texts = AccountTexts()
+        let texts = AccountTexts(bytes: 8 << 20)
         func text(_ name: String, _ revision: UInt64, _ new: String) -> String {
             var account = Account(id: TupleID(7), name: "ann")
             account.profile.displayName = name

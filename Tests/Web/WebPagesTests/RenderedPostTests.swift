@@ -131,7 +131,7 @@ struct RenderedPostTests {
     @Test("readers share one entry, and get the HTML of their own forms")
     func sharing() async throws {
         try await withPost { status, source in
-            let cache = RenderedPosts()
+            let cache = RenderedPosts(byteLimit: 8 << 20)
             for (reader, back) in [(1, "/home"), (2, "/?before=1&x=\"~\"")] {
                 let fields = PostFormFields(token: "token\(reader)", back: back, next: "\(reader)")
                 #expect(cache.html(of: source(status, reader), fields) == PostView(source(status, reader), fields).html)

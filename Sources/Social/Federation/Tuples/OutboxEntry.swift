@@ -104,7 +104,7 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     /// Whether this is about one follow: the follow itself, its end, or the response to it.
     var isAboutFollow: Bool { [.follow, .undoFollow, .accept, .reject].contains(action) && !to.isEmpty }
 
-    /// Returns nil also for an entry that its writer may not write.
+    /// Returns nil also for an entry that its writer may not write, and for a user's oversized one.
     package init?(_ stored: StoredTuple) {
         guard let row = Self.format.row(stored.tuple.fields), let writer = row[.writer].text,
             let action = row[.action].text.flatMap(Action.init),
@@ -121,6 +121,12 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
         subject = entries["subject"]?.text
         uri = entries["uri"]?.text
         seal = entries["seal"]?.id
+        guard isByServer || textBytes <= FederationLimits.entryBytes else { return nil }
+    }
+
+    /// An estimate of the memory that the texts take.
+    private var textBytes: Int {
+        to.reduce((subject?.utf8.count ?? 0) + (uri?.utf8.count ?? 0)) { $0 + 64 + $1.utf8.count }
     }
 
     /// Finds all entries.

@@ -13,11 +13,12 @@ final class KnownSigners: Sendable {
     private let microblog: Microblog
     private let client: FederationClient
     /// The signers by the ids of their keys.
-    private let signers = Mutex(ByteCache<String, RemotePerson>(limit: 8 << 20))
+    private let signers: Mutex<ByteCache<String, RemotePerson>>
 
-    init(microblog: Microblog, client: FederationClient) {
+    init(microblog: Microblog, client: FederationClient, cacheBytes: Int) {
         self.microblog = microblog
         self.client = client
+        signers = Mutex(ByteCache(limit: cacheBytes))
     }
 
     /// - Parameter date: the header `Date` in seconds since 1970; nil if it is missing or cannot be read.

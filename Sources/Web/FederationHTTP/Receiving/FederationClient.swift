@@ -16,7 +16,6 @@ import WebBasics
 final class FederationClient: Sendable {
     /// How long a result is remembered. Many activities may arrive at once that need the same document.
     private static let memory = TimeSpan.seconds(10)
-    private static let rememberedBytes = 4 << 20
     /// Requests to one host at the same time.
     static let connections = 16
 
@@ -25,18 +24,19 @@ final class FederationClient: Sendable {
     /// Many requests may go to one host: when an account moves here, a thousand of its followers may arrive from that
     /// host within a minute.
     private let turns = HostTurns(perHost: connections, inAll: 128, overdue: 512)
-    private let state = Mutex(State())
+    private let state: Mutex<State>
 
     private struct State {
-        var recent = ByteCache<Fetch, (result: FetchResult, valid: Range<WallTime>)>(limit: rememberedBytes)
+        var recent: ByteCache<Fetch, (result: FetchResult, valid: Range<WallTime>)>
         /// The fetches in flight, each with the number of callers who wait for it.
         var running: [Fetch: (number: UInt64, task: Task<FetchResult, Never>, callers: Int)] = [:]
         var lastNumber: UInt64 = 0
     }
 
-    init(microblog: Microblog, http: OutgoingHTTP) {
+    init(microblog: Microblog, http: OutgoingHTTP, cacheBytes: Int = CacheSizes.full.fetchedDocuments) {
         self.microblog = microblog
         self.http = http
+        state = Mutex(State(recent: ByteCache(limit: cacheBytes)))
     }
 
     /// Fetches a document, and follows redirects. Instances that an admin blocks are never asked. If several callers

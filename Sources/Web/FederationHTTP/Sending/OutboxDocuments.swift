@@ -1,5 +1,7 @@
 import Federation
+import HTTPServer
 import Microblog
+import StarlingCollections
 import TupleJSON
 import TupleSpace
 
@@ -11,24 +13,26 @@ actor OutboxDocuments {
     private static let timeout = TimeSpan.seconds(3)
 
     private let documents: SiteDocuments
-    private var made: [TupleID: (document: Task<[UInt8]?, any Error>, end: ContinuousClock.Instant)] = [:]
+    private var running: [TupleID: Task<[UInt8]?, any Error>] = [:]
+    private var made = ByteCache<TupleID, (document: [UInt8]?, end: ContinuousClock.Instant)>(
+        limit: GatewayLimits.outgoingDocumentBytes)
 
     init(_ documents: SiteDocuments) { self.documents = documents }
 
     /// - Returns: nil if there is nothing to send any more.
     func document(of entry: OutboxEntry) async throws -> [UInt8]? {
         let now = ContinuousClock.now
-        made = made.filter { $0.value.end > now }
-        if let known = made[entry.id] { return try await known.document.value }
+        if let known = made.value(for: entry.id), known.end > now { return known.document }
+        if let task = running[entry.id] { return try await task.value }
         let task = Task { [documents] in
             try await waitForMentions(in: entry)
             return try await documents.bytes(of: entry)
         }
-        made[entry.id] = (task, now + Self.memory)
-        do { return try await task.value } catch {
-            made[entry.id] = nil
-            throw error
-        }
+        running[entry.id] = task
+        defer { running[entry.id] = nil }
+        let document = try await task.value
+        made.set((document, now + Self.memory), for: entry.id, bytes: document?.count ?? 0)
+        return document
     }
 
     /// Other instances accept a post only once. An actor who is missing from the document would never learn of the

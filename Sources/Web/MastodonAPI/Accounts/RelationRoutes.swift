@@ -24,13 +24,14 @@ final class RelationRoutes: APIArea {
             return call.respond(.array(accounts.map { call.entities.relationship(of: user.name, to: $0) }))
         }
         routes.on(.get, "/api/v1/accounts/familiar_followers", needs: "read:follows") { [self] call, user in
-            call.respond(
+            let accounts = call.accounts("id", upTo: 40)
+            return call.respond(
                 .array(
-                    call.accounts("id", upTo: 40).map { account in
+                    accounts.map { account in
                         let followers = timelines.familiarFollowers(of: account.name, for: user.name)
                         return [
                             "id": .string(account.id.description),
-                            "accounts": .array(followers.map(call.entities.account)),
+                            "accounts": call.entities.unpaged(followers, oneOf: accounts.count),
                         ]
                     }))
         }

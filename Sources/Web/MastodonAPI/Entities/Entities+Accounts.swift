@@ -8,12 +8,26 @@ import TupleSpace
 import WebBasics
 
 extension Entities {
-    func account(_ account: Account) -> JSON {
-        let revision = sources.view.revision
-        let written = sources.cache.wholeAccounts.text(of: account, at: origin, revision: revision) {
+    func account(_ account: Account) -> JSON { .object([.init(written: members(of: account))]) }
+
+    /// A list that has no pages. It ends before the first account that does not fit.
+    /// - Parameter lists: the number of such lists in the response, which share the limit.
+    func unpaged(_ accounts: [Account], oneOf lists: Int = 1) -> JSON {
+        var room = GatewayLimits.unpagedAccountBytes / lists
+        var entities: [JSON] = []
+        for account in accounts {
+            let written = members(of: account)
+            room -= written.count
+            guard room >= 0 else { break }
+            entities.append(.object([.init(written: written)]))
+        }
+        return .array(entities)
+    }
+
+    private func members(of account: Account) -> [UInt8] {
+        sources.cache.wholeAccounts.text(of: account, at: origin, revision: sources.view.revision) {
             whole(account).writtenMembers
         }
-        return .object([.init(written: written)])
     }
 
     /// - Parameter isSuccessor: whether this is the `moved` account of another one. Its own `moved` is left out, so that two accounts can name each other.

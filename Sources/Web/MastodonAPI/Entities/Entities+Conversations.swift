@@ -2,10 +2,11 @@ import Microblog
 import TupleJSON
 
 extension Entities {
-    func conversation(_ conversation: Conversation) -> JSON {
+    /// - Parameter count: the number of conversations in the response.
+    func conversation(_ conversation: Conversation, oneOf count: Int = 1) -> JSON {
         [
             "id": .string(String(conversation.id)), "unread": .bool(conversation.isUnread),
-            "accounts": .array(conversation.people.map(account)), "last_status": status(conversation.last),
+            "accounts": unpaged(conversation.people, oneOf: count), "last_status": status(conversation.last),
         ]
     }
 }

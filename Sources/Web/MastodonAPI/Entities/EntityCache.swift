@@ -66,9 +66,15 @@ final class EntityCache: Sendable {
         }
     }
 
-    let accounts = TextCache<AccountSource>()
-    let posts = TextCache<PostSource>()
-    let wholeAccounts = AccountTexts()
+    let accounts: TextCache<AccountSource>
+    let posts: TextCache<PostSource>
+    let wholeAccounts: AccountTexts
+
+    init(sizes: CacheSizes) {
+        accounts = TextCache(bytes: sizes.entities)
+        posts = TextCache(bytes: sizes.entities)
+        wholeAccounts = AccountTexts(bytes: sizes.wholeAccounts)
+    }
 }
 
 /// The texts of accounts with their counts, which come from the index. Each is used only while the index has not changed since the text was begun.
@@ -80,10 +86,12 @@ final class AccountTexts: Sendable {
 
     private struct Texts {
         var revision: UInt64 = 0
-        var texts = ByteCache<CacheKey, (account: Account, text: [UInt8])>(limit: GatewayLimits.cachedTextBytes / 2)
+        var texts: ByteCache<CacheKey, (account: Account, text: [UInt8])>
     }
 
-    private let texts = Mutex(Texts())
+    private let texts: Mutex<Texts>
+
+    init(bytes limit: Int) { texts = Mutex(Texts(texts: ByteCache(limit: limit))) }
 
     /// - Parameters:
     ///   - account: may be older than the revision, so a text for another version of the account is not used.
@@ -94,7 +102,10 @@ final class AccountTexts: Sendable {
         if let known, known.account == account { return known.text }
         let text = make()
         texts.withLock { texts in
-            if revision > texts.revision { texts = Texts(revision: revision) }
+            if revision > texts.revision {
+                texts.revision = revision
+                texts.texts.removeAll()
+            }
             guard revision == texts.revision else { return }
             texts.texts.set((account, text), for: key, bytes: text.count + origin.utf8.count)
         }

@@ -1,3 +1,4 @@
+import HTTPServer
 import Microblog
 
 /// The services from which entities get their details, and the cache of their texts. Each request makes its own
@@ -16,9 +17,9 @@ final class EntitySources: Sendable {
     let access: AccessService
     let view: BlogView
     let clock: BlogClock
-    let cache = EntityCache()
+    let cache: EntityCache
 
-    init(microblog: Microblog) {
+    init(microblog: Microblog, caches: CacheSizes = .full) {
         accounts = microblog.accounts
         timelines = microblog.timelines
         relationships = microblog.relationships
@@ -32,5 +33,6 @@ final class EntitySources: Sendable {
         access = microblog.access
         view = microblog.view
         clock = microblog.clock
+        cache = EntityCache(sizes: caches)
     }
 }

@@ -1,4 +1,3 @@
-import HTTPServer
 import StarlingCollections
 import Synchronization
 import TupleSpace
@@ -23,7 +22,7 @@ final class TextCache<Source: Equatable & Sendable>: Sendable {
     private let entries: Mutex<ByteCache<Int, Entry>>
 
     /// - Parameter limit: the approximate memory limit.
-    init(bytes limit: Int = GatewayLimits.cachedTextBytes) { entries = Mutex(ByteCache(limit: limit)) }
+    init(bytes limit: Int) { entries = Mutex(ByteCache(limit: limit)) }
 
     /// - Parameters:
     ///   - id: the id of the subject, such as a post. The cache holds one text for each subject, origin and variant.

@@ -7,7 +7,9 @@ import Synchronization
 
 /// Drawn avatars and headers for people who have chosen none.
 final class AvatarRoutes: APIArea {
-    private let avatars = AvatarCache()
+    private let avatars: AvatarCache
+
+    init(cacheBytes: Int) { avatars = AvatarCache(bytes: cacheBytes) }
 
     func add(to routes: inout APIRoutes) {
         routes.table.on(.get, "/avatars/:file", .page) { [self] context in
@@ -43,7 +45,9 @@ final class AvatarRoutes: APIArea {
 /// Caches the pictures that were asked for recently, because drawing one takes some milliseconds.
 private final class AvatarCache: Sendable {
     /// Each picture has about 3 kB.
-    private let files = Mutex(ByteCache<String, [UInt8]>(limit: 4 << 20))
+    private let files: Mutex<ByteCache<String, [UInt8]>>
+
+    init(bytes: Int) { files = Mutex(ByteCache(limit: bytes)) }
 
     func file(_ name: String, draw: () -> [UInt8]) -> [UInt8] {
         if let known = files.withLock({ $0.value(for: name) }) { return known }

@@ -118,7 +118,7 @@ final class NotificationRoutes: APIArea {
         }
         routes.on(.get, "/api/v2/notifications/:key/accounts", needs: "read:notifications") { [self] call, user in
             let accounts = notifications.accounts(ofGroup: await groupKey(call, user).key, of: user)
-            return call.respond(.array(accounts.map(call.entities.account)))
+            return call.respond(call.entities.unpaged(accounts))
         }
         routes.on(.post, "/api/v2/notifications/:key/dismiss", needs: "write:notifications") { [self] call, user in
             try await notifications.dismissNotifications(ofGroup: await groupKey(call, user).key, of: user)

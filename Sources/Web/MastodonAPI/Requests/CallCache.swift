@@ -8,11 +8,13 @@ import TupleSpace
 /// response is returned only to the same session, so it never reaches a caller with other rights.
 final class CallCache: Sendable {
     private let view: BlogView
-    private let visitorCache = ResponseCache<Response>()
-    private let sessionCache = ResponseCache<Response>()
+    private let visitorCache: ResponseCache<Response>
+    private let sessionCache: ResponseCache<Response>
 
-    init(view: BlogView) {
+    init(view: BlogView, bytes: Int) {
         self.view = view
+        visitorCache = ResponseCache(byteLimit: bytes)
+        sessionCache = ResponseCache(byteLimit: bytes)
     }
 
     /// Returns the response that any visitor got before, or makes it on the readers' threads.

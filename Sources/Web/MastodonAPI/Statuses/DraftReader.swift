@@ -66,8 +66,7 @@ final class DraftReader: Sendable {
         guard let other = others.first else { return }
         let refusal: JSON = [
             "error": .string("Validation failed: the post mentions @\(other), who is not in 'allowed_mentions'"),
-            "unexpected_accounts": .array(
-                others.compactMap { accounts.account(named: $0) }.map(call.entities.account)),
+            "unexpected_accounts": call.entities.unpaged(others.compactMap { accounts.account(named: $0) }),
         ]
         throw ResponseInstead(.json(refusal, status: .unprocessableContent))
     }

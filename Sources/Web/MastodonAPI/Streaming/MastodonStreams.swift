@@ -1,5 +1,6 @@
 import StarlingCollections
 import TupleJSON
+import HTTPServer
 import Microblog
 import Synchronization
 import TupleSpace
@@ -53,7 +54,7 @@ package final class MastodonStreams: Sendable {
     let sources: EntitySources
     private let state = Mutex(State())
 
-    package init(microblog: Microblog) {
+    package init(microblog: Microblog, caches: CacheSizes) {
         posts = microblog.posts
         timelines = microblog.timelines
         relationships = microblog.relationships
@@ -61,7 +62,7 @@ package final class MastodonStreams: Sendable {
         announcements = microblog.announcements
         federation = microblog.federation
         view = microblog.view
-        sources = EntitySources(microblog: microblog)
+        sources = EntitySources(microblog: microblog, caches: caches)
     }
 
     func add(_ listener: Listener, to audience: Audience) -> Place {

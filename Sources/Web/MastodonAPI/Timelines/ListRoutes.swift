@@ -49,7 +49,7 @@ final class ListRoutes: APIArea {
             // A limit of 0 asks for all accounts at once, so there is no other page.
             let page = try call.parameters["limit"] == "0" ? nil : call.parameters.page(default: 40, maximum: 80)
             let found = try relationships.accounts(onList: try call.id(), of: user.name, page)
-            return page == nil ? call.respond(.array(found.accounts.map(call.entities.account))) : call.respond(accounts: found)
+            return page == nil ? call.respond(call.entities.unpaged(found.accounts)) : call.respond(accounts: found)
         }
         routes.on(.post, "/api/v1/lists/:id/accounts", needs: "write:lists") { [self] call, user in
             try await relationships.add(try names(call), toList: try call.id(), as: user)

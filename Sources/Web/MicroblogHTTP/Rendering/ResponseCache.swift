@@ -39,7 +39,7 @@ package final class ResponseCache<Answer: Sendable>: Sendable {
     private let lifetime = Duration.seconds(5)
     private let entries: Mutex<Entries>
 
-    package init(byteLimit: Int = GatewayLimits.cachedResponseBytes) {
+    package init(byteLimit: Int) {
         entries = Mutex(Entries(answers: ByteCache(limit: byteLimit)))
     }
 

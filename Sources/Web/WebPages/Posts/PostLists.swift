@@ -7,12 +7,13 @@ final class PostLists: Sendable {
     private let clock: BlogClock
     private let relationships: RelationshipService
     private let timelines: TimelineService
-    private let renderedPosts = RenderedPosts()
+    private let renderedPosts: RenderedPosts
 
-    init(clock: BlogClock, relationships: RelationshipService, timelines: TimelineService) {
+    init(clock: BlogClock, relationships: RelationshipService, timelines: TimelineService, cacheBytes: Int) {
         self.clock = clock
         self.relationships = relationships
         self.timelines = timelines
+        renderedPosts = RenderedPosts(byteLimit: cacheBytes)
     }
 
     /// Renders posts for a list, each group as HTML.

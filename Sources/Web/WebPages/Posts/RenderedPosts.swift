@@ -9,8 +9,6 @@ import TupleSpace
 /// The caller reads each post with the reader's rights, as it would without this cache. An entry is used only if its whole source
 /// is equal, so nothing needs to be removed when a post changes.
 final class RenderedPosts: Sendable {
-    static let byteLimit = 8 << 20
-
     /// Selects the entry. Readers who see a post differently should not evict each other's HTML.
     private struct Key: Hashable {
         var id: TupleID
@@ -39,7 +37,7 @@ final class RenderedPosts: Sendable {
 
     private let entries: Mutex<ByteCache<Key, Entry>>
 
-    init(byteLimit: Int = RenderedPosts.byteLimit) { entries = Mutex(ByteCache(limit: byteLimit)) }
+    init(byteLimit: Int) { entries = Mutex(ByteCache(limit: byteLimit)) }
 
     /// The number of entries, and their estimated size.
     var size: (count: Int, bytes: Int) { entries.withLock { $0.size } }

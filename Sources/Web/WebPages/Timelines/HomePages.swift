@@ -15,12 +15,12 @@ final class HomePages: Sendable {
     private let forms: Forms
     private let newcomerSteps: NewcomerSteps
     private let timelineViews: TimelineViews
-    private let homeCache = ResponseCache<CachedHome>()
+    private let homeCache: ResponseCache<CachedHome>
 
     init(
         accounts: AccountService, notifications: NotificationService, cluster: any ClusterView,
         webSessions: WebSessions, viewers: Viewers, forms: Forms, newcomerSteps: NewcomerSteps,
-        timelineViews: TimelineViews
+        timelineViews: TimelineViews, cacheBytes: Int
     ) {
         self.accounts = accounts
         self.notifications = notifications
@@ -30,6 +30,7 @@ final class HomePages: Sendable {
         self.forms = forms
         self.newcomerSteps = newcomerSteps
         self.timelineViews = timelineViews
+        homeCache = ResponseCache(byteLimit: cacheBytes)
     }
 
     func addRoutes(to routes: inout Routes) {

@@ -23,13 +23,13 @@ final class TimelinePages: Sendable {
     private let remoteUsers: RemoteUsers
     private let siteSummary: SiteSummary
     private let timelineViews: TimelineViews
-    private let pageCache = ResponseCache<CachedPage>()
+    private let pageCache: ResponseCache<CachedPage>
 
     init(
         accounts: AccountService, blogView: BlogView, clock: BlogClock, site: SiteService, timelines: TimelineService,
         cluster: any ClusterView, positions: LatestPosition, viewers: Viewers, frames: Frames, feeds: FeedRoutes,
         peopleLists: PeopleLists, personViews: PersonViews, postLists: PostLists, remoteUsers: RemoteUsers,
-        siteSummary: SiteSummary, timelineViews: TimelineViews
+        siteSummary: SiteSummary, timelineViews: TimelineViews, cacheBytes: Int
     ) {
         self.accounts = accounts
         self.blogView = blogView
@@ -47,6 +47,7 @@ final class TimelinePages: Sendable {
         self.remoteUsers = remoteUsers
         self.siteSummary = siteSummary
         self.timelineViews = timelineViews
+        pageCache = ResponseCache(byteLimit: cacheBytes)
     }
 
     func addRoutes(to routes: inout Routes) {
