@@ -1,3 +1,4 @@
+import Federation
 import RecordCoding
 import TupleSpace
 
@@ -80,6 +81,22 @@ package final class AccountService: BlogService {
     package var admins: [Account] {
         index.read { state in
             state.accounts.all.filter { $0.role == .admin && $0.standing == .active }.sorted { $0.id < $1.id }
+        }
+    }
+}
+
+extension AccountService {
+    package func counts(of name: AccountName) -> AccountCounts {
+        index.read { state in
+            var counts = state.statuses.counts(of: name)
+            // A remote account's own instance knows more.
+            if let totals = state.federation.actors[name]?.survey?.totals, totals.count == 3 {
+                (counts.followers, counts.following) = (
+                    max(counts.followers, totals[0]), max(counts.following, totals[1])
+                )
+                counts.posts = max(counts.posts, totals[2])
+            }
+            return counts
         }
     }
 }
