@@ -6,7 +6,7 @@ import TupleSpace
 /// Services answer from an index that follows the cluster's log with a delay. Code above the services cannot read that
 /// index. It asks here whether the answers may be served, waits for newer ones, and learns when they change.
 package struct BlogView: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
 
     /// Whether this server may serve the site, and why not. Any thread may ask, and it costs one short lock.
     package var state: ViewState { index.view }

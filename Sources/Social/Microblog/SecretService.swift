@@ -16,7 +16,7 @@ package struct SecretReplacement: Equatable, Sendable {
 
 /// The secrets with which the site signs, and their replacement after somebody got a copy of its data.
 package struct SecretService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
 
     /// The first secret. It signs what gives nobody access, such as the ids of apps, so it is never replaced.
     package func first() async throws -> [UInt8] { try await database.clusterSecret() }

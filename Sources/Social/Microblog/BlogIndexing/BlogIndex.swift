@@ -12,11 +12,11 @@ import TupleSpace
 /// `State` is a set of tables. The index follows the log, and applies each entry whole under one lock, so a reader never sees half a
 /// transaction. A table gets each of its tuples twice: when it is written, and when it is removed. It must end up the same for any history that
 /// leaves the same tuples, because a server that starts sees only those. `NewIndexTests` checks that.
-package final class BlogIndex: Sendable {
+@usableFromInline package final class BlogIndex: Sendable {
     /// `lock` guards the state. The results of `read` and `write` are `Sendable`, so no table can leave it.
     @exclusivity(unchecked) private nonisolated(unsafe) var state: State
     let lock = IndexLock()
-    let clock: BlogClock
+    package let clock: BlogClock
     private let changes = Atomic<UInt64>(0)
     /// Changes whenever visible content changes. A caller that reads the revision before the index sees at least all changes up to it.
     package var revision: UInt64 { changes.load(ordering: .acquiring) }
@@ -25,14 +25,14 @@ package final class BlogIndex: Sendable {
     /// See `Microblog.Settings.onAbsentIndexRead`.
     private let onAbsentRead: (@Sendable (String) -> Void)?
     let progress: IndexProgress
-    let changeFeed = BlogChanges()
+    package let changeFeed = BlogChanges()
     /// Nil for an index that is only in memory.
     let keeper: IndexKeeper?
-    let log: FailureLog
+    package let log: FailureLog
     private let shares: IndexShares?
 
     /// - Parameter blobs: the store that is told which blobs the pictures refer to.
-    init(
+    package init(
         blobs: any BlobStore = BlobsInMemory(), clock: BlogClock = BlogClock(), keeper: IndexKeeper? = nil,
         log: FailureLog = FailureLog(), shares: IndexShares? = nil, patience: Duration = .zero,
         onAbsentRead: (@Sendable (String) -> Void)? = nil
@@ -51,7 +51,7 @@ package final class BlogIndex: Sendable {
     /// Changes the state without an event. No stream or cache hears of it.
     func write<Result: Sendable>(_ body: (State) -> Result) -> Result { lock.writing { body(state) } }
 
-    func read<Result: Sendable>(file: StaticString = #fileID, line: UInt = #line, _ body: (State) -> Result) -> Result {
+    @usableFromInline package func read<Result: Sendable>(file: StaticString = #fileID, line: UInt = #line, _ body: (State) -> Result) -> Result {
         onAbsentRead?("\(file):\(line)")
         return lock.reading { body(state) }
     }
@@ -59,7 +59,7 @@ package final class BlogIndex: Sendable {
     /// Reads something about each item. If an item needs the disk, waiting changes are applied before the next one. So results for different
     /// items may be from different positions.
     /// - Parameter isCostly: whether an item takes so long that other threads get the lock after it.
-    func read<Items: Collection, Result: Sendable>(
+    @inlinable package func read<Items: Collection, Result: Sendable>(
         each items: Items, isCostly: (Items.Element) -> Bool = { _ in false }, _ body: (State, Items.Element) -> Result
     ) -> [Result] {
         var (results, next) = ([Result](), items.startIndex)
@@ -87,12 +87,12 @@ package final class BlogIndex: Sendable {
     }
 
     /// Like `read`, for code that commands run, too. Returns nil in a program without an index.
-    func readIfPresent<Result: Sendable>(_ body: (State) -> Result?) -> Result? {
+    @inlinable package func readIfPresent<Result: Sendable>(_ body: (State) -> Result?) -> Result? {
         isAbsent ? nil : read(body)
     }
 
     /// Whether this is a program without an index.
-    var isAbsent: Bool { onAbsentRead != nil }
+    @usableFromInline package var isAbsent: Bool { onAbsentRead != nil }
 
     /// The user whose session has a token with this digest. Nil also while this server does not hear of sessions that end.
     package func user(by digest: TokenDigest) -> SignedInUser? {
@@ -125,7 +125,7 @@ package final class BlogIndex: Sendable {
         blobs.refer(.all(IndexedBlobs(index: self)))
     }
 
-    let blobDeletion = BlobDeletionWindow()
+    package let blobDeletion = BlobDeletionWindow()
 
     /// Tells the blob store which blobs are needed now. The lock keeps the changes in order.
     func reportReferences() {

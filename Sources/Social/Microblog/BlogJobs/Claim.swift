@@ -23,7 +23,7 @@ package struct Claim: Sendable {
     /// Tells this server's claim from that of another server, which may claim the work once this claim has expired.
     private let claimant = UInt64.random(in: 0...UInt64(Int64.max))
 
-    init(_ work: ClaimKey, of database: BlogDatabase) {
+    package init(_ work: ClaimKey, of database: BlogDatabase) {
         key = work.fields
         space = work.kind.space
         self.database = database
@@ -89,7 +89,7 @@ package struct Claim: Sendable {
     }
 
     /// Ends the claim of any server.
-    var removal: Transaction.Step { .takeIfAny(space: space, .init(template)) }
+    package var removal: Transaction.Step { .takeIfAny(space: space, .init(template)) }
 
     /// Finds the claim only if this server has it.
     private var own: Template { Template(exactly: fields(.claimed)) }

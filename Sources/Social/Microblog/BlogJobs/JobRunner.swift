@@ -3,13 +3,13 @@ import TupleSpace
 
 /// Allows one round of background work that cannot be undone. Only `JobRunner` can make one, so a function that takes a permit runs neither by an
 /// old index nor on a site that a restore has closed.
-struct JobPermit: Sendable {
+package struct JobPermit: Sendable {
     /// The time by which data expires. It does not follow a clock that jumps ahead: see `TrustedTime`.
-    let time: WallTime
+    package let time: WallTime
     /// The cluster's clock before the view was confirmed. The index has everything that was written until then.
-    let clockTime: WallTime
+    package let clockTime: WallTime
     /// The same moment on this machine's monotonic clock.
-    let instant: ContinuousClock.Instant
+    package let instant: ContinuousClock.Instant
 
     fileprivate init(time: WallTime, clockTime: WallTime, instant: ContinuousClock.Instant) {
         (self.time, self.clockTime, self.instant) = (time, clockTime, instant)
@@ -17,18 +17,24 @@ struct JobPermit: Sendable {
 }
 
 /// Runs the background work that cannot be undone. `IrreversibleJobs` lists it.
-struct JobRunner: Sendable {
+package struct JobRunner: Sendable {
     let database: BlogDatabase
     let time: TrustedTime
     /// Whether no restore is running or waiting for an admin.
     let isOpen: @Sendable () async throws -> Bool
+
+    package init(database: BlogDatabase, time: TrustedTime, isOpen: @escaping @Sendable () async throws -> Bool) {
+        self.database = database
+        self.time = time
+        self.isOpen = isOpen
+    }
 
     /// The longest pauses while a job is not due or has no permit, and after it has failed.
     private static let pauses: (waiting: Duration, failed: Duration) = (.seconds(5), .seconds(30))
 
     /// Costs a linearizable read.
     /// - Returns: nil without a leader, while the index is behind, and until a restored site is open. The server's status reports all three.
-    func permit() async -> JobPermit? {
+    package func permit() async -> JobPermit? {
         let (clockTime, instant) = (time.clock.now, ContinuousClock.now)
         guard (try? await database.confirmView()) != nil, (try? await isOpen()) == true else { return nil }
         // A new machine may not have set its clock yet, and nothing expires on a site without accounts.
@@ -40,7 +46,7 @@ struct JobRunner: Sendable {
     /// - Parameters:
     ///   - task: completes "could not …".
     ///   - isDue: saves an idle cluster the cost of a permit. It may go by an old index, so the job must decide again.
-    func run(
+    package func run(
         _ task: StaticString, every interval: Duration, if isDue: () async -> Bool = { true },
         _ job: (JobPermit) async throws -> Void
     ) async {

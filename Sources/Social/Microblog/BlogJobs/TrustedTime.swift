@@ -7,7 +7,7 @@ import TupleSpace
 ///
 /// It follows the cluster's clock, unless that jumps ahead by more than a day. Then it advances twice as fast as the monotonic clock until it has
 /// caught up. A file carries it across restarts, so a long outage counts as a jump.
-actor TrustedTime {
+package actor TrustedTime {
     nonisolated let clock: BlogClock
     private let file: String?
     private let log: FailureLog
@@ -29,7 +29,7 @@ actor TrustedTime {
     }
 
     /// - Parameter directory: the data directory; nil to remember nothing.
-    init(_ clock: BlogClock, directory: String?, log: FailureLog) {
+    package init(_ clock: BlogClock, directory: String?, log: FailureLog) {
         self.clock = clock
         self.log = log
         file = directory.map { "\($0)/trusted-time" }

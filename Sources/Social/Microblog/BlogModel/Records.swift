@@ -117,7 +117,7 @@ package enum Records {
         MissingRedirect.layout.shape,
     ]
 
-    static let all: [RecordShape] = [
+    package static let all: [RecordShape] = [
         layouts, TopicRight.shapes, FactKind.allCases.map(\.shape), PersonalRecord.Kind.allCases.map(\.shape),
         ClaimKind.allCases.map(\.shape),
     ].flatMap { $0 }
@@ -134,13 +134,13 @@ package enum Records {
     }
 
     /// Whether a tuple is larger than its kind may be. For a small tuple, this looks nothing up.
-    static func isOversized(_ fields: [Value], in space: String) -> Bool {
+    package static func isOversized(_ fields: [Value], in space: String) -> Bool {
         fields.encodedBytes > RecordLimits.Size.tiny.rawValue
             && shape(of: fields, in: space)?.isOversized(fields) == true
     }
 
     /// Refuses steps that write an oversized record of the servers. `RecordRule` covers those of members.
-    static func checkSizes(of steps: [Transaction.Step]) throws(Failure) {
+    package static func checkSizes(of steps: [Transaction.Step]) throws(Failure) {
         for case .write(let space, let tuple, _) in steps where !ownedSpaces.contains(space) {
             let fields = tuple.knownFields
             guard isOversized(fields, in: space), let shape = shape(of: fields, in: space) else { continue }
@@ -166,5 +166,5 @@ package enum Records {
 
 extension Transaction.TupleExpression {
     /// Servers compute only ids, so null can stand for those fields.
-    var knownFields: [Value] { fields.map { if case .value(let value) = $0 { value } else { .null } } }
+    package var knownFields: [Value] { fields.map { if case .value(let value) = $0 { value } else { .null } } }
 }

@@ -7,7 +7,7 @@ extension BlogDatabase {
     private static let mark = LimitedSpaceMark.layout.template([.choice: .string("closed")])
 
     /// Keeps users from writing tuples that servers would take for posts. Servers of any version obey this policy.
-    func closeLimited() async throws {
+    package func closeLimited() async throws {
         guard try await admin.policy(of: BlogSpaces.limited).policy == nil,
             let closed = BlogPolicies.all.first(where: { $0.space == BlogSpaces.limited })
         else { return }
@@ -15,7 +15,7 @@ extension BlogDatabase {
     }
 
     /// - Throws: `notReady` while a server of an earlier version is a member.
-    func openLimited() async throws {
+    package func openLimited() async throws {
         if limitedIsOpen.value { return }
         // The first account resets the policy and deletes the mark. If the space counted as open by then, the next server to start would write a
         // new mark, and delete all posts before it.
@@ -29,7 +29,7 @@ extension BlogDatabase {
     }
 
     /// Like `openLimited`, for callers that can do without the space.
-    func canUseLimited() async -> Bool {
+    package func canUseLimited() async -> Bool {
         await log.attempt(to: "open the space for limited posts") { try await openLimited() } != nil
     }
 

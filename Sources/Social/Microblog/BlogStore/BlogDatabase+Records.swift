@@ -2,7 +2,7 @@ import Localization
 import TupleSpace
 
 /// A record that its owner can change in place, so that it keeps its id.
-protocol ChangeableRecord: Sendable {
+package protocol ChangeableRecord: Sendable {
     static var kind: PersonalRecord.Kind { get }
     /// Returns nil for a record of another kind.
     init?(_ record: PersonalRecord, id: TupleID)
@@ -15,14 +15,14 @@ protocol ChangeableRecord: Sendable {
 /// another instance learns of them.
 extension BlogDatabase {
     /// - Returns: the record's id.
-    func add(_ record: PersonalRecord, as user: SignedInUser) async throws -> TupleID {
+    package func add(_ record: PersonalRecord, as user: SignedInUser) async throws -> TupleID {
         var transaction = BlogTransaction(as: user, federating: .nothing)
         let written = transaction.add(record.written)
         return try await commit(transaction).id(of: written)
     }
 
     /// Adds or deletes a record. Adding it twice leaves one.
-    func set(_ record: PersonalRecord, _ isSet: Bool, as user: SignedInUser, federating action: LocalAction = .nothing)
+    package func set(_ record: PersonalRecord, _ isSet: Bool, as user: SignedInUser, federating action: LocalAction = .nothing)
         async throws
     {
         guard isSet else {
@@ -44,13 +44,13 @@ extension BlogDatabase {
     /// - Parameters:
     ///   - record: a record in `BlogSpaces.own`; nil to only delete the former one.
     ///   - former: finds the former record.
-    func keep(_ record: PersonalRecord?, inPlaceOf former: Template, as user: SignedInUser) async throws {
+    package func keep(_ record: PersonalRecord?, inPlaceOf former: Template, as user: SignedInUser) async throws {
         let taken = Transaction.Step.takeIfAny(space: BlogSpaces.own, .init(former))
         try await commit(BlogTransaction(as: user, [taken] + [record?.written].compactMap { $0 }))
     }
 
     /// Runs all groups of steps, with as many groups in one transaction as fit.
-    func commit(as user: SignedInUser, groups steps: [[Transaction.Step]]) async throws {
+    package func commit(as user: SignedInUser, groups steps: [[Transaction.Step]]) async throws {
         for batch in steps.joined(upTo: Limits.steps) {
             try await commit(BlogTransaction(as: user, batch, federating: .nothing))
         }
@@ -58,7 +58,7 @@ extension BlogDatabase {
 
     /// Reads the record as the cluster has it now, and puts the changed one in its place.
     /// - Parameter body: may be called again, if another app of the user changed the record first.
-    func change<Thing: ChangeableRecord>(
+    package func change<Thing: ChangeableRecord>(
         _ id: TupleID, as user: SignedInUser, _ body: (inout Thing) throws -> Void
     ) async throws -> Thing {
         try await update(id, as: user) { record, thing, transaction in
@@ -71,7 +71,7 @@ extension BlogDatabase {
 
     /// - Returns: the deleted record.
     @discardableResult
-    func delete<Thing: ChangeableRecord>(_: Thing.Type, _ id: TupleID, as user: SignedInUser) async throws -> Thing {
+    package func delete<Thing: ChangeableRecord>(_: Thing.Type, _ id: TupleID, as user: SignedInUser) async throws -> Thing {
         try await update(id, as: user) { record, _, transaction in
             transaction.add(.take(space: record.kind.space, .init(record.template)))
         }
@@ -106,7 +106,7 @@ extension BlogDatabase {
         return (record, thing)
     }
 
-    static let notSaved = BlogError(.conflict, "This was not saved. Try again.")
+    package static let notSaved = BlogError(.conflict, "This was not saved. Try again.")
 
     // MARK: - Facts
 
@@ -115,7 +115,7 @@ extension BlogDatabase {
     /// - Parameter lease: the time after which a new fact ends.
     /// - Returns: the id of the fact's tuple, if the fact is set now.
     @discardableResult
-    func set(
+    package func set(
         _ fact: Fact, _ isSet: Bool, as user: SignedInUser, with more: [Transaction.Step] = [],
         lease: Timeout = .forever
     ) async throws -> TupleID? {

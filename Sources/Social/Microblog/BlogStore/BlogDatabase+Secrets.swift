@@ -13,7 +13,7 @@ extension BlogDatabase {
     package var knownCurrentSecret: [UInt8]? { index.read { $0.settings.currentSecret } }
 
     /// All versions of the secret, the newest first. There is at least one.
-    func allSecrets() async throws -> [[UInt8]] {
+    package func allSecrets() async throws -> [[UInt8]] {
         let first = try await clusterSecret()
         let versions = try await readAll(SecretVersion.layout.template(), from: BlogSpaces.settings)
         return versions.compactMap { SecretVersion.read($0.tuple.fields) }.sorted { $0.number > $1.number }
@@ -27,7 +27,7 @@ extension BlogDatabase {
     /// - Parameter time: newer tuples stay.
     /// - Returns: their number.
     @discardableResult
-    func dropOneTimeRecords(before time: WallTime = .distantFuture) async throws -> Int {
+    package func dropOneTimeRecords(before time: WallTime = .distantFuture) async throws -> Int {
         var count = 0
         for shape in Records.all where shape.afterRestore == .dropped {
             for stored in try await readAll(Template(shape.templateFields), from: shape.space)

@@ -7,14 +7,14 @@ extension BlogDatabase {
     /// Runs all steps or none, and waits until this server's index has applied them.
     /// - Throws: `signedOut` if the guard, which is usually the user's session, finds nothing.
     @discardableResult
-    func commit(_ transaction: BlogTransaction, key: IdempotencyKey? = nil) async throws -> BlogTransaction.Receipt {
+    package func commit(_ transaction: BlogTransaction, key: IdempotencyKey? = nil) async throws -> BlogTransaction.Receipt {
         guard let receipt = try await commitIfMatched(transaction, key: key) else { throw BlogError.signedOut }
         return receipt
     }
 
     /// Like `commit`, but returns nil if the guard finds nothing.
     @discardableResult
-    func commitIfMatched(
+    package func commitIfMatched(
         _ transaction: BlogTransaction, key: IdempotencyKey? = nil
     ) async throws -> BlogTransaction.Receipt? {
         guard let receipt = try await submit(transaction, key: key) else { return nil }
@@ -24,7 +24,7 @@ extension BlogDatabase {
 
     /// Like `commit`, for background work that all servers do. If a step fails, another server was first or the data has
     /// changed, and the next round knows that.
-    func commitUnlessChanged(_ transaction: BlogTransaction) async throws {
+    package func commitUnlessChanged(_ transaction: BlogTransaction) async throws {
         guard !transaction.steps.isEmpty else { return }
         do { try await commit(transaction) } catch let failure as Failure where failure.code == .statementFailed {}
     }
@@ -32,7 +32,7 @@ extension BlogDatabase {
     /// Runs a transaction together with its outbox entries, and does not wait for the index.
     /// - Returns: nil if the guard finds nothing.
     @discardableResult
-    func submit(
+    package func submit(
         _ transaction: BlogTransaction, key: IdempotencyKey? = nil
     ) async throws(Failure) -> BlogTransaction.Receipt? {
         do { return try await send(transaction, key: key) } catch {
@@ -103,35 +103,35 @@ extension BlogDatabase {
     }
 
     /// Checks with the whole cluster that the user is still signed in.
-    func check(_ user: SignedInUser) async throws {
+    package func check(_ user: SignedInUser) async throws {
         let found = try await server.read(
             Self.session(of: user), from: BlogSpaces.sessions, timeout: .none, consistency: .linearizable)
         guard found.tuple != nil else { throw BlogError.signedOut }
     }
 
     /// The account as the cluster has it now; nil if there is none or it was deleted.
-    func currentAccount(_ name: AccountName) async throws -> Account? {
+    package func currentAccount(_ name: AccountName) async throws -> Account? {
         let found = try await server.read(
             Account.template(named: name), from: BlogSpaces.accounts, timeout: .none, consistency: .linearizable)
         return found.tuple.flatMap(Account.init).flatMap { $0.standing == .deleted ? nil : $0 }
     }
 
     /// All matching tuples that this server has, oldest first.
-    func readAll(_ template: Template, from space: String) async throws -> [StoredTuple] {
+    package func readAll(_ template: Template, from space: String) async throws -> [StoredTuple] {
         try await server.readAllPages(template, from: space, consistency: .local)
     }
 
     /// Like `readAll`, but with only one page in memory. Use it for tuples that members' programs can write.
-    func forEach(_ template: Template, in space: String, _ visit: (StoredTuple) -> Void) async throws {
+    package func forEach(_ template: Template, in space: String, _ visit: (StoredTuple) -> Void) async throws {
         var pages = PageReader(template, from: space, of: server, consistency: .local)
         while let page = try await pages.next() { page.forEach(visit) }
     }
 
     /// The tuples that one command takes. They may be on disk, and all other writes wait while they are read.
-    static let tuplesAtOnce = 200
+    package static let tuplesAtOnce = 200
 
     /// Returns when this server's index knows of the deletions, too.
-    func takeAll(_ template: Template, _ space: String) async throws {
+    package func takeAll(_ template: Template, _ space: String) async throws {
         while true {
             let taken = try await server.takeAll(template, from: space, page: Page(limit: Self.tuplesAtOnce))
             guard taken.more else {
@@ -142,7 +142,7 @@ extension BlogDatabase {
     }
 
     /// Runs a transaction of the server, and waits until this server's index has its effects. They are not federated.
-    func run(_ transaction: Transaction) async throws {
+    package func run(_ transaction: Transaction) async throws {
         let (done, position) = try await LocalAction.$current.withValue(.nothing) { try await server.run(transaction) }
         if done != nil { await index.wait(for: position) }
     }
@@ -150,7 +150,7 @@ extension BlogDatabase {
 
 extension BlogDatabase {
     /// Runs the steps for an admin or an operator.
-    func commit(_ steps: [Transaction.Step], byAdmin admin: Administrator) async throws {
+    package func commit(_ steps: [Transaction.Step], byAdmin admin: Administrator) async throws {
         try await commit(BlogTransaction(by: admin, atLeast: .admin, steps))
     }
 }

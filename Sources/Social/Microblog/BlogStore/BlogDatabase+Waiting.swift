@@ -21,7 +21,7 @@ extension BlogDatabase {
     }
 
     /// Waits until the index is at least as new as the tuples that `store.find` has returned so far.
-    func catchUpWithFoundTuples() async throws(Failure) {
+    package func catchUpWithFoundTuples() async throws(Failure) {
         if let foundPosition { try await index.reach(foundPosition()) } else { try await catchUp(.local) }
     }
 }

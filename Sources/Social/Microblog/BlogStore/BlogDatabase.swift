@@ -7,19 +7,19 @@ import TupleSpace
 ///
 /// Every action of a user is done in the user's name, under the policies of the spaces (`BlogPolicies`), and only while the user's session exists.
 /// Both are checked when the transaction is applied.
-package final class BlogDatabase: Sendable {
+@usableFromInline package final class BlogDatabase: Sendable {
     package let store: any SharedTupleStore
     /// The cluster's clock. Use it for every time of day, never this machine's clock.
-    package let clock: BlogClock
-    package let index: BlogIndex
+    @usableFromInline package let clock: BlogClock
+    @usableFromInline package let index: BlogIndex
     /// See `Microblog.Settings.foundPosition`.
     let foundPosition: (@Sendable () -> Position)?
-    let log: FailureLog
+    @usableFromInline package let log: FailureLog
     /// See `Feature`.
     let featureLevel: @Sendable () -> UInt32?
     let limitedIsOpen = Latch()
 
-    init(
+    package init(
         store: any SharedTupleStore, index: BlogIndex, log: FailureLog,
         foundPosition: (@Sendable () -> Position)? = nil,
         featureLevel: @escaping @Sendable () -> UInt32?
@@ -33,17 +33,17 @@ package final class BlogDatabase: Sendable {
     }
 
     /// The tuplespace with the rights of a server, for actions that no user may take.
-    var server: any TupleStore { store.acting(as: .user(BlogSpaces.server)) }
+    package var server: any TupleStore { store.acting(as: .user(BlogSpaces.server)) }
     /// The tuplespace with the rights of an operator, who may set policies and register tokens.
     var admin: any TupleStore { store.acting(as: .operator) }
 
     /// The tuplespace with the rights of a server, and with a user's shares once all servers support that.
-    func server(chargingTo payer: AccountName) -> any TupleStore {
+    package func server(chargingTo payer: AccountName) -> any TupleStore {
         offers(.chargedWrites) ? store.acting(as: .server(chargingTo: payer.text)) : server
     }
 
     /// Whether a user's share of the memory has room left, as far as this server knows.
-    func hasMemory(for name: AccountName) async throws -> Bool {
+    package func hasMemory(for name: AccountName) async throws -> Bool {
         try await server.memory(of: [name.text]).refusal(to: 0) == nil
     }
 
@@ -74,7 +74,7 @@ package final class BlogDatabase: Sendable {
     }
 
     /// Replaces the secret, because anybody could read the old one.
-    static func renewSecret() -> [Transaction.Step] {
+    package static func renewSecret() -> [Transaction.Step] {
         [
             .takeIfAny(space: BlogSpaces.settings, .init(secret)),
             .write(ClusterSecret.fields(bytes: .bytes(Secret.bytes())), to: BlogSpaces.settings),
@@ -87,5 +87,5 @@ package final class BlogDatabase: Sendable {
 
 extension Secret {
     /// 256 random bits.
-    static func bytes() -> [UInt8] { RandomBytes.make(32) }
+    package static func bytes() -> [UInt8] { RandomBytes.make(32) }
 }

@@ -1,7 +1,7 @@
 import TupleSpace
 
 /// The policies of the microblog's spaces, once there are accounts. They are checked when a command is applied, so they hold for every client.
-enum BlogPolicies {
+package enum BlogPolicies {
     /// The topic in any spelling: its rights are also stored under the folded name.
     private static let topic = Condition.Part.folded(1)
     private static let server = Condition.user(BlogSpaces.server)
@@ -10,7 +10,7 @@ enum BlogPolicies {
     private static let serverOnly = Rule([[server]])
     private static let owners = Rule([[.fieldIsCaller(0), server]])
 
-    static let all: [(space: String, policy: Policy)] = [
+    package static let all: [(space: String, policy: Policy)] = [
         (BlogSpaces.posts, posts),
         (BlogSpaces.relations, Policy(write: ownersOnly, read: ownersOnly, take: ownersOnly)),
         (BlogSpaces.own, Policy(write: ownersOnly, read: ownersOnly, take: ownersOnly)),
@@ -32,7 +32,7 @@ enum BlogPolicies {
         write: Rule([[server], [server, .absent(space: BlogSpaces.topics, [topic])]]), read: owners, take: serverOnly)
 
     /// The policy of every other space: everybody who has an account may use it as a tuplespace.
-    static let fallback = Policy(write: .signedIn, read: .signedIn, take: .signedIn)
+    package static let fallback = Policy(write: .signedIn, read: .signedIn, take: .signedIn)
 
     private static let closed = Policy(write: serverOnly, read: serverOnly, take: serverOnly)
 
@@ -60,12 +60,12 @@ enum BlogPolicies {
     }
 
     /// Whether servers set this policy, as opposed to an admin.
-    static func isBuiltIn(_ policy: Policy?, of space: String) -> Bool {
+    package static func isBuiltIn(_ policy: Policy?, of space: String) -> Bool {
         (all + former + [(BlogSpaces.limited, limited)]).contains { $0.space == space && $0.policy == policy }
     }
 
     /// The policies of programs up to feature level 5, where they differ from today's. `AccountService.renewPolicies` replaces them.
-    static let former: [(space: String, policy: Policy)] = [
+    package static let former: [(space: String, policy: Policy)] = [
         (BlogSpaces.posts, posts(of: .field(1))),
         (BlogSpaces.media, Policy(write: owners, read: owners, take: serverOnly)),
     ]

@@ -9,26 +9,26 @@ import TupleSpace
 ///
 /// Never reorder the steps of a transaction that has an idempotency key. A retry can return the results that an earlier
 /// release stored, and results are read by position.
-struct BlogTransaction: Sendable {
+package struct BlogTransaction: Sendable {
     /// Refers to the tuple that a step or the guard finds or writes.
-    struct StepReference: Equatable, Sendable {
+    package struct StepReference: Equatable, Sendable {
         fileprivate let number: Int
 
-        static let `guard` = StepReference(number: 0)
+        package static let `guard` = StepReference(number: 0)
 
         /// The tuple's id, as a field for later steps.
-        var id: Transaction.Field { .id(ofStep: number) }
+        package var id: Transaction.Field { .id(ofStep: number) }
     }
 
     /// The results of a committed transaction.
-    struct Receipt: Sendable {
+    package struct Receipt: Sendable {
         /// The guard's result, followed by one result for each step.
         let results: [Reply]
         let position: Position
 
         /// The id of the tuple that a step wrote.
         /// - Throws: `conflict` if an idempotency key returned the results of another kind of transaction.
-        func id(of step: StepReference) throws(BlogError) -> TupleID {
+        package func id(of step: StepReference) throws(BlogError) -> TupleID {
             guard results.indices.contains(step.number), case .written(let id, _) = results[step.number] else {
                 throw BlogDatabase.notSaved
             }
@@ -41,17 +41,17 @@ struct BlogTransaction: Sendable {
     /// The user who acts; nil for the server or an operator.
     private(set) var user: AccountName?
     /// The user whose shares pay for a transaction with the server's rights; nil for the site's own work, and for that of its staff.
-    var payer: AccountName?
+    package var payer: AccountName?
     /// Set this if a full share must not prevent the transaction, such as a sign-in. Apart from log entries and notices, it must then add only a bounded
     /// number of tuples, however often the user repeats it.
     var isEssential = false
     let guarded: Transaction.Guard
-    private(set) var steps: [Transaction.Step]
+    package private(set) var steps: [Transaction.Step]
     /// Must be set if the steps change posts, relations or accounts: see `federate`.
     private(set) var action: LocalAction?
 
     /// A transaction of the server itself.
-    init(
+    package init(
         if guarded: Transaction.Guard = .always, _ steps: [Transaction.Step] = [], federating action: LocalAction? = nil
     ) {
         self.guarded = guarded
@@ -61,7 +61,7 @@ struct BlogTransaction: Sendable {
 
     /// A transaction with the user's own rights. It runs only while the user is signed in.
     /// - Parameter guarded: replaces the check of the session.
-    init(
+    package init(
         as user: SignedInUser, authorizedBy guarded: Transaction.Guard? = nil, _ steps: [Transaction.Step] = [],
         federating action: LocalAction? = nil
     ) {
@@ -72,7 +72,7 @@ struct BlogTransaction: Sendable {
 
     /// A transaction with the server's rights, on behalf of a user, who pays for it. It runs only while the user is signed in.
     /// - Parameter guarded: replaces the check of the session.
-    init(
+    package init(
         for user: SignedInUser, authorizedBy guarded: Transaction.Guard? = nil, _ steps: [Transaction.Step] = [],
         federating action: LocalAction? = nil
     ) {
@@ -83,7 +83,7 @@ struct BlogTransaction: Sendable {
 
     /// Like `init(for:)`, but a first step also checks that the account is still active and has the role.
     /// - Throws: `notAllowed` if the user lacks the role already.
-    init(
+    package init(
         for user: SignedInUser, atLeast role: Account.Role, authorizedBy guarded: Transaction.Guard? = nil,
         _ steps: [Transaction.Step] = [], federating action: LocalAction? = nil
     ) throws(BlogError) {
@@ -95,7 +95,7 @@ struct BlogTransaction: Sendable {
     }
 
     /// A transaction for a user with the role, or for an operator.
-    init(by administrator: Administrator, atLeast role: Account.Role, _ steps: [Transaction.Step] = [])
+    package init(by administrator: Administrator, atLeast role: Account.Role, _ steps: [Transaction.Step] = [])
         throws(BlogError)
     {
         switch administrator {
@@ -105,14 +105,14 @@ struct BlogTransaction: Sendable {
     }
 
     /// The same transaction with a `payer`, for a user who need not be signed in.
-    func charged(to name: AccountName?) -> Self {
+    package func charged(to name: AccountName?) -> Self {
         var copy = self
         copy.payer = name
         return copy
     }
 
     /// The same transaction with `isEssential`.
-    var essential: Self {
+    package var essential: Self {
         var copy = self
         copy.isEssential = true
         return copy
@@ -139,28 +139,28 @@ struct BlogTransaction: Sendable {
     }
 
     @discardableResult
-    mutating func add(_ step: Transaction.Step) -> StepReference {
+    package mutating func add(_ step: Transaction.Step) -> StepReference {
         steps.append(step)
         return StepReference(number: steps.count)
     }
 
-    mutating func add(contentsOf more: [Transaction.Step]) { steps += more }
+    package mutating func add(contentsOf more: [Transaction.Step]) { steps += more }
 
     /// Replaces the oldest match, which keeps its id and lease. The transaction fails if there is no match.
     @discardableResult
-    mutating func replace(_ template: Template, in space: String, with fields: [Value]) -> StepReference {
+    package mutating func replace(_ template: Template, in space: String, with fields: [Value]) -> StepReference {
         let found = add(.read(space: space, .init(template)))
         add(.replace(found, with: fields))
         return found
     }
 
     /// Names the public effect of the steps. If federation is on, the transaction also writes its outbox entries.
-    mutating func federate(_ action: LocalAction) { self.action = action }
+    package mutating func federate(_ action: LocalAction) { self.action = action }
 }
 
 extension Transaction.Step {
     /// Replaces the tuple that an earlier `read` found.
-    static func replace(_ found: BlogTransaction.StepReference, with fields: [Value]) -> Transaction.Step {
+    package static func replace(_ found: BlogTransaction.StepReference, with fields: [Value]) -> Transaction.Step {
         .replace(step: found.number, .init(fields))
     }
 }

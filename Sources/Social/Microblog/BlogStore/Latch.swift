@@ -1,8 +1,11 @@
 import Synchronization
 
 /// A flag that stays set once it is set.
-final class Latch: Sendable {
+package final class Latch: Sendable {
     private let isSet = Mutex(false)
-    var value: Bool { isSet.withLock { $0 } }
-    func set() { isSet.withLock { $0 = true } }
+
+    package init() {}
+
+    package var value: Bool { isSet.withLock { $0 } }
+    package func set() { isSet.withLock { $0 = true } }
 }

@@ -3,23 +3,23 @@ import TupleSpace
 
 /// Writes the records of one attempt to finish a restore. A record that the cluster refuses is left out, so that the restore ends. It may have
 /// restricted somebody, so the site then stays closed until an admin has seen the list.
-final class RestoreWriter: BlogService {
-    let database: BlogDatabase
+package final class RestoreWriter: BlogService {
+    package let database: BlogDatabase
     private let entries = Mutex<(harmless: Set<LeftOutRecords.Entry>, refused: Set<LeftOutRecords.Entry>)>(([], []))
 
-    init(_ database: BlogDatabase) { self.database = database }
+    package init(_ database: BlogDatabase) { self.database = database }
 
-    var needsAdmin: Bool { entries.withLock { !$0.refused.isEmpty } }
+    package var needsAdmin: Bool { entries.withLock { !$0.refused.isEmpty } }
 
     /// The lines for the admins' page.
-    var actions: [UndoneAction] {
+    package var actions: [UndoneAction] {
         let (harmless, refused) = entries.withLock { $0 }
         return refused.sorted().map { UndoneAction(.refusedRecord, AccountName($0.owner), detail: $0.kind) }
             + harmless.sorted().map { UndoneAction(.leftOutRecord, AccountName($0.owner), detail: $0.kind) }
     }
 
     /// Reports a record whose loss gives nobody access.
-    func noteHarmless(_ kind: String, of owner: AccountName?) {
+    package func noteHarmless(_ kind: String, of owner: AccountName?) {
         log.leftOut.report(kind, of: owner, from: .restore)
         entries.withLock { _ = $0.harmless.insert(.init(kind, of: owner, from: .restore)) }
     }
@@ -27,7 +27,7 @@ final class RestoreWriter: BlogService {
     /// - Parameter restricts: false if the record only grants or informs.
     /// - Returns: false if it was left out.
     @discardableResult
-    func write(_ kind: String, of owner: AccountName?, restricts: Bool = true, _ body: () async throws -> Void)
+    package func write(_ kind: String, of owner: AccountName?, restricts: Bool = true, _ body: () async throws -> Void)
         async throws -> Bool
     {
         if try await log.leftOut.skipIfRefused(kind, of: owner, from: .restore, body) { return true }
@@ -37,7 +37,7 @@ final class RestoreWriter: BlogService {
     }
 
     /// Writes many records in few transactions. Other instances have learned of them from the original site, so nothing is sent.
-    func write(_ records: [CarriedRights.Record], by steps: (CarriedRights.Record) -> [Transaction.Step]) async throws {
+    package func write(_ records: [CarriedRights.Record], by steps: (CarriedRights.Record) -> [Transaction.Step]) async throws {
         // If the memory runs out, that should hit the member with the most records.
         let byOwner = Dictionary(grouping: records) { LeftOutRecords.describe($0.fields, in: $0.space).owner }
         let ordered = byOwner.values.sorted { $0.count < $1.count }.flatMap { $0 }

@@ -1,8 +1,8 @@
 import Foundation
 
 /// Reads the name of an instance, or of a person there, as people type, paste and share it.
-enum InstanceName {
-    enum Problem: Error {
+package enum InstanceName {
+    package enum Problem: Error {
         /// Letters were replaced, as in `ex***le.com`.
         case hidden
         case missing
@@ -10,7 +10,7 @@ enum InstanceName {
 
     /// - Returns: the name in lower case, such as `b.example` or `bea@b.example`. Names with other letters are encoded,
     ///   as other instances write them.
-    static func read(_ text: some StringProtocol) throws(Problem) -> String {
+    package static func read(_ text: some StringProtocol) throws(Problem) -> String {
         // Most names in long lists are written like this.
         let name = String(text)
         if isHost(name) { return name }

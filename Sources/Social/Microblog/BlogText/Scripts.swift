@@ -1,6 +1,6 @@
 extension Unicode.Scalar {
     /// Whether this is a letter of a script without spaces between words (Chinese, Japanese, Thai), or between foreign words and endings (Korean).
-    var isOfScriptWithoutSpaces: Bool {
+    package var isOfScriptWithoutSpaces: Bool {
         switch value {
         case ..<0xE00: false
         // Thai, Lao, Tibetan, Burmese; Korean; Khmer, Tai; Chinese, Japanese, Korean and Yi; their half-width and rare letters.
@@ -12,7 +12,7 @@ extension Unicode.Scalar {
         }
     }
 
-    var isWord: Bool {
+    package var isWord: Bool {
         switch value {
         case 0x30...0x39, 0x41...0x5A, 0x61...0x7A: true
         case ..<0x80: false
@@ -33,7 +33,7 @@ extension Unicode.Scalar {
     var isDirectionMark: Bool { ["\u{61C}", "\u{200E}", "\u{200F}"].contains(self) }
 
     /// Whether the character is invisible: white space, joiners, fillers.
-    var isBlank: Bool {
+    package var isBlank: Bool {
         switch value {
         case 0x21...0x7E: false
         // A Braille cell without dots, and a note without a head.

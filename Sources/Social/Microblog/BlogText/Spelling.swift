@@ -17,7 +17,7 @@ package enum Spelling {
     }
 
     /// A key without the accents on Latin letters. In other scripts, such marks are letters of their own.
-    static func withoutAccents(_ key: String) -> String {
+    package static func withoutAccents(_ key: String) -> String {
         if key.utf8.allSatisfy({ $0 < 0x80 }) { return key }
         var bare = String.UnicodeScalarView()
         for scalar in key.decomposedStringWithCanonicalMapping.unicodeScalars
@@ -27,7 +27,7 @@ package enum Spelling {
 
     /// The names under which the rights of a topic are stored: the name as it is written, and the forms that policies look up for other
     /// spellings. Policies know only `CaseFolding`, whose results never change.
-    static func all(ofTopic name: String) -> [String] {
+    package static func all(ofTopic name: String) -> [String] {
         var spellings: [String] = []
         for spelling in [name, CaseFolding.fold(name), key(name)]
         where !spellings.contains(where: { $0.utf8.elementsEqual(spelling.utf8) }) { spellings.append(spelling) }
@@ -35,7 +35,7 @@ package enum Spelling {
     }
 
     /// The spelling that a person wrote, and not one of the forms that `all(ofTopic:)` adds.
-    static func written(_ spellings: [String]) -> String? {
+    package static func written(_ spellings: [String]) -> String? {
         func rank(_ name: String) -> Int {
             [CaseFolding.fold(name), key(name)].count { $0.utf8.elementsEqual(name.utf8) }
         }

@@ -6,7 +6,7 @@ import TupleSpace
 package struct DemoAccounts: BlogService {
     package static let guestName: AccountName = "guest"
 
-    let database: BlogDatabase
+    package let database: BlogDatabase
 
     /// The user as whom all visitors of the pages act.
     /// - Returns: nil once somebody has begun to create the first real account.

@@ -3,7 +3,7 @@ import TupleSpace
 
 /// Fills a demo with sample people and posts.
 package struct SampleService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     let demoAccounts: DemoAccounts
     let pictures: PictureService
     let timelines: TimelineService

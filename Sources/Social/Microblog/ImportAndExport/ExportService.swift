@@ -4,7 +4,7 @@ import TupleSpace
 
 /// Collects everything that one account has written and saved, within a limit on memory.
 package final class ExportService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     package let pictures: PictureService
     let timelines: TimelineService
     let relationships: RelationshipService

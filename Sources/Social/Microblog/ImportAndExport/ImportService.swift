@@ -15,7 +15,7 @@ package struct AccountImport: Equatable, Sendable {
 
 /// Adds exported data to an account. It acts through the other services, so their rules and limits apply.
 package final class ImportService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     package let pictures: PictureService
     let timelines: TimelineService
     let posts: PostService

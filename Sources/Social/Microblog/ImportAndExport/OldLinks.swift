@@ -7,7 +7,7 @@ import TupleSpace
 /// Anybody can forge an archive. So an import claims only addresses with the importer's own name. Addresses without a name count only for accounts
 /// whose archives an operator trusts.
 package struct OldLinks: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
 
     private static func links(of name: AccountName?, from old: TupleID? = nil) -> Template {
         OldLink.layout.template([.key: name.map { .string($0.key) }, .oldID: old.map { .string($0.description) }])

@@ -4,7 +4,7 @@ import Synchronization
 import TupleSpace
 
 /// A thread for long work that must not slow other threads. It has a low priority.
-final class BackgroundThread: Sendable {
+package final class BackgroundThread: Sendable {
     private final class Queue: Sendable {
         private let jobs = Mutex<[@Sendable () -> Void]>([])
         private let available = DispatchSemaphore(value: 0)
@@ -41,7 +41,7 @@ final class BackgroundThread: Sendable {
     ///   it a hundredth, so that a busy server would stop indexing posts.
     /// - Parameter rest: the pause after each job, as a multiple of the job's time, up to two seconds. A low priority alone is not enough, because
     ///   processor cores share caches, memory and execution units.
-    init(named name: String, limit: Int, niceness: Int32 = 10, rest: Double = 0) {
+    package init(named name: String, limit: Int, niceness: Int32 = 10, rest: Double = 0) {
         self.limit = limit
         let worker = Thread { [queue, results] in
             // 0 stands for this thread.
@@ -67,7 +67,7 @@ final class BackgroundThread: Sendable {
     deinit { queue.end() }
 
     /// - Throws: `busy` if too many jobs wait already, and the errors of the body.
-    func run<Result: Sendable>(_ body: @escaping @Sendable () throws -> Result) async throws -> Result {
+    package func run<Result: Sendable>(_ body: @escaping @Sendable () throws -> Result) async throws -> Result {
         try await withCheckedThrowingContinuation { continuation in
             let isTaken = queue.add(limit: limit) { [results] in
                 let result = Swift.Result { try body() }

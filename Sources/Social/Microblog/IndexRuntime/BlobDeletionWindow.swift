@@ -3,12 +3,14 @@ import Synchronization
 /// Lets the blob store, which has its own thread, delete unused files for a short time after each permit.
 ///
 /// A reference that is newer than the permit belongs to a file that was added minutes ago, and the store keeps such files for hours.
-final class BlobDeletionWindow: Sendable {
-    static let renewal = Duration.seconds(60)
+package final class BlobDeletionWindow: Sendable {
+    package static let renewal = Duration.seconds(60)
 
     private let end = Mutex<ContinuousClock.Instant?>(nil)
 
-    var isOpen: Bool { end.withLock { $0.map { .now < $0 } ?? false } }
+    package init() {}
 
-    func open(permittedAt instant: ContinuousClock.Instant) { end.withLock { $0 = instant + Self.renewal * 2 } }
+    package var isOpen: Bool { end.withLock { $0.map { .now < $0 } ?? false } }
+
+    package func open(permittedAt instant: ContinuousClock.Instant) { end.withLock { $0 = instant + Self.renewal * 2 } }
 }

@@ -3,9 +3,11 @@ import Synchronization
 import TupleSpace
 
 /// Passes changes to all listeners at this server.
-final class BlogChanges: Sendable {
+package final class BlogChanges: Sendable {
     private let listeners = Mutex<[UInt64: BoundedStream<[BlogChange]>.Source]>([:])
     private let lastNumber = Mutex<UInt64>(0)
+
+    package init() {}
 
     /// The number of unread batches after which a listener is cut off.
     private static let unheard = 1_024
@@ -14,7 +16,7 @@ final class BlogChanges: Sendable {
     static let unheardBytes = 16 << 20
 
     /// - Parameter tupleBytes: the size of the tuples that the changes may contain.
-    func publish(_ changes: [BlogChange], tupleBytes: Int = 0) {
+    package func publish(_ changes: [BlogChange], tupleBytes: Int = 0) {
         guard !changes.isEmpty else { return }
         var bytes = tupleBytes + changes.count * MemoryLayout<BlogChange>.stride
         for case .removed(_, _, .only(let readers)) in changes {
@@ -24,12 +26,12 @@ final class BlogChanges: Sendable {
     }
 
     /// Ends all streams, because there are changes that they will not get.
-    func interrupt() {
+    package func interrupt() {
         for listener in listeners.withLock({ Array($0.values) }) { listener.finish() }
     }
 
     /// Streams all changes until the task is cancelled, or until it has missed some.
-    func listen() -> BoundedStream<[BlogChange]> {
+    package func listen() -> BoundedStream<[BlogChange]> {
         let number = lastNumber.withLock { last in
             last += 1
             return last
@@ -44,5 +46,5 @@ final class BlogChanges: Sendable {
 
 extension Sequence<Event> {
     /// The size of the tuples, and about that of the steps that have written them.
-    var estimatedBytes: Int { reduce(0) { $1.tuple.tuple.fields.reduce($0 + 32) { $0 + $1.encodedByteCount } } }
+    package var estimatedBytes: Int { reduce(0) { $1.tuple.tuple.fields.reduce($0 + 32) { $0 + $1.encodedByteCount } } }
 }

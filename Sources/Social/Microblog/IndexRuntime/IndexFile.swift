@@ -4,23 +4,30 @@ import Storage
 import Synchronization
 
 /// The bytes of a chunk or a branch. An array shares them with its table until that changes them.
-protocol BlobBytes {
+package protocol BlobBytes {
     func withUnsafeBytes<Result>(_ body: (UnsafeRawBufferPointer) throws -> Result) rethrows -> Result
 }
 
 extension ContiguousArray: BlobBytes {}
 
 /// One file of the index: numbered blobs, and a head that leads to them. The first save creates it. One caller saves, and any thread may read.
-final class IndexFile: Sendable {
-    typealias NewBlob = (id: Int64, save: UInt32, bytes: any BlobBytes & Sendable)
+package final class IndexFile: Sendable {
+    package typealias NewBlob = (id: Int64, save: UInt32, bytes: any BlobBytes & Sendable)
 
     /// The contents of one transaction.
-    struct Changes: Sendable {
-        var save: UInt32
-        var removed: [Int64]
-        var blobs: [NewBlob] = []
+    package struct Changes: Sendable {
+        package var save: UInt32
+        package var removed: [Int64]
+        package var blobs: [NewBlob] = []
         /// Nil while no start may use the file.
-        var head: [UInt8]?
+        package var head: [UInt8]?
+
+        package init(save: UInt32, removed: [Int64], blobs: [NewBlob] = [], head: [UInt8]? = nil) {
+            self.save = save
+            self.removed = removed
+            self.blobs = blobs
+            self.head = head
+        }
     }
 
     /// The number of the blob with the head.
@@ -29,7 +36,7 @@ final class IndexFile: Sendable {
     private static let attemptsWithoutDescriptors = 200
     private static let pauseMicroseconds: UInt32 = 50_000
 
-    let path: String
+    package let path: String
     private let files: any FileSystem
     private let endProcess: @Sendable (String) -> Never
     /// Both connections are open, or neither is. A caller that needs both locks `writer` first.
@@ -37,10 +44,10 @@ final class IndexFile: Sendable {
     private let reader = Mutex<SQLiteDatabase?>(nil)
     private let sweep = Mutex(LeftoverSweep())
     /// Whether the file stays when this object ends.
-    let isKept = Atomic(false)
+    package let isKept = Atomic(false)
 
     /// - Parameter endProcess: is called with the reason if the file cannot be read.
-    init(path: String, in files: any FileSystem, endProcess: @escaping @Sendable (String) -> Never) {
+    package init(path: String, in files: any FileSystem, endProcess: @escaping @Sendable (String) -> Never) {
         self.path = path
         self.files = files
         self.endProcess = endProcess
@@ -92,10 +99,10 @@ final class IndexFile: Sendable {
     }
 
     /// - Returns: nil if the file was never complete.
-    func readHead() throws -> [UInt8]? { try withWriter { try Self.blob(Self.headID, in: $0)?.bytes } }
+    package func readHead() throws -> [UInt8]? { try withWriter { try Self.blob(Self.headID, in: $0)?.bytes } }
 
     /// Never fails: a row that is missing from the index could reveal a private post, so the process ends instead.
-    func read(_ id: Int64, savedIn save: UInt32, count: Int) -> [UInt8] {
+    package func read(_ id: Int64, savedIn save: UInt32, count: Int) -> [UInt8] {
         // A failure of this connection may come from a write, as on a full disk. The second attempt tells.
         let known = try? reader.withLock { reader in try reader.flatMap { try Self.blob(id, in: $0) } }
         guard let blob = known ?? readAgain(id), blob.save == Int64(save), blob.bytes.count == count else {
@@ -120,7 +127,7 @@ final class IndexFile: Sendable {
     }
 
     /// Removes the file, so that the next start rebuilds it, and ends the process.
-    func giveUp(_ error: any Error) -> Never {
+    package func giveUp(_ error: any Error) -> Never {
         do {
             try DatabaseFile.remove(path: path, in: files)
         } catch let other {
@@ -132,7 +139,7 @@ final class IndexFile: Sendable {
     // MARK: - Saving
 
     /// Writes all of the changes, or none. They survive the end of the process, but a power cut only after `checkpoint`.
-    func write(_ changes: Changes) throws {
+    package func write(_ changes: Changes) throws {
         try saving { database in
             try database.transaction {
                 for id in changes.removed { try database.run("DELETE FROM blobs WHERE id = ?", .int(id)) }
@@ -151,10 +158,10 @@ final class IndexFile: Sendable {
     }
 
     /// See `SQLiteDatabase.checkpoint`.
-    func checkpoint() throws -> Bool { try saving { try $0.checkpoint() } }
+    package func checkpoint() throws -> Bool { try saving { try $0.checkpoint() } }
 
     /// Does one step of the `LeftoverSweep`, if the file needs it.
-    func clearLeftovers() throws {
+    package func clearLeftovers() throws {
         try saving { database in
             var next = sweep.withLock { $0 }
             try next.step(in: database, tables: ["blobs"])

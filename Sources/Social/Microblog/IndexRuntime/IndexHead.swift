@@ -1,20 +1,29 @@
 import ByteCoding
 
 /// The first blob of an index file. It says what the file was made from, and leads to all other blobs.
-struct IndexHead: Sendable {
+package struct IndexHead: Sendable {
     /// See `IndexStore.format`.
     var format: UInt64
     /// See `IndexKeeper.open`.
-    var origin: String
+    package var origin: String
     /// The last log entry whose changes the file has.
-    var position: UInt64
-    var save: UInt32
-    var nextID: Int64
+    package var position: UInt64
+    package var save: UInt32
+    package var nextID: Int64
     /// The bytes of each `StoredPart`, one after the other.
-    var parts: [UInt8]
+    package var parts: [UInt8]
+
+    package init(format: UInt64, origin: String, position: UInt64, save: UInt32, nextID: Int64, parts: [UInt8]) {
+        self.format = format
+        self.origin = origin
+        self.position = position
+        self.save = save
+        self.nextID = nextID
+        self.parts = parts
+    }
 
     /// A large head spans many pages. Its own checksum shows that they are all from the same save.
-    var encoded: [UInt8] {
+    package var encoded: [UInt8] {
         var writer = ByteWriter(reserving: parts.count + 128)
         writer.write(format)
         writer.write(origin)
@@ -29,7 +38,7 @@ struct IndexHead: Sendable {
 
 extension IndexHead {
     /// - Returns: nil for the head of another format, whose further bytes may mean anything.
-    init?(_ bytes: [UInt8], format: UInt64) throws {
+    package init?(_ bytes: [UInt8], format: UInt64) throws {
         let head = try bytes.withUnsafeBytes { bytes throws -> IndexHead? in
             var reader = ByteReader(bytes)
             guard try reader.readUInt64("format") == format else { return nil }

@@ -3,7 +3,7 @@ import Timeouts
 import TupleSpace
 
 /// The state of this server's view, the position up to which the index has applied everything, and the callers that wait for either.
-final class IndexProgress: Sendable {
+package final class IndexProgress: Sendable {
     private struct Waiter {
         var position: Position
         var continuation: CheckedContinuation<Void, Never>
@@ -36,14 +36,14 @@ final class IndexProgress: Sendable {
     /// See `Microblog.Settings.viewPatience`.
     private let patience: Duration
 
-    init(patience: Duration) { self.patience = patience }
+    package init(patience: Duration) { self.patience = patience }
 
-    var view: ViewState { state.withLock { $0.view } }
+    package var view: ViewState { state.withLock { $0.view } }
 
     /// Whether this process has ever had an index.
-    var hasBegun: Bool { state.withLock { $0.position != nil } }
+    package var hasBegun: Bool { state.withLock { $0.position != nil } }
 
-    func hasReached(_ position: Position) -> Bool { state.withLock { $0.hasReached(position) } }
+    package func hasReached(_ position: Position) -> Bool { state.withLock { $0.hasReached(position) } }
 
     /// For how long the index has failed to reach the position of an earlier call.
     func lag(behind position: Position, at now: ContinuousClock.Instant) -> Duration {
@@ -59,16 +59,16 @@ final class IndexProgress: Sendable {
     // MARK: - Changes
 
     /// Notes that the index was built from the state at this position, and follows the feed from there.
-    func begin(at position: Position, following feed: any ChangeFeed) {
+    package func begin(at position: Position, following feed: any ChangeFeed) {
         change { ($0.phase, $0.position, $0.feed) = (.serving, position, feed) }
     }
 
     /// Notes that the index does not follow the log.
-    func interrupt(_ phase: ViewState) { change { ($0.phase, $0.feed) = (phase, nil) } }
+    package func interrupt(_ phase: ViewState) { change { ($0.phase, $0.feed) = (phase, nil) } }
 
-    func set(objection: ViewState?) { change { $0.objection = objection } }
+    package func set(objection: ViewState?) { change { $0.objection = objection } }
 
-    func reached(_ position: Position) {
+    package func reached(_ position: Position) {
         let ready = state.withLock { state -> [Waiter] in
             state.position = position
             guard !state.waiters.isEmpty else { return [] }
@@ -93,7 +93,7 @@ final class IndexProgress: Sendable {
     // MARK: - Waiting
 
     /// See `BlogIndex.wait(for:)`.
-    func wait(forWriteAt position: Position) async {
+    package func wait(forWriteAt position: Position) async {
         await wait(for: position) { state in
             if state.hasReached(position) { return true }
             let isRebuilt = state.position != nil && state.phase.isPassing && !Task.isCancelled
@@ -103,7 +103,7 @@ final class IndexProgress: Sendable {
 
     /// See `BlogIndex.reach(_:)`.
     /// - Returns: false if the caller must be refused.
-    func wait(toServe position: Position, _ request: RequestScope.Facts?) async -> Bool {
+    package func wait(toServe position: Position, _ request: RequestScope.Facts?) async -> Bool {
         var began: ContinuousClock.Instant?
         return await wait(for: position) { state in
             let isServing = state.view == .serving

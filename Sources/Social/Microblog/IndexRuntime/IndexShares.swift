@@ -35,7 +35,7 @@ package final class IndexShares: Sendable {
 
     package init(now: @escaping @Sendable () -> ContinuousClock.Instant = { .now }) { self.now = now }
 
-    func watch(_ progress: IndexProgress, log: FailureLog) { index.withLock { $0 = (progress, log) } }
+    package func watch(_ progress: IndexProgress, log: FailureLog) { index.withLock { $0 = (progress, log) } }
 
     /// Screens a program's command. Operators and callers without a name have no limit.
     /// - Parameter further: the other checks. A command that they refuse does not count.
@@ -92,7 +92,7 @@ package final class IndexShares: Sendable {
     }
 
     /// Notes that the index has applied changes of a user.
-    func charge(_ user: String, bytes: Int, time: Duration) {
+    package func charge(_ user: String, bytes: Int, time: Duration) {
         change(user) { use in
             use.bytes = max(0, use.bytes - Double(bytes))
             use.debt = min(Self.debts.upperBound, use.debt + time / .seconds(1))

@@ -28,7 +28,7 @@ extension AccountService {
     }
 
     /// Deletes an account that its owner had deleted, and that a restore brought back.
-    func deleteAgain(_ name: AccountName, by user: SignedInUser) async throws {
+    package func deleteAgain(_ name: AccountName, by user: SignedInUser) async throws {
         try user.checkIsNot(name)
         let account = try await change(name, as: user, atLeast: .admin, federating: { .deleteAccount(name, $0) }) {
             account in
@@ -92,7 +92,7 @@ extension AccountService {
     }
 
     /// The accounts whose deletion may be incomplete.
-    func deletedAccounts(except finished: Set<TupleID>) -> [Account] {
+    package func deletedAccounts(except finished: Set<TupleID>) -> [Account] {
         index.read { state in
             // Somebody may have followed the account just when it was deleted.
             state.accounts.allDeleted.filter { !finished.contains($0.id) || state.follows.isWanted($0.name) }
@@ -100,7 +100,7 @@ extension AccountService {
     }
 
     /// Finishes a deletion that another server or an earlier program left incomplete.
-    func finishDeletion(of account: Account, _: JobPermit) async throws {
+    package func finishDeletion(of account: Account, _: JobPermit) async throws {
         // Each start examines all deleted accounts. Hidden tuples are in memory, so most accounts need no command.
         if try await server.memory(of: [account.name.text]).users != [0] {
             try await dropHiddenTuples(of: account.name)

@@ -51,7 +51,7 @@ extension AccountService {
     private static let turnLength = TimeSpan.minutes(1)
 
     /// Steps that fail once a setup has begun. So the setup deletes everything that their transaction writes to the spaces that it empties.
-    static var beforeFirstAccount: [Transaction.Step] {
+    package static var beforeFirstAccount: [Transaction.Step] {
         [turn, SetupMark.template].map { .absent(space: BlogSpaces.settings, .init($0)) }
     }
 

@@ -23,7 +23,7 @@ extension AccountService {
     }
 
     /// Replaces the policies of an earlier program as soon as all servers can read today's. Ends when that is done.
-    func renewPolicies() async {
+    package func renewPolicies() async {
         while !Task.isCancelled {
             let isDone = await log.attempt(to: "upgrade the policies") { () -> Bool in
                 guard try await hasAccounts() else { return false }

@@ -4,7 +4,7 @@ import TupleSpace
 
 /// Accounts: how people get one, change it and leave, and what they show on their profiles.
 package final class AccountService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     let pictures: PictureService
     let sessions: SessionService
     let timelines: TimelineService
@@ -13,7 +13,7 @@ package final class AccountService: BlogService {
     /// Whether `hasAccounts` has already found accounts at this server. Reading this costs no request.
     package var isKnownToHaveAccounts: Bool { accountsExist.value }
 
-    init(database: BlogDatabase, pictures: PictureService, sessions: SessionService, timelines: TimelineService) {
+    package init(database: BlogDatabase, pictures: PictureService, sessions: SessionService, timelines: TimelineService) {
         self.database = database
         self.pictures = pictures
         self.sessions = sessions

@@ -16,7 +16,9 @@ package struct AutoDeletionService: BlogService {
 
     private enum Verdict { case due, dueImport, kept, held }
 
-    let database: BlogDatabase
+    package let database: BlogDatabase
+
+    package init(database: BlogDatabase) { self.database = database }
 
     /// The number of posts to look at under one lock of the index.
     private static let batch = 1_000

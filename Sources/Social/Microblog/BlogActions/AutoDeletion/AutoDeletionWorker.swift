@@ -5,9 +5,14 @@ import TupleSpace
 ///
 /// The clocks of all servers may be wrong together, and a site may have only one server. So each round stores a horizon: the latest time
 /// that the next round accepts from the clock. The horizon advances at most twice as fast as lease time, which no wall clock moves.
-struct AutoDeletionWorker: BlogService {
-    let database: BlogDatabase
+package struct AutoDeletionWorker: BlogService {
+    package let database: BlogDatabase
     let posts: PostService
+
+    package init(database: BlogDatabase, posts: PostService) {
+        self.database = database
+        self.posts = posts
+    }
 
     /// The pauses after a full round and after any other.
     private static let pauses: (busy: TimeSpan, idle: TimeSpan) = (.minutes(1), .minutes(10))
@@ -19,10 +24,10 @@ struct AutoDeletionWorker: BlogService {
             "the time jumped ahead by more than a day. If the clock is right, deletions catch up by themselves"
     }
 
-    var hasRules: Bool { !rules(at: clock.now).isEmpty }
+    package var hasRules: Bool { !rules(at: clock.now).isEmpty }
 
     /// Does a round if one is due. A site without rules writes nothing.
-    func round(_: JobPermit) async throws {
+    package func round(_: JobPermit) async throws {
         guard let now = clock.certainNow, !rules(at: now).isEmpty else { return }
         let claim = Claim(.autoDeletion, of: database)
         guard try await claim.state() == .free, try await claim.take(for: Self.lease) else { return }

@@ -8,7 +8,7 @@ extension BlogDatabase {
     }
 
     /// Tells the members whom the change concerns, once no server has the former rule. It is safe to repeat.
-    func announceFollowersOnly() async throws {
+    package func announceFollowersOnly() async throws {
         guard offers(.followersOnlyNotice), try await !hasAnnouncedFollowersOnly() else { return }
         let names = index.read { state in state.federation.follows.followedUsers.filter { !state.requests.approves($0) } }
         for name in names { try await tell(name, .event(.followersOnlyChange, key: 0, detail: nil)) }

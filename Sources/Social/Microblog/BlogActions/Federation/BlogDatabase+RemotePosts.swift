@@ -5,14 +5,14 @@ import TupleSpace
 
 /// Deletes remote posts. Neither they nor the facts about them have leases, so no fact may be left behind.
 extension BlogDatabase {
-    struct StoredFact: Sendable {
-        let space: String
-        let id: TupleID
-        let owner: AccountName?
+    package struct StoredFact: Sendable {
+        package let space: String
+        package let id: TupleID
+        package let owner: AccountName?
         /// Nil for a large fact. A step must spell out the whole tuple, so a member's large facts would keep the transaction from fitting.
         fileprivate let removal: Transaction.Step?
 
-        init(_ stored: StoredTuple, in space: String) {
+        package init(_ stored: StoredTuple, in space: String) {
             (self.space, id, owner) = (space, stored.id, OwnedLayout.owner(of: stored))
             let isSmall = stored.tuple.fields.encodedBytes <= Limits.statementBytes / 4 / factsAtOnce
             removal = isSmall ? .takeIfAny(space: space, .init(exactly: stored.tuple.fields)) : nil
@@ -23,7 +23,7 @@ extension BlogDatabase {
     private static let factsAtOnce = tuplesAtOnce / 2
 
     /// All facts about a post, such as its likes, its parent and its bookmarks.
-    func facts(about post: TupleID) async throws -> [StoredFact] {
+    package func facts(about post: TupleID) async throws -> [StoredFact] {
         var facts: [StoredFact] = []
         for (template, space) in OwnedLayout.templates(about: post) {
             try await forEach(template, in: space) { facts.append(StoredFact($0, in: space)) }
@@ -31,7 +31,7 @@ extension BlogDatabase {
         return facts
     }
 
-    func take(_ facts: [StoredFact]) async throws {
+    package func take(_ facts: [StoredFact]) async throws {
         for fact in facts where fact.removal == nil { _ = try await server.take(fact.id, from: fact.space) }
         for steps in facts.compactMap(\.removal).batches(of: Self.factsAtOnce) {
             try await commit(BlogTransaction(Array(steps), federating: .nothing))
@@ -40,7 +40,7 @@ extension BlogDatabase {
 
     /// Adds the steps that delete a post with its facts. They fail if another fact has arrived. Facts that do not fit into
     /// one transaction are deleted at once.
-    func addSteps(toDeleteRemotePostIn tuple: TupleID, with facts: [StoredFact], _ transaction: inout BlogTransaction)
+    package func addSteps(toDeleteRemotePostIn tuple: TupleID, with facts: [StoredFact], _ transaction: inout BlogTransaction)
         async throws
     {
         guard let (post, fields) = try await remotePost(in: tuple) else { return }
@@ -56,7 +56,7 @@ extension BlogDatabase {
 
 extension BlogDatabase {
     /// The post in a tuple, as this server's tuplespace has it, with the fields of the tuple.
-    func remotePost(in tuple: TupleID) async throws(Failure) -> (post: Post, fields: [Value])? {
+    package func remotePost(in tuple: TupleID) async throws(Failure) -> (post: Post, fields: [Value])? {
         try await limitedPosts(in: [tuple]).first
     }
 

@@ -121,7 +121,7 @@ extension FederationService {
     private static let searchTime = Duration.seconds(120)
 
     /// Resolves the remote actors that an imported list names and that this instance does not know yet.
-    func find(people names: [AccountName]) async {
+    package func find(people names: [AccountName]) async {
         guard setting?.state == .on, let finder = memory.finder else { return }
         let unknown = Set(names.map(\.plain)).filter { name in
             name.isRemote && person(name) == nil && !isBlocked(host: name.text) && localName(of: name) == nil
@@ -138,7 +138,7 @@ extension FederationService {
 
     /// Fetches the remote posts among an import's bookmarks.
     /// - Returns: the same list, with local ids in place of the addresses that were found.
-    func find(posts: [AccountExport.Reference]) async -> [AccountExport.Reference] {
+    package func find(posts: [AccountExport.Reference]) async -> [AccountExport.Reference] {
         guard setting?.state == .on, let finder = memory.finder, let site = ownAddress else { return posts }
         let end = ContinuousClock.now + Self.searchTime
         return await withTaskGroup(of: (Int, RemoteFinding).self) { group in
@@ -160,13 +160,13 @@ extension FederationService {
     }
 
     /// The user name of a local user whom a file from another instance lists by full name.
-    func localName(of name: AccountName) -> AccountName? {
+    package func localName(of name: AccountName) -> AccountName? {
         guard let host = name.host?.lowercased(), ownAddress?.owns(host) == true else { return nil }
         return AccountName(name.text.dropLast(host.count + 1))
     }
 
     /// Adds the steps by which a local user follows a new account instead of the old one.
-    static func addSteps(toMove follower: AccountName, from old: AccountName, to new: AccountName, _ transaction: inout BlogTransaction, in state: BlogIndex.State) {
+    package static func addSteps(toMove follower: AccountName, from old: AccountName, to new: AccountName, _ transaction: inout BlogTransaction, in state: BlogIndex.State) {
         let former = Fact.follow(by: follower, old)
         let taken = transaction.add(.take(space: former.space, .init(former.template)))
         if old.isRemote {

@@ -39,7 +39,7 @@ extension FederationService {
     /// - Parameter person: an actor that `identify` returned. The steps fail if another server has given it another key.
     /// - Parameter isChange: whether an activity has changed the actor. Otherwise, the copy may have been read before another activity
     ///   changed it, so the newer of the two stays.
-    func steps(toRemember person: RemotePerson, isChange: Bool = false, in transaction: inout BlogTransaction)
+    package func steps(toRemember person: RemotePerson, isChange: Bool = false, in transaction: inout BlogTransaction)
         async throws
     {
         var person = person
@@ -86,7 +86,7 @@ extension FederationService {
     }
 
     /// Deletes the posts, likes and follows of a remote account.
-    func deleteData(of name: AccountName) async throws {
+    package func deleteData(of name: AccountName) async throws {
         for stored in try await database.readAll(
             LimitedPost.layout.template([.author: .name(name)]), from: BlogSpaces.limited)
         {

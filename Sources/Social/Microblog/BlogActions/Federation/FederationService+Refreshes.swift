@@ -9,7 +9,7 @@ extension FederationService {
     private static let pause = Timeout.milliseconds(30_000)
 
     /// Notes that other instances need these posts again.
-    func refreshSoon(_ posts: [TupleID]) {
+    package func refreshSoon(_ posts: [TupleID]) {
         guard !posts.isEmpty, setting?.state == .on else { return }
         memory.stalePosts.withLock { $0.formUnion(posts) }
     }
@@ -19,7 +19,7 @@ extension FederationService {
         memory.endedPolls.withLock { $0.merge(polls) { $1 } }
     }
 
-    func sendRefreshes() async throws {
+    package func sendRefreshes() async throws {
         guard database.offers(.remotePolls) else { return }
         for (post, end) in memory.endedPolls.withLock({ $0 }) {
             let digest = SHA256.hash("final totals \(post) \(end)")

@@ -3,7 +3,7 @@ import TupleSpace
 
 /// Passes blocks, mutes, notes and rules on to another account of the same person.
 extension FederationService {
-    enum Restriction: CaseIterable {
+    package enum Restriction: CaseIterable {
         case block, mute, note
 
         fileprivate var stored: any OwnedKind {
@@ -17,7 +17,7 @@ extension FederationService {
 
     /// Copies what local users have set for one account. Hundreds may have, so this takes several transactions, and can
     /// be repeated after a failure.
-    func copy(_ kind: Restriction, of old: AccountName, to new: AccountName) async throws {
+    package func copy(_ kind: Restriction, of old: AccountName, to new: AccountName) async throws {
         let template = kind.stored.template(about: .name(old))
         let names = Set(try await database.readAll(template, from: BlogSpaces.own).compactMap(OwnedLayout.owner))
         func transaction(for names: ArraySlice<AccountName>) -> BlogTransaction {
@@ -38,7 +38,7 @@ extension FederationService {
     /// Adds the steps that give a handle the rule of another one, unless it has a rule of its own.
     /// - Returns: the rule that is copied.
     @discardableResult
-    func steps(toCopyRuleOf old: RemotePerson, to new: RemotePerson, _ transaction: inout BlogTransaction) -> HostRule?
+    package func steps(toCopyRuleOf old: RemotePerson, to new: RemotePerson, _ transaction: inout BlogTransaction) -> HostRule?
     {
         let rules = index.read { state in [old, new].map { state.federation.rules[$0.handle.lowercased()]?.rule } }
         guard var rule = rules[0], rules[1] == nil else { return nil }

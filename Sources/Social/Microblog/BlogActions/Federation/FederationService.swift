@@ -7,10 +7,15 @@ import TupleSpace
 /// The state of federation, and the remote users whom this site knows or looks for. `InboxService`, `OutboxService`,
 /// `FederationAdmin` and `FederationMaintenance` build on it, and `FederationHTTP` does the requests.
 package struct FederationService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     /// Tells how remote instances reach this server; nil in commands.
-    let endpoint: @Sendable () async -> FederationEndpoint?
-    let memory = FederationMemory()
+    package let endpoint: @Sendable () async -> FederationEndpoint?
+    package let memory = FederationMemory()
+
+    package init(database: BlogDatabase, endpoint: @escaping @Sendable () async -> FederationEndpoint?) {
+        self.database = database
+        self.endpoint = endpoint
+    }
 
     /// The setting as this server's index has it; nil if federation was never turned on.
     package var setting: FederationSetting? { index.read { $0.federation.setting } }
@@ -45,7 +50,7 @@ package struct FederationService: BlogService {
     }
 
     /// Whether this server's cluster is the real site, and not a restored copy.
-    func isRealSite() async -> Bool {
+    package func isRealSite() async -> Bool {
         switch await state() {
         case .on, .ending: true
         case .off, .paused: false
@@ -68,11 +73,11 @@ package struct FederationService: BlogService {
         return key
     }
 
-    static let keyTemplate = FederationKey.layout.template(last: .bytes)
+    package static let keyTemplate = FederationKey.layout.template(last: .bytes)
 }
 
 /// The state that the service keeps in memory.
-final class FederationMemory: Sendable {
+package final class FederationMemory: Sendable {
     /// The finder holds the microblog, so a strong reference would be a cycle.
     private struct WeakFinder: Sendable {
         weak var finder: (any RemoteFinder)?
@@ -81,11 +86,11 @@ final class FederationMemory: Sendable {
     private let lastKey = Mutex<(sealed: [UInt8], key: SigningKey)?>(nil)
     private let currentFinder = Mutex(WeakFinder())
     /// Only one `RetentionSweep` may run at a time.
-    let sweeping = Mutex(())
+    package let sweeping = Mutex(())
     /// The remote posts that were within a quota at the last sweep.
-    let retainedPosts = Mutex((count: 0, bytes: 0))
+    package let retainedPosts = Mutex((count: 0, bytes: 0))
     /// See `FederationAdmin.quotaHolders`.
-    let quotaHolders = Mutex<[(name: String, bytes: Int)]>([])
+    package let quotaHolders = Mutex<[(name: String, bytes: Int)]>([])
     /// The posts that this server has yet to send again.
     let stalePosts = Mutex<Set<TupleID>>([])
     /// The ends of polls whose final totals may not have been sent, by post.
@@ -99,7 +104,7 @@ final class FederationMemory: Sendable {
         (listing: Task<FederationService.PictureSubjects, any Error>, end: ContinuousClock.Instant)?
     >(nil)
 
-    var finder: (any RemoteFinder)? {
+    package var finder: (any RemoteFinder)? {
         get { currentFinder.withLock { $0.finder } }
         set { currentFinder.withLock { $0.finder = newValue } }
     }

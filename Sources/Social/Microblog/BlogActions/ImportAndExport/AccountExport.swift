@@ -100,6 +100,11 @@ package struct AccountExport: Equatable, Sendable {
     package struct Vote: Equatable, Sendable {
         package var post: Reference
         package var options: [String]
+
+        package init(post: Reference, options: [String]) {
+            self.post = post
+            self.options = options
+        }
     }
     package var personal = PersonalExport()
 

@@ -98,7 +98,7 @@ package struct PersonalExport: Equatable, Sendable {
 }
 
 extension PersonalExport.Collection {
-    init(_ shown: ShownCollection) {
+    package init(_ shown: ShownCollection) {
         let collection = shown.collection
         self.init(name: collection.name)
         description = collection.description
@@ -110,7 +110,7 @@ extension PersonalExport.Collection {
     }
 
     /// The collection without its people.
-    var collection: PeopleCollection {
+    package var collection: PeopleCollection {
         var collection = PeopleCollection(name: name)
         collection.description = description
         collection.language = language
@@ -122,13 +122,13 @@ extension PersonalExport.Collection {
 }
 
 extension PersonalExport.Filter {
-    init(_ filter: PostFilter) {
+    package init(_ filter: PostFilter) {
         self.init(
             title: filter.title, places: filter.places, action: filter.action, end: filter.end,
             words: filter.words.map { .init(text: $0.text, isWhole: $0.isWhole) })
     }
 
-    var filter: PostFilter {
+    package var filter: PostFilter {
         var filter = PostFilter(title: title, places: places)
         filter.action = action
         filter.end = end

@@ -6,7 +6,7 @@ import TupleSpace
 /// the moderators who handle the report can see them.
 extension ModerationService {
     /// Copies posts for a new report, except those that the reporter has reported before. If the report is never made, `pruneReports` lets them go.
-    func copy(_ ids: [TupleID], about name: AccountName, by reporter: AccountName) async throws {
+    package func copy(_ ids: [TupleID], about name: AccountName, by reporter: AccountName) async throws {
         let ids = index.read { $0.reportRules.reportable(ids, of: name, by: reporter) }
         guard !ids.isEmpty else { return }
         let known = try await copies(ReportedPost.template(by: reporter))
@@ -61,7 +61,7 @@ extension ModerationService {
     }
 
     /// Keeps the copies of a report's posts for this time from now on.
-    func holdPosts(of report: Report, for lease: TimeSpan) async throws {
+    package func holdPosts(of report: Report, for lease: TimeSpan) async throws {
         guard !report.posts.isEmpty else { return }
         for copy in try await copies(ReportedPost.template(about: report.name, by: report.reporter))
         where report.posts.contains(copy.id) {
@@ -70,7 +70,7 @@ extension ModerationService {
     }
 
     /// Lets those copies of a user's reported posts expire that are part of no open report. A moderator may reopen one that was just resolved.
-    func releasePosts(reportedBy reporter: AccountName) async throws {
+    package func releasePosts(reportedBy reporter: AccountName) async throws {
         let copies = try await copies(ReportedPost.template(by: reporter))
         try await release(copies, unlessIn: try await reports(by: reporter))
     }
@@ -105,7 +105,7 @@ extension ModerationService {
     }
 
     /// Brings copies and reports together, because any server may crash between the two. Writes nothing if they belong together.
-    func pruneReports(_ permit: JobPermit) async throws {
+    package func pruneReports(_ permit: JobPermit) async throws {
         let now = permit.time
         let copies = Dictionary(grouping: try await copies(ReportedPost.template()), by: \.reporter)
         let reports = Dictionary(grouping: try await reports(), by: \.reporter)

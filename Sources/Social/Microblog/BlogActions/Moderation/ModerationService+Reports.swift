@@ -42,7 +42,7 @@ extension ModerationService {
     /// Combines a new report with the open ones of the same reporter about the same posts.
     /// - Returns: the whole report, and the step that writes it.
     /// - Throws: `tooMany` if the reporter has too many open reports.
-    func file(
+    package func file(
         _ new: Report, in transaction: inout BlogTransaction
     ) async throws -> (report: Report, written: BlogTransaction.StepReference) {
         let (name, posts) = (new.name, new.posts)
@@ -181,7 +181,7 @@ extension ModerationService {
     }
 
     /// Resolves as many reports about a user as fit beside a decision, also at older servers. The caller releases their posts.
-    func resolveFirstReports(
+    package func resolveFirstReports(
         about name: AccountName, by user: SignedInUser, in transaction: inout BlogTransaction
     ) async throws -> [Report] {
         let first = try await reports(about: name).prefix((Limits.fewSteps - 4) / 4)

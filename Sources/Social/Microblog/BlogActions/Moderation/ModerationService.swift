@@ -1,12 +1,12 @@
 /// Reports, and what moderators do about them.
 package final class ModerationService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     let pictures: PictureService
-    let sessions: SessionService
+    package let sessions: SessionService
     let posts: PostService
     let accounts: AccountService
 
-    init(
+    package init(
         database: BlogDatabase, pictures: PictureService, sessions: SessionService, posts: PostService,
         accounts: AccountService
     ) {

@@ -1,8 +1,8 @@
 import Localization
 
 /// Checks reasons, appeals, answers and notes.
-enum ModerationText {
-    static func checked(_ text: String, upTo limit: Int, isRequired: Bool = false) throws(BlogError) -> String {
+package enum ModerationText {
+    package static func checked(_ text: String, upTo limit: Int, isRequired: Bool = false) throws(BlogError) -> String {
         let text = PostRules.plain(message: text)
         guard text.count <= limit, text.utf8.count <= limit * 8 else {
             throw BlogError(.invalid, "This text can have \(limit) characters, and has \(text.count). Shorten it.")

@@ -1,6 +1,12 @@
 /// Notifications, and what streams and push messages need to know about changes.
 package struct NotificationService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     let timelines: TimelineService
     let moderation: ModerationService
+
+    package init(database: BlogDatabase, timelines: TimelineService, moderation: ModerationService) {
+        self.database = database
+        self.timelines = timelines
+        self.moderation = moderation
+    }
 }

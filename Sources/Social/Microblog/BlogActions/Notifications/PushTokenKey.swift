@@ -8,15 +8,15 @@ import TupleSpace
 /// reveal no token. For the same reason a restored site makes a new key, and has to learn the tokens again from the apps.
 package final class PushTokenKey: BlogService {
     private static let purpose = Value.string("push tokens")
-    static let template = SealedKey.layout.template([.purpose: purpose])
+    package static let template = SealedKey.layout.template([.purpose: purpose])
 
-    let database: BlogDatabase
+    package let database: BlogDatabase
     private let own: SharedCertificate.Keys?
     private let members: @Sendable () async -> [[UInt8]]
     /// The key that this server opened last. Its tuple keeps its id when the key is sealed for further members.
     private let opened = Mutex<(tuple: TupleID, key: String)?>(nil)
 
-    init(database: BlogDatabase, own: SharedCertificate.Keys?, members: @escaping @Sendable () async -> [[UInt8]]) {
+    package init(database: BlogDatabase, own: SharedCertificate.Keys?, members: @escaping @Sendable () async -> [[UInt8]]) {
         self.database = database
         self.own = own
         self.members = members

@@ -11,7 +11,7 @@ extension BlogDatabase {
     }
 
     /// Authors whom a local user follows may mention many people, as replies in long threads do.
-    func checkForSpam(remote post: Post) async throws(RefusedPost.Reason) {
+    package func checkForSpam(remote post: Post) async throws(RefusedPost.Reason) {
         guard let filter = index.read({ $0.settings.spam }), let details = post.limited?.details,
             let reason = filter.reason(toRefuse: post, details, countsMentions: !index.read { $0.follows.isWanted(post.user) })
         else { return }

@@ -3,8 +3,8 @@ import TupleSpace
 
 /// Removes the remains of deleted posts. The server that deletes a post does this at once. If it stops or fails, or if the deletion
 /// can be undone, any server finishes the work later.
-struct PostCleanUp: BlogService {
-    let database: BlogDatabase
+package struct PostCleanUp: BlogService {
+    package let database: BlogDatabase
     let pictures: PictureService
 
     /// Safe to repeat. The record goes last.
@@ -61,7 +61,7 @@ struct PostCleanUp: BlogService {
 
     // MARK: - After an interruption, or the time to undo
 
-    func isPending() async -> Bool {
+    package func isPending() async -> Bool {
         // Until there are accounts, anybody can write such a record.
         guard index.read({ !$0.accounts.isEmpty }) else { return false }
         let found = try? await server.count(PostRemains.layout.template(), in: BlogSpaces.settings, consistency: .local)
@@ -70,7 +70,7 @@ struct PostCleanUp: BlogService {
 
     /// - Parameter seen: the result of the last call. Newer records are left to the servers that wrote them.
     /// - Returns: the ids of the records that were found.
-    func finishInterrupted(among seen: Set<TupleID>, _: JobPermit) async throws -> Set<TupleID> {
+    package func finishInterrupted(among seen: Set<TupleID>, _: JobPermit) async throws -> Set<TupleID> {
         let records = try await database.readAll(PostRemains.layout.template(), from: BlogSpaces.settings)
         for stored in records where seen.contains(stored.id) {
             guard let remains = PostRemains(stored), try await !mayReturn(remains.post) else { continue }

@@ -56,7 +56,7 @@ package final class PostScreen: Sendable {
     }
 
     /// Adds refused posts to the admins' list until the task is cancelled.
-    func recordRefusals(in database: BlogDatabase) async {
+    package func recordRefusals(in database: BlogDatabase) async {
         for await (post, reason) in refused.stream { await database.record(post, refusedFor: reason) }
     }
 

@@ -9,7 +9,7 @@ extension PostService {
     /// Pictures stay a little longer than the deleted post, so that it is restored with all of them or not at all.
     private var pictureLifetime: TimeSpan { undoWindow * 3 / 2 }
 
-    var cleanUp: PostCleanUp { PostCleanUp(database: database, pictures: pictures) }
+    package var cleanUp: PostCleanUp { PostCleanUp(database: database, pictures: pictures) }
 
     /// The author may delete a post, and so may a moderator who may suspend the author. An application deletes only posts of its own user.
     /// - Parameter canUndo: whether the same person may restore the post.

@@ -55,7 +55,7 @@ extension PostService {
     }
 
     /// Notifies people of polls that have ended, until the task is cancelled.
-    func endPolls() async {
+    package func endPolls() async {
         while !Task.isCancelled {
             // Polls end here a second late, because votes from the last moment may still be on their way.
             if let now = clock.certainNow {

@@ -78,7 +78,7 @@ extension PostService {
     ///
     /// This goes by the clock, and not by the trusted time, because posts must be punctual after an outage, too.
     /// - Returns: how long to put off the next call, if only the leader's time is behind. Asking for that time costs a write.
-    func postScheduled(_ permit: JobPermit) async -> Duration {
+    package func postScheduled(_ permit: JobPermit) async -> Duration {
         let own = permit.clockTime
         guard clock.certainNow != nil, let first = index.read({ $0.scheduledPosts.due(at: own, limit: 1) }).first,
             let now = await log.attempt(to: "read the leader's time", { try await database.clusterTime() })
@@ -199,9 +199,9 @@ extension PostService {
 }
 
 extension ScheduledPost: ChangeableRecord {
-    static let kind = PersonalRecord.Kind.scheduled
+    package static let kind = PersonalRecord.Kind.scheduled
 
-    func check(by name: AccountName, in index: BlogIndex) throws(BlogError) {
+    package func check(by name: AccountName, in index: BlogIndex) throws(BlogError) {
         let times = index.read { $0.ownRecords.scheduled(by: name) }.filter { $0.id != id }.map(\.time)
         guard times.count < BlogLimits.scheduledPosts else {
             throw BlogError(

@@ -13,7 +13,7 @@ extension PostService {
     }
 
     /// Safe to repeat after a failure. A post that cannot be kept is deleted for good, as it was on the original site.
-    func withhold(_ ids: [TupleID], _ writer: RestoreWriter) async throws {
+    package func withhold(_ ids: [TupleID], _ writer: RestoreWriter) async throws {
         guard !ids.isEmpty else { return }
         try await database.openLimited()
         for posts in Dictionary(grouping: ids, by: { id in index.read { $0.author(ofPost: id) } }).values {
@@ -60,7 +60,7 @@ extension PostService {
     }
 
     /// Publishes all withheld posts again, under their old ids. Other instances have deleted their copies, and are not told.
-    func bringBackWithheld() async throws {
+    package func bringBackWithheld() async throws {
         try await kept(Self.withheld()).forEachConcurrently { [self] kept in
             guard let id = LimitedPost.deletedLayout.row(kept)?[.id].tupleID else { return }
             let steps: [Transaction.Step] = [
@@ -72,12 +72,12 @@ extension PostService {
     }
 
     /// Deletes a withheld post for good.
-    func dropWithheld(_ id: TupleID) async throws {
+    package func dropWithheld(_ id: TupleID) async throws {
         for stored in try await kept(Self.withheld(id)) { try await drop(stored) }
     }
 
     /// Deletes all posts for good that were withheld before this time.
-    func dropWithheld(before time: WallTime = .distantFuture) async throws {
+    package func dropWithheld(before time: WallTime = .distantFuture) async throws {
         let older = try await kept(Self.withheld()).filter { clock.time(of: $0.id) < time }
         try await older.forEachConcurrently { try await self.drop($0) }
     }

@@ -1,13 +1,13 @@
 /// Writes, schedules, edits, deletes, likes, boosts and bookmarks posts, and votes in their polls.
 package final class PostService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     let pictures: PictureService
-    let timelines: TimelineService
+    package let timelines: TimelineService
     let federation: FederationService
     /// How long somebody can undo the deletion of a post.
     let undoWindow: TimeSpan
 
-    init(
+    package init(
         database: BlogDatabase, pictures: PictureService, timelines: TimelineService, federation: FederationService,
         undoWindow: TimeSpan
     ) {

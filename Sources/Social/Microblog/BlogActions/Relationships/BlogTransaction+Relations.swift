@@ -5,21 +5,21 @@ import TupleSpace
 extension BlogTransaction {
     /// Writes a fact, in place of an equal one.
     @discardableResult
-    mutating func set(_ fact: Fact) -> StepReference {
+    package mutating func set(_ fact: Fact) -> StepReference {
         add(.takeIfAny(space: fact.space, .init(fact.template)))
         return add(.write(fact.fields, to: fact.space))
     }
 
     /// Writes a block, and ends the follows in both directions.
     @discardableResult
-    mutating func block(_ other: AccountName, by name: AccountName) -> StepReference {
+    package mutating func block(_ other: AccountName, by name: AccountName) -> StepReference {
         let written = set(.block(by: name, other))
         endFollow(of: other, by: name)
         endFollow(of: name, by: other)
         return written
     }
 
-    mutating func endFollow(of followed: AccountName, by follower: AccountName) {
+    package mutating func endFollow(of followed: AccountName, by follower: AccountName) {
         let follow = Fact.follow(by: follower, followed)
         add(.takeIfAny(space: follow.space, .init(follow.template)))
         add(RemoteFollow.removal(of: followed, by: follower))

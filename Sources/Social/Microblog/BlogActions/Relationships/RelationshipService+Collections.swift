@@ -137,7 +137,7 @@ extension RelationshipService {
 }
 
 extension PeopleCollection: ChangeableRecord {
-    static let kind = PersonalRecord.Kind.collection
+    package static let kind = PersonalRecord.Kind.collection
 
-    func check(by _: AccountName, in _: BlogIndex) throws(BlogError) { try check() }
+    package func check(by _: AccountName, in _: BlogIndex) throws(BlogError) { try check() }
 }

@@ -98,7 +98,7 @@ extension RelationshipService {
 }
 
 extension UserList: ChangeableRecord {
-    static let kind = PersonalRecord.Kind.list
+    package static let kind = PersonalRecord.Kind.list
 
-    func check(by _: AccountName, in _: BlogIndex) throws(BlogError) { try check() }
+    package func check(by _: AccountName, in _: BlogIndex) throws(BlogError) { try check() }
 }

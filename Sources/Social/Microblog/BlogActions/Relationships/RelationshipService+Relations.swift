@@ -37,7 +37,7 @@ extension RelationshipService {
     }
 
     /// - Parameter followOptions: the settings with which the user begins to follow. If the user follows already, nothing changes.
-    func follow(_ name: AccountName, _ followOptions: FollowOptions?, as user: SignedInUser) async throws {
+    package func follow(_ name: AccountName, _ followOptions: FollowOptions?, as user: SignedInUser) async throws {
         let (isBlocked, successor) = index.read { state in
             let own = state.person(user.name)
             return (

@@ -44,7 +44,7 @@ extension RelationshipService {
 
     /// Writes follows anew that are in older tuples, until the task is cancelled. All servers do this, and the first one to take a tuple writes the
     /// new one. See `FollowRequests.mustRenew`.
-    func renewFollows() async {
+    package func renewFollows() async {
         while !Task.isCancelled {
             for id in index.read(\.requests.followsToRenew) {
                 do {

@@ -3,7 +3,9 @@ import TupleSpace
 
 /// Opens the site to visitors, and closes it.
 package struct AccessService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
+
+    package init(database: BlogDatabase) { self.database = database }
 
     package var current: SiteAccess { index.read { $0.members.access } }
 
@@ -39,7 +41,7 @@ package struct AccessService: BlogService {
     }
 
     /// Repeats a stricter choice that was made after a restored backup.
-    func restore(_ later: SiteAccess) async throws {
+    package func restore(_ later: SiteAccess) async throws {
         guard later != .open, ![later, .closed].contains(try await read()) else { return }
         var steps = later.steps
         if later == .closed {
@@ -88,7 +90,7 @@ package struct AccessService: BlogService {
     }
 
     /// A step for turning federation on, which fails if the site is closed meanwhile.
-    func stepWhileNotClosed() async throws -> Transaction.Step {
+    package func stepWhileNotClosed() async throws -> Transaction.Step {
         guard try await read() != .closed else {
             throw BlogError(.invalid, "A closed site cannot federate. Open it to visitors first.")
         }

@@ -4,7 +4,9 @@ import TupleSpace
 
 /// Admins publish announcements, and members dismiss them and react to them.
 package struct AnnouncementService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
+
+    package init(database: BlogDatabase) { self.database = database }
 
     private static let gone = BlogError(.notFound, "This announcement has ended, or was deleted.")
 

@@ -38,7 +38,7 @@ extension SiteService {
     /// Corrects the record of the last backup.
     /// - Parameter new: nil if the backup is gone.
     /// - Returns: false if the record has changed meanwhile.
-    func correct(_ old: Backup, to new: Backup?) async throws -> Bool {
+    package func correct(_ old: Backup, to new: Backup?) async throws -> Bool {
         guard let stored = try await storedBackup(Backup.template, .linearizable), stored.backup == old else {
             return false
         }
@@ -57,7 +57,7 @@ extension SiteService {
         return (BackupProblem.layout.row(found.tuple)?[.map].entries?["text"]?.text).map(BackupProblem.init)
     }
 
-    func remember(_ problem: BackupProblem) async throws {
+    package func remember(_ problem: BackupProblem) async throws {
         let steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(BackupProblem.template)),
             .write(

@@ -1,9 +1,15 @@
 /// The site as a whole: its description, topics with limited access, backups and statistics.
 package struct SiteService: BlogService {
-    let database: BlogDatabase
-    let accounts: AccountService
+    package let database: BlogDatabase
+    package let accounts: AccountService
     /// The server's data directory; nil in tests.
     let data: String?
+
+    package init(database: BlogDatabase, accounts: AccountService, data: String?) {
+        self.database = database
+        self.accounts = accounts
+        self.data = data
+    }
 
     /// Whether all servers are known to support a feature.
     package func offers(_ feature: Feature) -> Bool { database.offers(feature) }

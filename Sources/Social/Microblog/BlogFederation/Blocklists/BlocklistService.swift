@@ -4,8 +4,13 @@ import TupleSpace
 
 /// Subscriptions to shared blocklists. Only servers download them, so commands need neither an index nor a network.
 package struct BlocklistService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     let federationAdmin: FederationAdmin
+
+    package init(database: BlogDatabase, federationAdmin: FederationAdmin) {
+        self.database = database
+        self.federationAdmin = federationAdmin
+    }
 
     package func subscriptions(_ consistency: Consistency = .local) async throws -> [BlocklistSubscription] {
         try await read(consistency).all

@@ -2,7 +2,7 @@ import TupleSpace
 
 /// The background work for decisions. All servers do it, and the first one's transaction wins.
 extension DecisionService {
-    func endDecisions(_ permit: JobPermit) async throws {
+    package func endDecisions(_ permit: JobPermit) async throws {
         let now = permit.clockTime
         let due = index.read { state in
             state.moderation.expiredDecisions(at: now).compactMap { decision, end -> Decision? in
@@ -24,7 +24,7 @@ extension DecisionService {
     }
 
     /// Deletes finished decisions after a year, or sooner if an account has too many.
-    func prune(_ permit: JobPermit) async throws {
+    package func prune(_ permit: JobPermit) async throws {
         let finished = index.read { $0.moderation.allDecisions.filter { !$0.isInForce && !$0.hasOpenAppeal } }
         for decisions in Dictionary(grouping: finished, by: \.name).values {
             // The notices of a bulk deletion must not push the account's warnings and suspensions out of its history.

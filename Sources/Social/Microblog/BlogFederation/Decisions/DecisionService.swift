@@ -22,9 +22,15 @@ package struct Measure: Sendable {
 
 /// Warnings, limits and suspensions, with their appeals, and moderators' notes.
 package struct DecisionService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     let moderation: ModerationService
     let federationAdmin: FederationAdmin
+
+    package init(database: BlogDatabase, moderation: ModerationService, federationAdmin: FederationAdmin) {
+        self.database = database
+        self.moderation = moderation
+        self.federationAdmin = federationAdmin
+    }
 
     package func isLimited(_ name: AccountName) -> Bool { index.read { $0.isLimited(name) } }
 

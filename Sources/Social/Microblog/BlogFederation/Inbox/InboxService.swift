@@ -4,9 +4,15 @@ import TupleSpace
 
 /// Applies the activities of remote users, and stores their posts.
 package struct InboxService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     let federation: FederationService
     let moderation: ModerationService
+
+    package init(database: BlogDatabase, federation: FederationService, moderation: ModerationService) {
+        self.database = database
+        self.federation = federation
+        self.moderation = moderation
+    }
 
     package enum Outcome: Sendable {
         /// Respond with 202, also if the activity was applied before or has no effect.

@@ -4,15 +4,25 @@ import TupleSpace
 
 /// The maintenance that the servers do while federation is on, and for a week after it was turned off. Each transaction
 /// checks the present state, so all servers may do this at once.
-struct FederationMaintenance: BlogService {
-    let database: BlogDatabase
+package struct FederationMaintenance: BlogService {
+    package let database: BlogDatabase
     let federation: FederationService
     let federationAdmin: FederationAdmin
     let makeSigningKey: @Sendable () -> SigningKey?
 
+    package init(
+        database: BlogDatabase, federation: FederationService, federationAdmin: FederationAdmin,
+        makeSigningKey: @escaping @Sendable () -> SigningKey?
+    ) {
+        self.database = database
+        self.federation = federation
+        self.federationAdmin = federationAdmin
+        self.makeSigningKey = makeSigningKey
+    }
+
     /// Makes the key and names the cluster after federation was turned on, rejects remote followers after it was turned off, and carries out
     /// blocks and moves.
-    func runMaintenance(_ permit: JobPermit) async throws {
+    package func runMaintenance(_ permit: JobPermit) async throws {
         try await nameCluster()
         let isRealSite = await federation.isRealSite()
         if isRealSite, federation.setting?.state == .on { _ = try await makeKey() }
@@ -76,7 +86,7 @@ struct FederationMaintenance: BlogService {
     // MARK: - Limits
 
     /// Deletes the remote data that has expired or exceeds a limit. Writes nothing otherwise.
-    func prune(_ permit: JobPermit) async throws {
+    package func prune(_ permit: JobPermit) async throws {
         try await removeLeases()
         try await federationAdmin.purgeSuspended(permit)
         try await sweepPosts(retentionLimits(), permit)

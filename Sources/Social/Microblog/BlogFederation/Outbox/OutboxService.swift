@@ -14,9 +14,15 @@ package enum OutgoingChange: Sendable {
 /// Provides the data that remote instances get from this site: outbox entries, their recipients and posts, and the
 /// records of their delivery.
 package struct OutboxService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     let federation: FederationService
     let timelines: TimelineService
+
+    package init(database: BlogDatabase, federation: FederationService, timelines: TimelineService) {
+        self.database = database
+        self.federation = federation
+        self.timelines = timelines
+    }
 
     /// The work of sending for the whole cluster. Its lease is `FederationLimits.senderMilliseconds`.
     package var claimToSend: Claim { Claim(.sender, of: database) }

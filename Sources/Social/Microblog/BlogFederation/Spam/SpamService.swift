@@ -4,10 +4,19 @@ import TupleSpace
 
 /// Keeps the rules against spam, and acts on many accounts or posts at once. Commands can use it without an index.
 package struct SpamService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     let posts: PostService
     let decisions: DecisionService
     let federationAdmin: FederationAdmin
+
+    package init(
+        database: BlogDatabase, posts: PostService, decisions: DecisionService, federationAdmin: FederationAdmin
+    ) {
+        self.database = database
+        self.posts = posts
+        self.decisions = decisions
+        self.federationAdmin = federationAdmin
+    }
 
     // MARK: - Rules
 

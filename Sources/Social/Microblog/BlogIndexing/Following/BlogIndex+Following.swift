@@ -82,7 +82,7 @@ extension BlogIndex {
     }
 
     /// The last change that the cluster, or only this server, has applied.
-    func position(of store: any TupleStore, _ consistency: Consistency) async throws(Failure) -> Position {
+    package func position(of store: any TupleStore, _ consistency: Consistency) async throws(Failure) -> Position {
         try await store.count(Template([.any]), in: BlogSpaces.posts, consistency: consistency).position
     }
 

@@ -21,14 +21,14 @@ extension BlogIndex {
     /// Waits until the index has applied a write. This never fails, because the write is done, and it outlasts a rebuild.
     ///
     /// Returns early before the first build, if no index will come, and if the task is cancelled during a rebuild.
-    func wait(for position: Position) async {
+    package func wait(for position: Position) async {
         RequestScope.noteWrite()
         await progress.wait(forWriteAt: position)
     }
 
     /// Waits until a serving index has applied the log up to a position that this server's store has returned.
     /// - Throws: `busy` if that takes too long. A request that has written something waits as long as it takes.
-    func reach(_ position: Position) async throws(Failure) {
+    package func reach(_ position: Position) async throws(Failure) {
         guard await progress.wait(toServe: position, RequestScope.current) else {
             throw Failure(.busy, "this server's index of posts is catching up; try again, or ask another server")
         }

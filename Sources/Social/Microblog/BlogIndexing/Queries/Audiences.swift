@@ -2,11 +2,11 @@ import TupleSpace
 
 /// The readers of a post as a group, for streams, counts and deliveries. `ReadAccess` decides about one reader, and
 /// both must agree.
-struct Audiences {
+package struct Audiences {
     let state: BlogIndex.State
 
     /// Whether somebody boosted a post for their followers only.
-    func isClosedBoost(of post: TupleID, by name: AccountName) -> Bool {
+    package func isClosedBoost(of post: TupleID, by name: AccountName) -> Bool {
         state.federation.isClosedBoost(of: post, by: name)
     }
 
@@ -31,15 +31,15 @@ struct Audiences {
     ///
     /// Visitors read some public posts only on their own instances. They still learn which post is the parent, and so
     /// do the instances that get the reply.
-    func isKnown(parent: TupleID, to reader: Reader?) -> Bool {
+    package func isKnown(parent: TupleID, to reader: Reader?) -> Bool {
         state.posts[parent] != nil && (state.access(for: reader).allows(parent) || reader == nil && isForAll(parent))
     }
 
     /// Whether everybody may read a post. Visitors who are not signed in may still not see it here, if it is remote.
-    func isForAll(_ post: TupleID) -> Bool { state.commonAccess(amongMembers: false).allows(post) }
+    package func isForAll(_ post: TupleID) -> Bool { state.commonAccess(amongMembers: false).allows(post) }
 
     /// Whether every signed-in user may read a post.
-    func isForAllMembers(_ post: TupleID) -> Bool { state.commonAccess(amongMembers: true).allows(post) }
+    package func isForAllMembers(_ post: TupleID) -> Bool { state.commonAccess(amongMembers: true).allows(post) }
 
     /// The users who may read a post. Some of them may block the author, or be blocked: see `isBlocked`.
     func readers(of post: TupleID) -> PostReaders {

@@ -3,11 +3,11 @@ import TupleSpace
 
 /// Whether a block stands between two people. A block hides each from the other, whoever wrote it. The tests differ in
 /// whether they exempt moderators, and in whether a blocked instance counts.
-struct Blocks {
+package struct Blocks {
     let state: BlogIndex.State
 
     /// Whether one of two people blocks the other, or the other's instance. This has no exception for moderators.
-    func areApartOrHostBlocked(_ name: AccountName, _ other: AccountName) -> Bool {
+    package func areApartOrHostBlocked(_ name: AccountName, _ other: AccountName) -> Bool {
         func isBlocked(_ other: AccountName, by name: AccountName) -> Bool {
             guard let number = state.people.number(of: name) else { return false }
             return state.people.blocks(number, other) || state.people[number].blockedHosts.contain(other, state.federation)
@@ -16,7 +16,7 @@ struct Blocks {
     }
 
     /// Whether one of two users blocks the other. Any program may write that its user follows somebody who blocks them.
-    func isBlocked(_ name: AccountName, _ reader: Reader) -> Bool {
+    package func isBlocked(_ name: AccountName, _ reader: Reader) -> Bool {
         // People have no number until they do something.
         state.people.number(of: name).map { isBlocked($0, reader, state.people.number(of: reader.name)) }
             ?? state.people.blocks(reader.name, name)
@@ -35,7 +35,7 @@ struct Blocks {
     }
 
     /// Whether one of two users blocks the other, whatever their roles. Blocked instances do not count.
-    func areApart(_ one: AccountName, _ other: AccountName) -> Bool {
+    package func areApart(_ one: AccountName, _ other: AccountName) -> Bool {
         state.people.blocks(one, other) || state.people.blocks(other, one)
     }
 }

@@ -2,11 +2,11 @@ import Localization
 import TupleSpace
 
 /// Decides whom a collection of people shows, and to whom.
-struct CollectionRules {
+package struct CollectionRules {
     let state: BlogIndex.State
 
     /// Nil if the collection no longer shows the user.
-    func collection(of notification: BlogNotification, for name: AccountName) -> PeopleCollection? {
+    package func collection(of notification: BlogNotification, for name: AccountName) -> PeopleCollection? {
         guard case .record(let record)? = state.facts[notification.id.tuple], let id = record[.collection].tupleID,
             let personal = state.personal[notification.from], personal.collected[id]?[name] == notification.id.tuple,
             canCollect(name, by: notification.from)
@@ -15,18 +15,18 @@ struct CollectionRules {
     }
 
     /// Whether a user can recommend somebody. People who do not want to be found are not recommended, nor are those who block the user.
-    func canCollect(_ name: AccountName, by owner: AccountName) -> Bool {
+    package func canCollect(_ name: AccountName, by owner: AccountName) -> Bool {
         guard let account = state.accounts[name.key], account.name == name, account.standing == .active else { return false }
         return name == owner || state.preferences(of: name).isDiscoverable && !state.blocks.areApart(name, owner)
     }
 
     /// The people whom a collection shows, each with the id of the tuple that adds them. Some may have changed their minds since they were added.
-    func people(in collection: TupleID, of owner: AccountName) -> [AccountName: TupleID] {
+    package func people(in collection: TupleID, of owner: AccountName) -> [AccountName: TupleID] {
         state.personal.members(ofCollection: collection, of: owner).filter { canCollect($0.key, by: owner) }
     }
 
     /// Returns nil if the owner's account is not active, or the owner and the reader do not see each other.
-    func shown(
+    package func shown(
         _ collection: PeopleCollection, of owner: AccountName, to reader: Reader?
     ) -> ShownCollection? {
         let isSeen = state.listings.isSeen(by: reader)

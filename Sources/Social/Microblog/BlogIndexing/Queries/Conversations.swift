@@ -4,15 +4,15 @@ import TupleSpace
 /// Groups a user's direct posts into conversations. A conversation is not stored: it is the posts of one thread among
 /// the same people, and its id is a hash of both. Each search has a limit for each sender, so that one sender cannot
 /// push the others out.
-struct Conversations {
+package struct Conversations {
     let state: BlogIndex.State
 
     /// A conversation with the id of its last post.
-    struct Summary {
-        var id: UInt64
-        var people: [AccountName]
-        var last: TupleID
-        var isUnread: Bool
+    package struct Summary {
+        package internal(set) var id: UInt64
+        package internal(set) var people: [AccountName]
+        package internal(set) var last: TupleID
+        package internal(set) var isUnread: Bool
 
         fileprivate init(_ last: Direct, _ mark: ConversationMark, of name: AccountName) {
             id = last.conversation
@@ -29,7 +29,7 @@ struct Conversations {
     private static let behindFlood = (posts: 20_000, perSender: 20, period: TimeSpan.days(30))
 
     /// - Parameter id: nil for all conversations.
-    func countDirects(newerThan newest: TupleID, in id: UInt64?, for name: AccountName) -> Int {
+    package func countDirects(newerThan newest: TupleID, in id: UInt64?, for name: AccountName) -> Int {
         guard let person = state.person(name) else { return 0 }
         var count = 0
         var roots: [TupleID: TupleID] = [:]
@@ -40,7 +40,7 @@ struct Conversations {
         return count
     }
 
-    func unreadState(for name: AccountName) -> UnreadConversations {
+    package func unreadState(for name: AccountName) -> UnreadConversations {
         guard let person = state.person(name), !person.directs.isEmpty else { return UnreadConversations() }
         return state.knownConversations.state(for: name) {
             let marks = conversationMarks(of: person)
@@ -106,7 +106,7 @@ struct Conversations {
         return rest == 0 ? last : nil
     }
 
-    func conversationMark(_ id: UInt64, of name: AccountName) -> ConversationMark {
+    package func conversationMark(_ id: UInt64, of name: AccountName) -> ConversationMark {
         state.person(name).map(conversationMarks)?[id] ?? ConversationMark(of: id)
     }
 
@@ -156,7 +156,7 @@ extension BlogIndex {
 
     /// A page of the user's conversations, those with the newest posts first.
     /// - Parameter id: if set, only this conversation.
-    func conversations(of name: AccountName, _ page: StatusPage, only id: UInt64? = nil) -> [Conversations.Summary] {
+    package func conversations(of name: AccountName, _ page: StatusPage, only id: UInt64? = nil) -> [Conversations.Summary] {
         let marks = read { state in state.person(name).map(state.conversations.conversationMarks) ?? [:] }
         var (summaries, seen): ([Conversations.Summary], Set<UInt64>) = ([], [])
         // Streams call this for every new direct post. The lower bound keeps that fast.
@@ -171,7 +171,7 @@ extension BlogIndex {
     }
 
     /// A conversation with all its posts, newest first. It may be one that the user has removed from the list.
-    func conversation(_ id: UInt64, of name: AccountName) -> (summary: Conversations.Summary, posts: [TupleID])? {
+    package func conversation(_ id: UInt64, of name: AccountName) -> (summary: Conversations.Summary, posts: [TupleID])? {
         let mark = read { $0.conversations.conversationMark(id, of: name) }
         var (summary, posts): (Conversations.Summary?, [TupleID]) = (nil, [])
         forEachDirect(of: name) { direct in
@@ -184,7 +184,7 @@ extension BlogIndex {
     }
 
     /// The conversation with a direct post; nil if the user sees no such post.
-    func conversation(with post: TupleID, of name: AccountName) -> UInt64? {
+    package func conversation(with post: TupleID, of name: AccountName) -> UInt64? {
         guard read({ $0.people.directs(of: name).contains(post) }) else { return nil }
         var conversation: UInt64?
         forEachDirect(of: name) { direct in

@@ -6,11 +6,11 @@ import RichText
 import TupleSpace
 
 /// Finds custom emoji in posts, names and the reactions to announcements.
-struct EmojiLookup {
+package struct EmojiLookup {
     let state: BlogIndex.State
 
     /// Whether the name is one Unicode emoji, or the code of one of the site's.
-    func isEmoji(_ name: String) -> Bool {
+    package func isEmoji(_ name: String) -> Bool {
         if state.media.emoji(named: name) != nil { return true }
         guard name.utf8.count <= 64, name.count == 1, let first = name.unicodeScalars.first else { return false }
         // Digits have the emoji property, too, but are emoji only as keycaps.
@@ -18,7 +18,7 @@ struct EmojiLookup {
             && name.unicodeScalars.allSatisfy { $0.properties.canonicalCombiningClass == .notReordered }
     }
 
-    func shown(_ announcement: Announcement, to reader: Reader?) -> ShownAnnouncement {
+    package func shown(_ announcement: Announcement, to reader: Reader?) -> ShownAnnouncement {
         let id = announcement.id
         let reactions = state.announcements.reactions(to: id).filter { isEmoji($0.key) }
             .sorted { $0.value.first < $1.value.first }.prefix(BlogLimits.announcementReactions)
@@ -32,7 +32,7 @@ struct EmojiLookup {
             })
     }
 
-    func local(in texts: [String]) -> [CustomEmoji] {
+    package func local(in texts: [String]) -> [CustomEmoji] {
         guard state.media.emojiCount > 0 else { return [] }
         let codes = Set(
             texts.filter { $0.utf8.count <= 2 * PostRules.messageBytes }.flatMap(CustomEmoji.codes).map(String.init))
@@ -57,5 +57,5 @@ struct EmojiLookup {
 }
 
 extension CustomEmoji {
-    init(_ code: String, picture: TupleID) { self.init(code, url: "/media/\(picture)") }
+    package init(_ code: String, picture: TupleID) { self.init(code, url: "/media/\(picture)") }
 }

@@ -3,17 +3,17 @@ import RecordCoding
 import TupleSpace
 
 /// Decides which local posts leave this site, and which remote actors may have them.
-struct FederatedPosts {
+package struct FederatedPosts {
     let state: BlogIndex.State
 
     /// Whether the post is by a local account, and everybody may read it. Other instances can fetch only such posts.
-    func isPublic(_ post: TupleID) -> Bool {
+    package func isPublic(_ post: TupleID) -> Bool {
         guard state.federation.posts[post] == nil, let author = state.author(ofPost: post) else { return false }
         return state.isLocal(author) && state.audiences.isForAll(post)
     }
 
     /// Whether a local post is delivered to other instances. Posts that are not public go only to their remote readers.
-    func isSent(_ post: TupleID) -> Bool {
+    package func isSent(_ post: TupleID) -> Bool {
         guard state.federation.posts[post] == nil, let author = state.author(ofPost: post), state.isLocal(author) else { return false }
         guard let limited = state.limited[post] else { return state.audiences.isForAll(post) }
         guard !limited.isBackfilled, !limited.details.isMembersOnly, !state.topicRules.isPrivate(topic: limited.topic) else {
@@ -26,16 +26,16 @@ struct FederatedPosts {
     }
 
     /// Whether a followers-only post goes to remote followers. That is decided when it is written.
-    func reachesRemoteFollowers(_ post: TupleID) -> Bool { state.sharedPosts[post] != nil }
+    package func reachesRemoteFollowers(_ post: TupleID) -> Bool { state.sharedPosts[post] != nil }
 
     /// Whether a reply goes only to the remote author of its parent, who has not approved it.
-    func isHeld(_ post: TupleID) -> Bool {
+    package func isHeld(_ post: TupleID) -> Bool {
         state.parent(of: post).map { $0.author.isRemote && state.replyRules.permission(ofReply: post, to: $0.post) != .given } ?? false
     }
 
     /// Whether other instances may have a local post, so that they must learn of its deletion. Its topic may have
     /// become private since.
-    func mayBeFederated(_ post: TupleID) -> Bool {
+    package func mayBeFederated(_ post: TupleID) -> Bool {
         guard state.federation.posts[post] == nil, let header = state.posts[post], state.isLocal(state.people.name(of: header.author)) else {
             return false
         }
@@ -54,7 +54,7 @@ struct FederatedPosts {
     }
 
     /// Whether other instances learn of a new post.
-    func mayLeave(_ post: Post?) -> Bool {
+    package func mayLeave(_ post: Post?) -> Bool {
         guard let post, !post.isBackfilled, !post.isMembersOnly, state.isLocal(post.user) else { return false }
         switch post.visibility {
         case .public, .unlisted: break
@@ -65,10 +65,10 @@ struct FederatedPosts {
     }
 
     /// The remote followers to whose inboxes a followers-only post was sent.
-    func addressees(ofShared post: TupleID) -> [AccountName] { state.sharedPosts[post] ?? [] }
+    package func addressees(ofShared post: TupleID) -> [AccountName] { state.sharedPosts[post] ?? [] }
 
     /// One follower for each inbox that gets a new followers-only post of this user.
-    func remoteAddressees(ofPostBy author: AccountName) -> [AccountName] {
+    package func remoteAddressees(ofPostBy author: AccountName) -> [AccountName] {
         guard let inboxes = state.federation.follows.inboxes(ofFollowersOf: author) else { return [] }
         let groups = inboxes.hosts.lazy.filter { !state.federation.isBlocked($0) }.flatMap { inboxes.groups(at: $0) }
         let names = groups.compactMap { group in group.first { state.followers.contains($0, of: author) } }
@@ -76,7 +76,7 @@ struct FederatedPosts {
     }
 
     /// Whether a post that is not for everybody names this remote user.
-    func isAddressed(by post: TupleID, _ name: AccountName) -> Bool {
+    package func isAddressed(by post: TupleID, _ name: AccountName) -> Bool {
         guard let audience = state.limited[post]?.audience else { return false }
         return audience.contains(name)
             || audience.contains { other in
@@ -87,7 +87,7 @@ struct FederatedPosts {
     }
 
     /// The remote users whom a post that is not for everybody names, in alphabetical order.
-    func remoteUsers(whoHave post: TupleID) -> [AccountName] {
+    package func remoteUsers(whoHave post: TupleID) -> [AccountName] {
         let audience = (state.limited[post]?.audience ?? []).filter(\.isRemote)
         var people = Set(audience.compactMap { state.federation.account(named: $0)?.name })
         // Somebody may have written another name of the same person, such as `bea@www.b.example`.
@@ -99,7 +99,7 @@ struct FederatedPosts {
     }
 
     /// Whether this remote user may read a post, as far as this site decides that.
-    func remoteUserMayRead(_ post: TupleID, _ name: AccountName) -> Bool {
+    package func remoteUserMayRead(_ post: TupleID, _ name: AccountName) -> Bool {
         guard let author = state.author(ofPost: post) else { return false }
         // The author's instance may have sent the post to several others.
         if state.federation.posts[post] != nil { return true }
@@ -125,7 +125,7 @@ struct FederatedPosts {
 
 extension AccountName {
     /// Whether two full names differ only in capitals, or one host is a subdomain of the other.
-    func isVariant(of other: AccountName) -> Bool {
+    package func isVariant(of other: AccountName) -> Bool {
         guard let host = host?.lowercased(), let otherHost = other.host?.lowercased() else { return false }
         let (user, otherUser) = (text.dropLast(host.count), other.text.dropLast(otherHost.count))
         return user.lowercased() == otherUser.lowercased()

@@ -2,11 +2,11 @@ import TupleSpace
 
 /// Hashtags as apps and other instances know them: the words that an author wrote or chose. The topic that a reply
 /// inherits is no hashtag.
-struct Hashtags {
+package struct Hashtags {
     let state: BlogIndex.State
 
     /// The keys that a search for a hashtag finds: the word with and without accents. Topics with limited access stand alone.
-    func spellings(of key: String) -> [String] {
+    package func spellings(of key: String) -> [String] {
         guard state.topicRights[key] == nil else { return [key] }
         let bare = Spelling.withoutAccents(key)
         let accented = [state.topics, state.members.topics, state.federation.timeline.hashtags, state.hashtagsOutsideTimelines].flatMap {
@@ -19,7 +19,7 @@ struct Hashtags {
     func inherits(_ key: String, from parent: TupleID) -> Bool { topicKey(of: parent) ?? key == key }
 
     /// Whether a local post is listed under a topic for no other reason than that its parent is.
-    func onlyInherits(_ key: String, _ id: TupleID) -> Bool {
+    package func onlyInherits(_ key: String, _ id: TupleID) -> Bool {
         guard let parent = state.parent(of: id), state.federation.posts[id] == nil, topicKey(of: id) == key,
             inherits(key, from: parent.post)
         else { return false }
@@ -34,7 +34,7 @@ struct Hashtags {
     }
 
     /// The listed of a listed post's hashtags for `topic(numbered:)`.
-    func listedHashtags(of id: TupleID, at header: PostHeader) -> [ListedTopic] {
+    package func listedHashtags(of id: TupleID, at header: PostHeader) -> [ListedTopic] {
         let listed = state.topicLists.listedTopics(of: id, at: header)
         guard let own = listed.first, onlyInherits(state.topicLists.topic(own).key, id) else { return listed }
         return Array(listed.dropFirst())
@@ -47,7 +47,7 @@ struct Hashtags {
     /// The number of posts of each list that count for a hashtag's history.
     private static let countedUses = 5_000
 
-    func history(of key: String, for reader: Reader?, now: WallTime) -> [(uses: Int, people: Int)] {
+    package func history(of key: String, for reader: Reader?, now: WallTime) -> [(uses: Int, people: Int)] {
         var days = Array(repeating: (uses: 0, people: Set<PersonID>()), count: 7)
         let (today, access) = (now.dayNumber, state.access(for: reader))
         let start = state.clock.firstID(at: WallTime(dayNumber: today) - .days(6))

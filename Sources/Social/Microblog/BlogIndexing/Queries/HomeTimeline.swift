@@ -4,12 +4,12 @@ import TupleSpace
 /// costs the same however many followers its author has.
 ///
 /// `page` serves requests, and `contains` serves streams. Both must apply the same tests.
-struct HomeTimeline {
+package struct HomeTimeline {
     let state: BlogIndex.State
 
     /// The home timeline: posts and boosts by the user and by followed users, and posts in followed topics.
     /// - Parameter withRepeats: whether to include boosts of posts that came not long before.
-    func page(of name: AccountName, withRepeats: Bool, _ page: StatusPage) -> PageIDs {
+    package func page(of name: AccountName, withRepeats: Bool, _ page: StatusPage) -> PageIDs {
         guard let person = state.person(name) else { return page.merge([]) }
         let tests = HomeTests(
             access: state.access(for: .member(name)), passesOptions: passesFollowOptions(of: name, atHome: true))
@@ -120,7 +120,7 @@ struct HomeTimeline {
     }
 
     /// Whether a new post belongs on the user's home timeline in an app. The cost does not depend on how many users they follow.
-    func contains(_ id: TupleID, by author: AccountName, of name: AccountName) -> Bool {
+    package func contains(_ id: TupleID, by author: AccountName, of name: AccountName) -> Bool {
         if author == name { return true }
         guard let person = state.person(name) else { return false }
         guard person.follows(author) || isInFollowedTopic(id, of: person)

@@ -1,11 +1,11 @@
 import TupleSpace
 
 /// The timelines of the lists of people that a user has made.
-struct ListTimelines {
+package struct ListTimelines {
     let state: BlogIndex.State
 
     /// The posts and boosts by the members of a user's list; nil if the user has no such list.
-    func posts(onList list: TupleID, of name: AccountName, _ page: StatusPage) -> PageIDs? {
+    package func posts(onList list: TupleID, of name: AccountName, _ page: StatusPage) -> PageIDs? {
         guard let isListed = isListed(on: list, of: name), let person = state.person(name) else { return nil }
         let members = state.personal.members(ofList: list, of: name).keys.filter { isOnList($0, of: person) }
         let lists = members.compactMap { state.person($0) }.flatMap { [$0.posts, $0.boosts] }
@@ -13,7 +13,7 @@ struct ListTimelines {
     }
 
     /// Whether a new post or boost belongs on the user's list.
-    func isOnList(_ id: TupleID, by publisher: AccountName, list: TupleID, of name: AccountName) -> Bool {
+    package func isOnList(_ id: TupleID, by publisher: AccountName, list: TupleID, of name: AccountName) -> Bool {
         guard let person = state.person(name), state.personal.members(ofList: list, of: name)[publisher] != nil,
             isOnList(publisher, of: person)
         else { return false }
@@ -26,7 +26,7 @@ struct ListTimelines {
     }
 
     /// Somebody who has not accepted the owner's follow yet can be added, too, and counts from then on.
-    func mayBeOnList(_ member: AccountName, of owner: BlogIndex.Person) -> Bool {
+    package func mayBeOnList(_ member: AccountName, of owner: BlogIndex.Person) -> Bool {
         isOnList(member, of: owner) || state.requests.hasAsked(owner.name, toFollow: member)
     }
 

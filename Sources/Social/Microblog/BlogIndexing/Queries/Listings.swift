@@ -3,7 +3,7 @@ import TupleSpace
 
 /// Decides which posts and people appear in lists. Mutes, limits and opt-outs only narrow what `ReadAccess` allows: a
 /// post that is not listed can still be opened by its address.
-struct Listings {
+package struct Listings {
     let state: BlogIndex.State
 
     /// Whether lists leave out a post or boost, because a rule limits the author. People who follow the author see it, and so do those who wanted
@@ -17,7 +17,7 @@ struct Listings {
 
     /// The test of `ReadAccess` for lists that contain more than the reader asked for by name. They also leave out users
     /// whom the reader mutes, and remote users whom an admin limits.
-    func isListed(for reader: Reader?) -> (TupleID) -> Bool {
+    package func isListed(for reader: Reader?) -> (TupleID) -> Bool {
         let access = state.access(for: reader)
         let person = reader.name.flatMap(state.person)
         return { id in
@@ -27,7 +27,7 @@ struct Listings {
     }
 
     /// Returns a test whether a search shows a post. Unlisted posts, and those of users who opted out of searches, are found by their author alone.
-    func isFound(by reader: Reader?) -> (TupleID) -> Bool {
+    package func isFound(by reader: Reader?) -> (TupleID) -> Bool {
         let isListed = isListed(for: reader)
         return { id in
             guard isListed(id) else { return false }
@@ -47,7 +47,7 @@ struct Listings {
 
     /// Returns a test whether a reader sees a user in a list of people: the account exists, and neither blocks the other.
     /// - Parameter withBlocked: whether the reader sees also people whom they block themselves.
-    func isSeen(by reader: Reader?, withBlocked: Bool = false) -> (AccountName) -> Bool {
+    package func isSeen(by reader: Reader?, withBlocked: Bool = false) -> (AccountName) -> Bool {
         let person = reader.name.flatMap { state.people.number(of: $0) }
         return { name in
             guard state.account(name) != nil, !state.federation.isSuspended(name) else { return false }
@@ -63,12 +63,12 @@ struct Listings {
     }
 
     /// Whether a reader sees the contents of a user's profile. The profile of a suspended user is visible only to that user, moderators and admins.
-    func seesProfile(of name: AccountName, _ reader: Reader?) -> Bool {
+    package func seesProfile(of name: AccountName, _ reader: Reader?) -> Bool {
         name == reader.name || state.author(name).standing != .suspended || reader?.isStaff == true
     }
 
     /// Whether a reader sees whom a user follows, and who follows the user. The numbers are visible to everybody.
-    func seesFollows(of name: AccountName, _ reader: Reader?) -> Bool {
+    package func seesFollows(of name: AccountName, _ reader: Reader?) -> Bool {
         name == reader.name
             || !state.preferences(of: name).hidesFollows && seesProfile(of: name, reader) && isSeen(by: reader)(name)
     }

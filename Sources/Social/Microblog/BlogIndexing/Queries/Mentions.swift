@@ -3,13 +3,13 @@ import RichText
 import TupleSpace
 
 /// The people, hashtags and pages to which a post refers.
-struct PostReferences {
+package struct PostReferences {
     /// A post notifies at most this many of the people whom it names.
     private static let userLimit = 50
 
     /// The keys of local users, who need not exist.
     private(set) var users: [String] = []
-    var handles: [AccountName] = []
+    package internal(set) var handles: [AccountName] = []
     var hashtags: [String] = []
     var links: [Substring] = []
 
@@ -19,11 +19,11 @@ struct PostReferences {
 }
 
 /// Finds the people, hashtags and links to which a post refers.
-struct Mentions {
+package struct Mentions {
     let state: BlogIndex.State
 
     /// Remote posts have their references as data, and local ones in their message.
-    func references(in message: String, _ details: PostDetails?) -> PostReferences {
+    package func references(in message: String, _ details: PostDetails?) -> PostReferences {
         var references = PostReferences()
         if let remote = details?.remote {
             for mention in remote.tags.mentions where !mention.name.contains("@") {
@@ -78,5 +78,5 @@ struct Mentions {
     }
 
     /// The users whom a post notified by naming them.
-    func notifiedUsers(of id: TupleID) -> [AccountName] { state.marks.all(.mention, on: id).map { state.people.name(of: $0.person) } }
+    package func notifiedUsers(of id: TupleID) -> [AccountName] { state.marks.all(.mention, on: id).map { state.people.name(of: $0.person) } }
 }

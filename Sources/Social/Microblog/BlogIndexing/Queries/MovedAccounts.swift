@@ -4,15 +4,15 @@ import RecordCoding
 import TupleSpace
 
 /// Finds the new accounts of people who have moved. A move counts only while both accounts name each other.
-struct MovedAccounts {
+package struct MovedAccounts {
     let state: BlogIndex.State
 
-    func successorRecord(of name: AccountName) -> PersonalRecord? {
+    package func successorRecord(of name: AccountName) -> PersonalRecord? {
         state.people.records(.successor, of: name).max { $0.key < $1.key }?.value
     }
 
     /// The new account of somebody who has moved, if that account confirms it; nil for everybody else.
-    func successor(of name: AccountName) -> AccountName? {
+    package func successor(of name: AccountName) -> AccountName? {
         guard state.requests.hasSuccessors else { return nil }
         var (place, seen) = (name, Set([name]))
         while let next = nextAccount(of: place) {
@@ -36,7 +36,7 @@ struct MovedAccounts {
     }
 
     /// The remote accounts that may move to a local user, the oldest alias first.
-    func aliases(of name: AccountName) -> [(tuple: TupleID, name: AccountName, account: String)] {
+    package func aliases(of name: AccountName) -> [(tuple: TupleID, name: AccountName, account: String)] {
         state.people.records(.alias, of: name).sorted { $0.key < $1.key }.compactMap { id, record in
             guard record.isWellFormed, let name = record[.handle].name, let account = record[.actor].text else {
                 return nil

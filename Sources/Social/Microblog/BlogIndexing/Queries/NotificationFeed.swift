@@ -5,22 +5,22 @@ import TupleSpace
 /// Reads a user's notifications. The lists that `Notifier` fills hold only candidates. Each is checked against the
 /// current posts, blocks and policy when it is read, so all servers show the same ones, however long each has run. That
 /// also skips false ones: any program may write tuples that would notify others.
-struct NotificationFeed {
+package struct NotificationFeed {
     let state: BlogIndex.State
 
-    func notification(_ item: NotificationList.Item) -> BlogNotification {
+    package func notification(_ item: NotificationList.Item) -> BlogNotification {
         .init(
             id: item.id, kind: item.kind, from: state.people.name(of: item.from), post: item.post, pollEnd: item.pollEnd)
     }
 
     /// The id of the notification that a post names this user.
-    func mention(of name: AccountName, in post: TupleID) -> TupleID? {
+    package func mention(of name: AccountName, in post: TupleID) -> TupleID? {
         guard let list = state.people.number(of: name).map({ state.people[$0].notifications }) else { return nil }
         return list.position(ofMentionIn: post).map { list[$0].id.tuple }
     }
 
     /// A page of notifications, newest first.
-    func notifications(
+    package func notifications(
         of reader: Reader, only selection: NotificationSelection, _ page: StatusPage
     ) -> [BlogNotification] {
         let wanted = notifications(of: reader, only: selection, above: page.notificationBounds.above, below: page.notificationBounds.below)
@@ -28,7 +28,7 @@ struct NotificationFeed {
     }
 
     /// All notifications, oldest first. Each one is checked only when the caller reads it.
-    func notifications(
+    package func notifications(
         of reader: Reader, only selection: NotificationSelection = .init(), above: NotificationID = .zero,
         below: NotificationID = .max
     ) -> some BidirectionalCollection<BlogNotification> {
@@ -167,7 +167,7 @@ struct NotificationFeed {
     }
 
     /// The oldest first.
-    func filteredNotifications(of name: AccountName) -> [BlogNotification] {
+    package func filteredNotifications(of name: AccountName) -> [BlogNotification] {
         guard let person = state.person(name), !person.attention.policies.isDefault || state.hasLimits else {
             return []
         }
@@ -179,7 +179,7 @@ struct NotificationFeed {
     }
 
     /// The notifications since the user last looked, without mentions that the user has read in their conversation.
-    func unread(
+    package func unread(
         of reader: Reader, only selection: NotificationSelection
     ) -> some BidirectionalCollection<BlogNotification> {
         let last = NotificationID(state.person(reader.name)?.attention.markers[.notifications]?.lastRead ?? .zero)

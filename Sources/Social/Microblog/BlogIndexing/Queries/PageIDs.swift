@@ -2,26 +2,32 @@ import StarlingCollections
 import TupleSpace
 
 /// The ids on a page.
-struct PageIDs: Sendable {
+package struct PageIDs: Sendable {
     /// The ids, newest first.
-    var ids: [TupleID] = []
+    package internal(set) var ids: [TupleID] = []
     /// The last id that was checked, if the page ended before it was full because too many ids were not wanted. The next page continues there.
-    var end: TupleID?
+    package internal(set) var end: TupleID?
     /// Whether the page was read from its oldest id upwards.
-    var isUpwards: Bool
+    package internal(set) var isUpwards: Bool
+
+    package init(ids: [TupleID] = [], end: TupleID? = nil, isUpwards: Bool) {
+        self.ids = ids
+        self.end = end
+        self.isUpwards = isUpwards
+    }
 
     /// The bounds from which the pages before and after this one begin.
-    var oldest: TupleID? { isUpwards ? ids.last ?? end : end ?? ids.last }
-    var newest: TupleID? { isUpwards ? end ?? ids.first : ids.first ?? end }
+    package var oldest: TupleID? { isUpwards ? ids.last ?? end : end ?? ids.last }
+    package var newest: TupleID? { isUpwards ? end ?? ids.first : ids.first ?? end }
 
     /// Drops the ids that were found last.
-    mutating func shorten(to count: Int) {
+    package mutating func shorten(to count: Int) {
         guard ids.count > count else { return }
         ids = Array(isUpwards ? ids.suffix(count) : ids.prefix(count))
     }
 
     /// Adds the ids that were found after `end`.
-    mutating func append(_ more: PageIDs) {
+    package mutating func append(_ more: PageIDs) {
         ids = isUpwards ? more.ids + ids : ids + more.ids
         end = more.end
     }
@@ -34,7 +40,7 @@ extension StatusPage {
     /// - Parameters:
     ///   - most: the page ends after this many checked ids, even if it is not full.
     ///   - isWanted: ids for which this is false are skipped.
-    func merge(
+    package func merge(
         _ lists: [StoredList], lookingAt maximum: Int = lookedAt,
         where isWanted: (TupleID) -> Bool = { _ in true }
     ) -> PageIDs {

@@ -5,12 +5,12 @@ import TupleSpace
 /// Decides who may see which image. An image that everybody may see has a plain address. Any other address ends with a
 /// signature, which the server gives only to readers of a post that shows the image. The image's id alone is no secret:
 /// it contains the time of the upload, and is easy to guess.
-struct PictureAccess {
+package struct PictureAccess {
     let state: BlogIndex.State
 
     /// Whether a reader may see an image without a signature: it is on the owner's profile, or in a post by the owner that the reader may see.
     /// - Parameter reader: nil for a visitor who is not signed in.
-    func isShown(picture image: TupleID, of owner: AccountName, to reader: Reader?) -> Bool {
+    package func isShown(picture image: TupleID, of owner: AccountName, to reader: Reader?) -> Bool {
         if owner == PictureRecord.emojiOwner || isOnProfile(picture: image, of: owner) { return true }
         let access = state.access(for: reader)
         // Readers of further posts get a signature.
@@ -20,27 +20,27 @@ struct PictureAccess {
     }
 
     /// Whether visitors may see an image. A closed site hides its members' profile pictures, too.
-    func isPublic(picture image: TupleID, of owner: AccountName) -> Bool {
+    package func isPublic(picture image: TupleID, of owner: AccountName) -> Bool {
         state.members.access == .closed ? owner == PictureRecord.emojiOwner : isShown(picture: image, of: owner, to: nil)
     }
 
     /// The readers whose signatures for an image are valid now.
-    func signedReaders(ofPicture image: TupleID, of owner: AccountName) -> [PictureReaders] {
+    package func signedReaders(ofPicture image: TupleID, of owner: AccountName) -> [PictureReaders] {
         isPosted(picture: image, of: owner) || isOnProfile(picture: image, of: owner) ? [.owner, .readers] : [.owner]
     }
 
-    func isOnProfile(picture image: TupleID, of owner: AccountName) -> Bool {
+    package func isOnProfile(picture image: TupleID, of owner: AccountName) -> Bool {
         guard let account = state.accounts[owner.key], account.name == owner else { return false }
         return [account.shownProfile.avatar, account.shownProfile.header].contains(image)
     }
 
     /// Whether any post by the owner shows the image, whoever may read that post.
-    func isPosted(picture image: TupleID, of owner: AccountName) -> Bool {
+    package func isPosted(picture image: TupleID, of owner: AccountName) -> Bool {
         state.picturedPosts.hasPost(showing: image, by: owner) { state.author(ofPost: $0) == owner }
     }
 
     /// Some of the user's posts that show pictures.
-    func picturedPosts(by name: AccountName, limit: Int) -> Set<TupleID> {
+    package func picturedPosts(by name: AccountName, limit: Int) -> Set<TupleID> {
         var posts: Set<TupleID> = []
         state.picturedPosts.forEach(showing: TupleID.zero...TupleID.max, by: name) { post in
             if state.author(ofPost: post) == name { posts.insert(post) }
@@ -50,7 +50,7 @@ struct PictureAccess {
     }
 
     /// The owner's pictures that no profile, post or scheduled post shows.
-    func loosePictures(of owner: AccountName) -> [TupleID] {
+    package func loosePictures(of owner: AccountName) -> [TupleID] {
         var pictures: [TupleID] = []
         state.media.pictures(of: owner).forEach(newestFirst: false) { picture in
             pictures.append(picture)
@@ -63,7 +63,7 @@ struct PictureAccess {
     }
 
     /// An image with its address, for a reader who may see it. For others than the owner, it works as long as a post shows the image.
-    func shown(
+    package func shown(
         _ image: AttachedPicture, _ record: PictureRecord? = nil, of owner: AccountName, for reader: AccountName?
     ) -> ShownPicture {
         let id = image.id
@@ -110,7 +110,7 @@ struct PictureAccess {
     }
 
     /// The readers for whom an image's address was made.
-    enum PictureReaders: String {
+    package enum PictureReaders: String {
         case owner = "picture"
         /// The readers of a post that shows the image.
         case readers = "posted"
@@ -118,14 +118,14 @@ struct PictureAccess {
     }
 
     /// The image of a reported post, if the signature was made for moderators.
-    func reportedPicture(_ image: TupleID, key: String) -> PictureRecord? {
+    package func reportedPicture(_ image: TupleID, key: String) -> PictureRecord? {
         guard let record = state.media.reportedCopy(of: image), let secret = state.settings.currentSecret else { return nil }
         let right = Self.key(ofPicture: image, of: record.owner, for: .moderators, secret)
         return ConstantTime.areEqual(key.utf8, right.utf8) ? record : nil
     }
 
     /// The signature for the address of an image. It covers the owner's name: a post by somebody else may claim to show the image.
-    static func key(
+    package static func key(
         ofPicture image: TupleID, of owner: AccountName, for readers: PictureReaders, _ secret: [UInt8]
     ) -> String {
         let text = "\(readers.rawValue):\(image):\(owner)"

@@ -2,16 +2,16 @@ import TupleSpace
 
 /// The metadata that tuples beside a post state about it. Anybody may write such tuples about any post, so only those
 /// of the post's author count.
-struct PostClaims {
+package struct PostClaims {
     /// The metadata that a post's author states in tuples beside the post.
-    struct Metadata: Sendable {
-        var parent: (post: TupleID, author: AccountName)?
+    package struct Metadata: Sendable {
+        package internal(set) var parent: (post: TupleID, author: AccountName)?
         var details: PostDetails?
         /// The last tuple with an earlier version of the post. Its id tells when the post was edited.
         var edited: TupleID?
         /// The quoted post.
-        var quoted: TupleID?
-        var quotePolicy: QuotePolicy?
+        package internal(set) var quoted: TupleID?
+        package internal(set) var quotePolicy: QuotePolicy?
         /// The ids of the tuples with these two. They tell whether the author of a post forbade quotes before somebody quoted it.
         var quoteTuples = (quoted: TupleID.zero, policy: TupleID.zero)
     }
@@ -19,7 +19,7 @@ struct PostClaims {
     let state: BlogIndex.State
 
     /// Everything that the author says about a post; nil if that is nothing. The other functions are faster.
-    func all(of id: TupleID) -> Metadata? { state.posts[id].flatMap { all(of: id, by: $0.author) } }
+    package func all(of id: TupleID) -> Metadata? { state.posts[id].flatMap { all(of: id, by: $0.author) } }
 
     /// - Parameter author: the number of the post's author.
     func all(of id: TupleID, by author: PersonID) -> Metadata? {
@@ -47,7 +47,7 @@ struct PostClaims {
     }
 
     /// The tuples with earlier versions of a post.
-    func edits(of id: TupleID) -> SortedIDs {
+    package func edits(of id: TupleID) -> SortedIDs {
         var edits = SortedIDs()
         guard let author = state.posts[id]?.author else { return edits }
         state.marks.forEachEdit(by: author, on: id, newestFirst: false) { edit in
@@ -58,7 +58,7 @@ struct PostClaims {
     }
 
     /// The last of these tuples, newest first.
-    func newestEdits(of id: TupleID, upTo limit: Int) -> [TupleID] {
+    package func newestEdits(of id: TupleID, upTo limit: Int) -> [TupleID] {
         guard let author = state.posts[id]?.author else { return [] }
         var edits: [TupleID] = []
         state.marks.forEachEdit(by: author, on: id, newestFirst: true) { edit in

@@ -2,7 +2,7 @@ import RecordCoding
 import TupleSpace
 
 /// Decides which link of a post gets a preview, and whether the post shows it.
-struct PreviewCards {
+package struct PreviewCards {
     let state: BlogIndex.State
 
     /// The first link that leads to another site.
@@ -26,9 +26,9 @@ struct PreviewCards {
 
     /// Whether the post quotes another one, whose address may be the post's first link. That preview would show the quoted post to everybody, also
     /// after its author has withdrawn it. So quotes have none.
-    func isQuote(_ post: TupleID) -> Bool { state.quoted(by: post) != nil }
+    package func isQuote(_ post: TupleID) -> Bool { state.quoted(by: post) != nil }
 
-    func hasCard(of link: String) -> Bool {
+    package func hasCard(of link: String) -> Bool {
         PreviewedLink(link[...]).flatMap { state.previews.entry(for: $0.digest) }.map { !$0.card.title.isEmpty } ?? false
     }
 
@@ -40,7 +40,7 @@ struct PreviewCards {
 
     /// The card with its picture.
     /// - Parameter id: the id of the card's tuple.
-    func shown(_ card: PreviewCard, _ id: TupleID) -> PreviewCard {
+    package func shown(_ card: PreviewCard, _ id: TupleID) -> PreviewCard {
         guard let record = state.media[id] else { return card }
         var shown = card
         let picture = AttachedPicture(
@@ -61,17 +61,17 @@ struct PreviewCards {
     }
 
     /// Whether the preview of a post's link has to be made.
-    func lacksPreview(_ post: TupleID, _ link: PreviewedLink) -> Bool {
+    package func lacksPreview(_ post: TupleID, _ link: PreviewedLink) -> Bool {
         state.previews.link(of: post) == link.digest && maySendLink(of: post) && lacksPreview(link)
     }
 
     /// Whether the preview of a link is missing or old.
-    func lacksPreview(_ link: PreviewedLink) -> Bool {
+    package func lacksPreview(_ link: PreviewedLink) -> Bool {
         guard let id = state.previews.entry(for: link.digest)?.id else { return true }
         return state.clock.time(of: id) + PreviewCard.refreshInterval < state.clock.now
     }
 
-    var makesPreviews: Bool {
+    package var makesPreviews: Bool {
         PreviewChoice.makesPreviews(state.previews.choice.value, at: state.settings.servedAddresses.lazy.map(\.address))
     }
 }

@@ -3,7 +3,7 @@ import TupleSpace
 
 /// Decides who may quote a post, and whether a quote still shows it. Any program may claim that its user quotes
 /// something, so the rules are checked again whenever a quote is read.
-struct QuoteRules {
+package struct QuoteRules {
     let state: BlogIndex.State
 
     /// The quoted post, as a reader of the post that quotes it sees it. The caller adds its text.
@@ -29,7 +29,7 @@ struct QuoteRules {
     /// The author can withdraw the post from each quote. Beyond that, a quote shows nothing while one of the two authors blocks the other. Otherwise
     /// somebody could quote a post and then block its author, who would not find the quote. Programs can write quotes in spite of the author's
     /// policy, so it is checked here again.
-    func refusal(ofQuotesOf quoted: TupleID) -> (TupleID) -> Quote.State? {
+    package func refusal(ofQuotesOf quoted: TupleID) -> (TupleID) -> Quote.State? {
         guard let header = state.posts[quoted] else { return { _ in .deleted } }
         // This reads single properties, because copying a whole `Person` is expensive.
         let (author, blocked) = (state.people.name(of: header.author), state.people[header.author].blocked)
@@ -67,7 +67,7 @@ struct QuoteRules {
     }
 
     /// Whether a user may quote a post that they can read.
-    func mayQuote(_ post: TupleID, _ reader: AccountName) -> Bool { permission(toQuote: post, for: reader) != .refused }
+    package func mayQuote(_ post: TupleID, _ reader: AccountName) -> Bool { permission(toQuote: post, for: reader) != .refused }
 
     /// - Parameter policy: the post's policy, if the caller knows it.
     func permission(toQuote post: TupleID, for reader: AccountName, by policy: QuotePolicy? = nil) -> ReplyRules.Permission {
@@ -81,7 +81,7 @@ struct QuoteRules {
     }
 
     /// The posts that quote a post and still show it.
-    func quotes(of post: TupleID, for reader: Reader?, _ page: StatusPage) -> PageIDs {
+    package func quotes(of post: TupleID, for reader: Reader?, _ page: StatusPage) -> PageIDs {
         // Authors can withdraw their post from every quote, so they also find those by people whom they mute.
         let isShown = state.author(ofPost: post) == reader.name ? state.access(for: reader).allows(_:) : state.listings.isListed(for: reader)
         let refusal = refusal(ofQuotesOf: post)

@@ -2,11 +2,11 @@ import Federation
 import TupleSpace
 
 /// The likes, boosts and other reactions to a post.
-struct Reactions {
+package struct Reactions {
     let state: BlogIndex.State
 
     /// The remote actors who reacted to a post. A few of each instance are enough.
-    func reactors(to post: TupleID) -> [AccountName] {
+    package func reactors(to post: TupleID) -> [AccountName] {
         var names = (state.marks.all(.boost, on: post) + state.marks.all(.favourite, on: post)).map { state.people.name(of: $0.person) }
         names += state.polls.voters(in: post).sorted()
         state.quotes[post]?.forEach(newestFirst: false) { quote in
@@ -37,7 +37,7 @@ struct Reactions {
         return state.marks.all(kind, on: post).count { !state.isSuspended(state.people.name(of: $0.person)) }
     }
 
-    func isMarked(_ post: TupleID, _ kind: MarkTable.Kind, by name: AccountName) -> Bool {
+    package func isMarked(_ post: TupleID, _ kind: MarkTable.Kind, by name: AccountName) -> Bool {
         id(of: kind, by: name, on: post) != nil
     }
 
@@ -46,11 +46,11 @@ struct Reactions {
         state.people.number(of: name).flatMap { state.marks.id(of: kind, by: $0, on: post) }
     }
 
-    func hasBookmarked(_ post: TupleID, _ name: AccountName) -> Bool {
+    package func hasBookmarked(_ post: TupleID, _ name: AccountName) -> Bool {
         state.people.number(of: name).map { hasBookmarked(post, person: $0) } ?? false
     }
 
-    func hasBookmarked(_ post: TupleID, person: PersonID) -> Bool {
+    package func hasBookmarked(_ post: TupleID, person: PersonID) -> Bool {
         !state.people[person].bookmarks.isEmpty && state.bookmarks.contains(post, by: person)
     }
 }

@@ -17,7 +17,7 @@ import TupleSpace
 ///
 /// A value holds the data that is the same for all posts, so make one for a whole list. It is valid only within one
 /// read of the index. Mutes and limits deny nothing: they are in `Listings`.
-struct ReadAccess {
+package struct ReadAccess {
     enum Verdict {
         case allowed, denied
         /// The index has no such post. It is deleted, has never existed, or has not reached this server yet.
@@ -32,7 +32,7 @@ struct ReadAccess {
     /// The private topics that the reader may not read.
     private var closedTopics: Set<TopicID> = []
     /// Whether the reader may read members-only posts.
-    private(set) var isMember: Bool
+    package private(set) var isMember: Bool
     /// Visitors see a remote post only below a local one: this site does not publish what remote users say to each other.
     private var seesAllRemotePosts: Bool
     private var obeysBlocks = true
@@ -56,17 +56,17 @@ struct ReadAccess {
     }
 
     /// The same access without rule 3. For example, people may report somebody who blocks them.
-    var ignoringBlocks: ReadAccess {
+    package var ignoringBlocks: ReadAccess {
         var access = self
         access.obeysBlocks = false
         return access
     }
 
     /// Whether the reader may know of a post or boost. An unknown one is not allowed.
-    func allows(_ id: TupleID) -> Bool { verdict(on: id) == .allowed }
+    package func allows(_ id: TupleID) -> Bool { verdict(on: id) == .allowed }
 
     /// The same for a post from the tuplespace. If the index no longer has it as a limited post, it was just deleted.
-    func allows(fetched post: Post) -> Bool {
+    package func allows(fetched post: Post) -> Bool {
         allows(post.id) && (post.limited == nil || state.limited.tuple(of: post.id) != nil)
     }
 

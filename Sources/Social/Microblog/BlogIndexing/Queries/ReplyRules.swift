@@ -2,10 +2,10 @@ import Federation
 import TupleSpace
 
 /// Decides who may reply to a post. Programs can write any reply, so the rules are checked again whenever one is read.
-struct ReplyRules {
+package struct ReplyRules {
     let state: BlogIndex.State
 
-    enum Permission {
+    package enum Permission {
         case given, needsApproval, refused
     }
 
@@ -18,7 +18,7 @@ struct ReplyRules {
     }
 
     /// The people whom a post mentions or replies to may always reply.
-    func permission(toReplyTo post: TupleID, for name: AccountName) -> Permission {
+    package func permission(toReplyTo post: TupleID, for name: AccountName) -> Permission {
         guard let rule = state.details(of: post)?.replyRule, let author = state.author(ofPost: post) else { return .given }
         let remote = state.federation.handles(mentionedIn: post).compactMap { state.federation.account(handle: $0)?.name }
         let isNamed =
@@ -41,12 +41,12 @@ struct ReplyRules {
     }
 
     /// See `Approval.id`; nil if the author has not responded.
-    func approval(of interaction: Interaction, _ post: TupleID, by author: AccountName) -> String? {
+    package func approval(of interaction: Interaction, _ post: TupleID, by author: AccountName) -> String? {
         key(of: interaction, post, by: author).flatMap { state.federation.approval(for: $0) }
     }
 
     /// Nil unless the post quotes or replies to this author.
-    func key(of interaction: Interaction, _ post: TupleID, by author: AccountName) -> Approval.Key? {
+    package func key(of interaction: Interaction, _ post: TupleID, by author: AccountName) -> Approval.Key? {
         guard let target = interaction == .quote ? state.quoted(by: post) : state.parent(of: post)?.post,
             state.author(ofPost: target) == author
         else { return nil }
@@ -54,5 +54,5 @@ struct ReplyRules {
     }
 
     /// See `PostDetails.replySeal`.
-    func seal(ofReplyTo post: TupleID, by name: AccountName) -> UInt64? { state.seal("reply \(post) \(name)") }
+    package func seal(ofReplyTo post: TupleID, by name: AccountName) -> UInt64? { state.seal("reply \(post) \(name)") }
 }

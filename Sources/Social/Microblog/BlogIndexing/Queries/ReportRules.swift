@@ -2,12 +2,12 @@ import Federation
 import TupleSpace
 
 /// Decides who may report a post, and which moderators handle the reports about a user.
-struct ReportRules {
+package struct ReportRules {
     let state: BlogIndex.State
 
     /// Whether a moderator may read and resolve reports about a user. Moderators handle reports about ordinary users, and admins about
     /// everybody. Nobody handles reports about themselves, except an admin who is the only one.
-    func handlesReports(about name: AccountName, _ moderator: Account) -> Bool {
+    package func handlesReports(about name: AccountName, _ moderator: Account) -> Bool {
         guard moderator.role >= .moderator else { return false }
         let reported = state.accounts[name.key]
         guard let reported, reported.name == name else { return true }
@@ -20,7 +20,7 @@ struct ReportRules {
     }
 
     /// Whether a user may report a post or boost: they can read it, or could until its author blocked them. Moderators will see it.
-    func mayReport(_ id: TupleID, _ reader: AccountName) -> Bool {
+    package func mayReport(_ id: TupleID, _ reader: AccountName) -> Bool {
         guard state.isPresent(id) else { return false }
         if let host = reader.reportingServer { return state.federatedPosts.isKnown(id, at: host) }
         if state.access(for: .member(reader)).ignoringBlocks.allows(id) { return true }
@@ -35,12 +35,12 @@ struct ReportRules {
     }
 
     /// Those of these posts that a user may report as posts of this person. Earlier releases wrote reports with any ids.
-    func reportable(_ ids: [TupleID], of name: AccountName, by reporter: AccountName) -> [TupleID] {
+    package func reportable(_ ids: [TupleID], of name: AccountName, by reporter: AccountName) -> [TupleID] {
         ids.filter { mayReport($0, reporter) && state.publisher(of: $0) == name }
     }
 
     /// Whether a moderator may answer a person's appeals, and read the notes about them.
-    func mayDecide(about name: AccountName, _ moderator: Account) -> Bool {
+    package func mayDecide(about name: AccountName, _ moderator: Account) -> Bool {
         name != moderator.name && handlesReports(about: name, moderator)
     }
 }

@@ -3,7 +3,7 @@ import Foundation
 import TupleSpace
 
 /// Gathers the reasons to keep a remote post, for the `RetentionLedger`.
-struct RetentionFacts: RetentionSource {
+package struct RetentionFacts: RetentionSource {
     let state: BlogIndex.State
 
     func remotePosts(_ limit: Int, below id: TupleID) -> [TupleID] { state.federation.posts.newest(limit, below: id) }
@@ -12,7 +12,7 @@ struct RetentionFacts: RetentionSource {
 
     /// Whatever this reads must be noted by the `ChangeTracker` when it changes. `RetentionLedgerTests` checks that.
     /// - Parameter readers: further users who count as choosers.
-    func retention(of id: TupleID, chosenBy readers: [AccountName]) -> (post: RetentionPlan.Post, replies: [TupleID])? {
+    package func retention(of id: TupleID, chosenBy readers: [AccountName]) -> (post: RetentionPlan.Post, replies: [TupleID])? {
         guard let row = state.federation.posts[id], let limited = state.limited[id], let author = state.author(ofPost: id) else {
             return nil
         }

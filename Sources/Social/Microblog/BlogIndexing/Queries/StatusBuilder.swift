@@ -5,10 +5,10 @@ import TupleSpace
 
 /// Adds the index's data to a post or an account: counts, pictures, and the reader's own marks. It runs for each post
 /// of a timeline, under the lock. The caller must have checked with `ReadAccess` that the reader may read the post.
-struct StatusBuilder {
+package struct StatusBuilder {
     let state: BlogIndex.State
 
-    func counts(of name: AccountName) -> AccountCounts {
+    package func counts(of name: AccountName) -> AccountCounts {
         let hidden = state.followers.hiddenCounts(of: name)
         var counts = AccountCounts(followers: (state.followers[name]?.count ?? 0) - hidden.followers)
         guard let number = state.people.number(of: name) else { return counts }
@@ -19,7 +19,7 @@ struct StatusBuilder {
         return counts
     }
 
-    func status(_ copy: ReportedPost) -> ReportedStatus {
+    package func status(_ copy: ReportedPost) -> ReportedStatus {
         var status = status(copy.post, for: nil)
         if case .post(var content) = status.content {
             content.pictures = content.details.images.map {
@@ -37,7 +37,7 @@ struct StatusBuilder {
         return ReportedStatus(status: status, change: change)
     }
 
-    func status(_ post: Post, for reader: Reader?) -> Status {
+    package func status(_ post: Post, for reader: Reader?) -> Status {
         var view = PostContent(topic: post.topic, message: post.message, visibility: post.visibility)
         let claims = state.people.number(of: post.user).flatMap { state.claims.all(of: post.id, by: $0) }
         if let details = post.limited?.details ?? claims?.details {

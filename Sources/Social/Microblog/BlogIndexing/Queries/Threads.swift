@@ -5,24 +5,24 @@ import TupleSpace
 ///
 /// A reply names its parent in a tuple that any program can write, so the claims may form cycles or very long chains.
 /// Each walk therefore has a limit, and follows a claim only if the parent is older than the reply.
-struct Threads {
+package struct Threads {
     /// A page of the replies to a post.
-    struct ReplyPage: Sendable {
+    package struct ReplyPage: Sendable {
         /// The replies and all posts shown below them, in the order in which they were written.
-        var ids: [TupleID] = []
+        package internal(set) var ids: [TupleID] = []
         /// Posts on this page with further replies. The posts' own pages show those.
-        var cut: Set<TupleID> = []
+        package internal(set) var cut: Set<TupleID> = []
         /// The next page has the replies before this one; nil if there is no next page.
-        var earlier: TupleID?
+        package internal(set) var earlier: TupleID?
     }
 
     let state: BlogIndex.State
 
-    static let threadLimit = 1_000
+    package static let threadLimit = 1_000
 
     /// The posts above a post in its thread, oldest first, and all posts below it. The author's own continuation comes first. After it, each
     /// reply is followed by the replies to it.
-    func context(
+    package func context(
         of post: TupleID, upTo limit: Int = threadLimit
     ) -> (ancestors: [TupleID], descendants: [TupleID]) {
         var replies = Dictionary(grouping: descendants(of: post, upTo: limit).sorted(by: >)) { state.parent(of: $0)?.post }
@@ -42,7 +42,7 @@ struct Threads {
 
     /// The post that a reply answers, and its author. Somebody who continues their own reply still answers the same person, so this passes
     /// through the author's own replies. In a thread of one's own, it is a post of the author. Nil if the post is no reply.
-    func addressee(of reply: TupleID) -> (post: TupleID, author: AccountName)? {
+    package func addressee(of reply: TupleID) -> (post: TupleID, author: AccountName)? {
         guard let nearest = state.parent(of: reply) else { return nil }
         let author = state.author(ofPost: reply)
         var found = nearest
@@ -55,12 +55,12 @@ struct Threads {
     }
 
     /// Whether a post is half a conversation: a reply to somebody else, or to a remote post that is not stored.
-    func isReplyToOther(_ id: TupleID) -> Bool {
+    package func isReplyToOther(_ id: TupleID) -> Bool {
         addressee(of: id).map { $0.author != state.author(ofPost: id) } ?? lacksParent(id)
     }
 
     /// The posts above a post in its thread, oldest first. If there are more than `limit`, these are the nearest ones.
-    func ancestors(of post: TupleID, upTo limit: Int) -> [TupleID] {
+    package func ancestors(of post: TupleID, upTo limit: Int) -> [TupleID] {
         var ancestors: [TupleID] = []
         var current = post
         // False claims could make a cycle of replies. The check that each parent is older prevents that.
@@ -76,7 +76,7 @@ struct Threads {
 
     /// The replies to a remote post that is not stored, or no longer.
     /// - Returns: the lowest ids first.
-    func repliesWithoutParent(to uri: String) -> [(id: TupleID, author: AccountName)] {
+    package func repliesWithoutParent(to uri: String) -> [(id: TupleID, author: AccountName)] {
         state.federation.posts.replies(to: uri).compactMap { reply in
             if let parent = state.parent(of: reply), state.posts[parent.post] != nil { return nil }
             return state.author(ofPost: reply).map { (reply, $0) }
@@ -114,7 +114,7 @@ struct Threads {
     /// - Parameters:
     ///   - last: returns the replies before this one; nil: the newest.
     ///   - limit: the page is full with this many posts, or a few more.
-    func replies(to post: TupleID, before last: TupleID?, upTo limit: Int, for reader: Reader?)
+    package func replies(to post: TupleID, before last: TupleID?, upTo limit: Int, for reader: Reader?)
         -> ReplyPage
     {
         let (isListed, access) = (state.listings.isListed(for: reader), state.access(for: reader))
@@ -187,7 +187,7 @@ struct Threads {
     private static let newReplyLimit = 100
 
     /// The newest replies anywhere below a post that others wrote after `last`, as far as the reader wants to see them.
-    func newReplies(below post: TupleID, after last: TupleID, for reader: Reader?) -> [TupleID] {
+    package func newReplies(below post: TupleID, after last: TupleID, for reader: Reader?) -> [TupleID] {
         let isListed = state.listings.isListed(for: reader)
         // Look at the newest replies of all threads, because a long thread has more posts than were written since its
         // page was made.
@@ -207,7 +207,7 @@ struct Threads {
     }
 
     /// The newest reply in any thread that the reader may know of.
-    func newestReply(for reader: Reader?) -> TupleID? {
+    package func newestReply(for reader: Reader?) -> TupleID? {
         let access = state.access(for: reader)
         var (newest, rest) = (TupleID?.none, StatusPage.lookedAt)
         state.allReplies.forEach(newestFirst: true) { reply in
@@ -220,7 +220,7 @@ struct Threads {
 
     /// Adds the replies that were written after `last` to a page, wherever they are in the thread, each with its
     /// parent.
-    func addNewReplies(
+    package func addNewReplies(
         to page: inout ReplyPage, below post: TupleID, after last: TupleID, for reader: Reader?
     ) {
         let (new, isListed) = (newReplies(below: post, after: last, for: reader), state.listings.isListed(for: reader))
@@ -253,7 +253,7 @@ struct Threads {
     // MARK: - Roots and counts
 
     /// The maximum number of replies to follow in the search for the root of one post.
-    static let longestWalk = 20_000
+    package static let longestWalk = 20_000
 
     /// The post that began a thread, as far as it is known. In a very long thread it is a post on the way, which stays
     /// the same for some thousand replies.
@@ -274,7 +274,7 @@ struct Threads {
     }
 
     /// The first post of a thread, as far as it is known. It may be deleted.
-    func beginning(ofThreadWith post: TupleID) -> TupleID {
+    package func beginning(ofThreadWith post: TupleID) -> TupleID {
         var current = post
         for _ in 0..<Self.threadLimit {
             // False claims could make a cycle of replies. The check that each parent is older prevents that.
@@ -285,7 +285,7 @@ struct Threads {
     }
 
     /// Whether the author of a post blocks the author of a reply, or does not allow it. Then nobody sees the reply below that post.
-    func isUnwelcome(_ reply: TupleID, below post: TupleID) -> Bool {
+    package func isUnwelcome(_ reply: TupleID, below post: TupleID) -> Bool {
         if state.replyRules.permission(ofReply: reply, to: post) != .given { return true }
         guard let author = state.posts[post]?.author,
             !state.people[author].blocked.isEmpty || !state.people[author].blockedHosts.isEmpty,
@@ -299,7 +299,7 @@ struct Threads {
 
     /// Whether a remote post is below a local one. Visitors who are not signed in see no other remote posts: this site
     /// does not publish what remote users say to each other.
-    func isInLocalThread(_ post: TupleID) -> Bool {
+    package func isInLocalThread(_ post: TupleID) -> Bool {
         var current = post
         for _ in 0..<Self.longestRemoteWalk {
             guard let parent = state.parent(of: current), !isUnwelcome(current, below: parent.post) else { return false }

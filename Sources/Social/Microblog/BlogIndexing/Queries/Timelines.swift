@@ -2,21 +2,21 @@ import TupleSpace
 
 /// The public timelines and those of topics and profiles, as ids of posts and boosts. No timeline is stored: a page
 /// merges sorted lists, and tests only as many ids as it needs.
-struct Timelines {
+package struct Timelines {
     let state: BlogIndex.State
 
-    func everything(for reader: Reader?, _ page: StatusPage) -> PageIDs {
+    package func everything(for reader: Reader?, _ page: StatusPage) -> PageIDs {
         page.merge(state.topicLists.localLists(for: reader.name), where: state.listings.isListed(for: reader))
     }
 
-    func topic(_ topic: String, for reader: Reader?, _ page: StatusPage) -> PageIDs {
+    package func topic(_ topic: String, for reader: Reader?, _ page: StatusPage) -> PageIDs {
         var conditions = PostConditions(from: .any)
         conditions.includesInherited = true
         return posts(under: topic, with: conditions, for: reader, page)
     }
 
     /// - Parameter topic: nil for all topics.
-    func posts(
+    package func posts(
         under topic: String?, with conditions: PostConditions, for reader: Reader?, _ page: StatusPage
     ) -> PageIDs {
         // `#tea` means the topic tea. Posts whose topic is literally `#tea`, as in raw tuples, are included.
@@ -46,7 +46,7 @@ struct Timelines {
     private func hasImages(_ id: TupleID) -> Bool { !(state.details(of: id)?.images.isEmpty ?? true) }
 
     /// - Parameter topic: returns posts in this topic; nil: in all topics.
-    func posts(
+    package func posts(
         by author: AccountName, without: Set<Kind> = [], under topic: String? = nil, for reader: Reader?,
         _ page: StatusPage
     ) -> PageIDs {
@@ -65,7 +65,7 @@ struct Timelines {
         }
     }
 
-    enum Kind: Sendable {
+    package enum Kind: Sendable {
         case replies, boosts, direct
         /// Posts without images.
         case plain

@@ -2,7 +2,7 @@ import TupleSpace
 
 /// Finds the posts of a topic. Public, members-only and remote posts are in separate tables, so that visitors learn
 /// neither the ids nor the topics of the last two. This joins them for signed-in readers.
-struct TopicLists {
+package struct TopicLists {
     let state: BlogIndex.State
 
     /// The lists of the local timeline.
@@ -11,19 +11,19 @@ struct TopicLists {
     }
 
     /// The lists of the local posts in a topic.
-    func localLists(under key: String, for reader: AccountName?) -> [StoredList] {
+    package func localLists(under key: String, for reader: AccountName?) -> [StoredList] {
         [state.topics[key]?.posts, reader == nil ? nil : membersPosts(under: key)].compactMap { $0 }
     }
 
     func membersPosts(under key: String) -> StoredList? { state.members.posts.isEmpty ? nil : state.members.topics[key]?.posts }
 
     /// Whether a local post has this topic or hashtag.
-    func hasTopic(_ id: TupleID, _ name: String) -> Bool {
+    package func hasTopic(_ id: TupleID, _ name: String) -> Bool {
         state.topics.contains(id, under: name) || membersPosts(under: name)?.contains(id) ?? false
     }
 
     /// The newest posts of the local timeline, newest first. The reader may not be allowed to read all of them.
-    func newestLocal(_ limit: Int, for reader: AccountName?) -> ArraySlice<TupleID> {
+    package func newestLocal(_ limit: Int, for reader: AccountName?) -> ArraySlice<TupleID> {
         let lists = localLists(for: reader)
         var ids: [TupleID] = []
         ids.reserveCapacity(limit * lists.count)
@@ -38,25 +38,25 @@ struct TopicLists {
         return ids.prefix(limit)
     }
 
-    func topic(named name: String, for reader: Reader?) -> TopicTable.Topic? {
+    package func topic(named name: String, for reader: Reader?) -> TopicTable.Topic? {
         state.topics[name] ?? (reader == nil ? nil : state.members.topics[name])
     }
 
     /// The topics whose keys begin with a text.
-    func topicsBeginning(with start: String, for reader: AccountName?) -> [TopicTable.Topic] {
+    package func topicsBeginning(with start: String, for reader: AccountName?) -> [TopicTable.Topic] {
         let others = reader == nil ? [] : state.members.topics.topics(beginningWith: start)
         return state.topics.topics(beginningWith: start) + others.filter { state.topics.number(ofKey: $0.key) == nil }
     }
 
     /// A listed post's topics, its own topic first.
-    func listedTopics(of id: TupleID, at header: PostHeader) -> [ListedTopic] {
+    package func listedTopics(of id: TupleID, at header: PostHeader) -> [ListedTopic] {
         guard header.topic == .notPublic else { return state.topics.numbers(of: id, postedTo: header.topic).map { .public($0) } }
         return state.members.topics.numbers(of: id, postedTo: header.topic).dropFirst().map {
             state.topics.number(ofKey: state.members.topics.key(of: $0)).map { .public($0) } ?? .membersOnly($0)
         }
     }
 
-    func topic(_ listed: ListedTopic) -> TopicTable.Topic {
+    package func topic(_ listed: ListedTopic) -> TopicTable.Topic {
         switch listed {
         case .public(let id): state.topics.topic(numbered: id)
         case .membersOnly(let id): state.members.topics.topic(numbered: id)
@@ -69,12 +69,12 @@ struct TopicLists {
     }
 
     /// Whether a local or remote post shows under a hashtag.
-    func isUnder(_ key: String, _ id: TupleID) -> Bool {
+    package func isUnder(_ key: String, _ id: TupleID) -> Bool {
         hasTopic(id, key) ? state.topicRules.shows(id, under: key) : remotePosts(under: key)?.contains(id) ?? false
     }
 
     /// Returns a test whether a reader sees any post in a topic. The name of a topic can reveal what unreadable posts are about.
-    func isKnown(to reader: Reader?) -> (TopicTable.Topic) -> Bool {
+    package func isKnown(to reader: Reader?) -> (TopicTable.Topic) -> Bool {
         let access = state.access(for: reader)
         return { topic in
             guard state.topicRules.isVisible(topic.key, to: reader.name) else { return false }
@@ -95,7 +95,7 @@ struct TopicLists {
         state.members.posts.isEmpty ? [topic.posts] : localLists(under: topic.key, for: reader)
     }
 
-    func summary(of topic: TopicTable.Topic, for reader: Reader?, now: WallTime) -> TopicSummary {
+    package func summary(of topic: TopicTable.Topic, for reader: Reader?, now: WallTime) -> TopicSummary {
         var summary = TopicSummary(name: topic.name)
         let midnight = WallTime(dayNumber: now.dayNumber)
         var people: Set<AccountName> = []

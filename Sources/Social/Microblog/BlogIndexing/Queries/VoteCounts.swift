@@ -1,7 +1,7 @@
 import TupleSpace
 
 /// Counts the votes in polls. The table has all votes that were written, and only the valid ones count.
-struct VoteCounts {
+package struct VoteCounts {
     let state: BlogIndex.State
 
     /// Returns a test whether a vote counts. Any program may write votes in its user's name, so the rules are checked here again.
@@ -19,7 +19,7 @@ struct VoteCounts {
         }
     }
 
-    func results(of poll: Poll, in post: TupleID, for reader: AccountName?) -> PollResults {
+    package func results(of poll: Poll, in post: TupleID, for reader: AccountName?) -> PollResults {
         let (author, isCounted) = (state.author(ofPost: post), isCounted(in: poll, of: post))
         let count = {
             var results = PollResults(poll)
@@ -49,7 +49,7 @@ struct VoteCounts {
     }
 
     /// The user's posts with polls in which others voted.
-    func polls(by name: AccountName) -> [TupleID] {
+    package func polls(by name: AccountName) -> [TupleID] {
         state.polls.postsWithVotes.filter { state.author(ofPost: $0) == name }
     }
 }

@@ -1,7 +1,7 @@
 /// Counts the blobs that the tables of one index have in memory, and makes the tables drop some if there are too many.
 ///
 /// A blob that has changed stays until it is saved. Saves have ascending numbers, and each link has the number of the save that writes its blob.
-final class ChunkCache {
+@usableFromInline final class ChunkCache {
     /// The largest blob. It fits into one page of the file.
     static let blobBytes = 4_000
 
@@ -17,7 +17,7 @@ final class ChunkCache {
     /// Whether a `StoredTotal` has changed since the last save began.
     var hasChangedTotals = false
     /// The number of blobs that were read from the file.
-    private(set) var reads = 0
+    @usableFromInline private(set) var reads = 0
 
     private(set) var nextID: Int64 = 1
     /// The last save that has succeeded, and the one that will have the present changes.

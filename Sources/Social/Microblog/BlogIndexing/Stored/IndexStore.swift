@@ -2,7 +2,7 @@ import ByteCoding
 import TupleSpace
 
 /// Joins the stored containers of one `BlogIndex.State` to their file.
-final class IndexStore {
+@usableFromInline final class IndexStore {
     /// How much waits to be saved.
     enum Backlog: Sendable {
         case small
@@ -25,7 +25,7 @@ final class IndexStore {
         return StoredHash(key: .init(low: 0, high: 0)).of(description.joined(separator: "\n"))
     }()
 
-    let cache: ChunkCache
+    @usableFromInline let cache: ChunkCache
     /// Names the server and its history: see `IndexKeeper.open`.
     let origin: String
     /// The last log entry that the index has applied.

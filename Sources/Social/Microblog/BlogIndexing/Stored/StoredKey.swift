@@ -18,12 +18,12 @@ extension TupleID: StoredKey {
 
 /// A tuple's id in a row of the index file. Rows must be `BitwiseCopyable`, which the public `TupleID` does not promise.
 @propertyWrapper
-struct FlatID: BitwiseCopyable, Equatable, Sendable {
+@usableFromInline package struct FlatID: BitwiseCopyable, Equatable, Sendable {
     private var bits: UInt64
 
-    init(wrappedValue: TupleID) { bits = wrappedValue.rawValue }
+    @usableFromInline package init(wrappedValue: TupleID) { bits = wrappedValue.rawValue }
 
-    var wrappedValue: TupleID {
+    @usableFromInline package var wrappedValue: TupleID {
         get { TupleID(bits) }
         set { bits = newValue.rawValue }
     }

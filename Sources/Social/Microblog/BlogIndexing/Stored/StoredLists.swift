@@ -1,7 +1,7 @@
 import TupleSpace
 
 /// An ascending set of ids for each key, in the index file.
-final class StoredLists: StoredGroup {
+@usableFromInline final class StoredLists: StoredGroup {
     fileprivate struct Entry: FlatRow, FlatKey {
         var list: UInt64
         @FlatID var id: TupleID
@@ -13,9 +13,9 @@ final class StoredLists: StoredGroup {
         }
     }
 
-    fileprivate struct Summary: BitwiseCopyable, Sendable {
-        var count = 0
-        @FlatID var newest: TupleID = .zero
+    @usableFromInline struct Summary: BitwiseCopyable, Sendable {
+        @usableFromInline var count = 0
+        @usableFromInline @FlatID var newest: TupleID = .zero
     }
 
     fileprivate let entries = StoredTable<Entry>()
@@ -60,13 +60,13 @@ final class StoredLists: StoredGroup {
 }
 
 /// One of some `StoredLists`. It knows its length and its newest id without a look at the table, but only changes through itself update these.
-struct StoredList {
+@usableFromInline package struct StoredList {
     /// A list that has no table, and stays empty.
-    static var empty: StoredList { StoredList(nil, 0, StoredLists.Summary()) }
+    package static var empty: StoredList { StoredList(nil, 0, StoredLists.Summary()) }
 
     private let lists: StoredLists?
     private let key: UInt64
-    private var summary: StoredLists.Summary
+    @usableFromInline var summary: StoredLists.Summary
 
     fileprivate init(_ lists: StoredLists?, _ key: UInt64, _ summary: StoredLists.Summary) {
         self.lists = lists
@@ -74,11 +74,11 @@ struct StoredList {
         self.summary = summary
     }
 
-    var count: Int { summary.count }
-    var isEmpty: Bool { summary.count == 0 }
-    var newest: TupleID? { isEmpty ? nil : summary.newest }
+    @inlinable package var count: Int { summary.count }
+    @inlinable package var isEmpty: Bool { summary.count == 0 }
+    @inlinable package var newest: TupleID? { isEmpty ? nil : summary.newest }
 
-    func contains(_ id: TupleID) -> Bool { !isEmpty && lists?.entries[.init(list: key, id: id)] != nil }
+    package func contains(_ id: TupleID) -> Bool { !isEmpty && lists?.entries[.init(list: key, id: id)] != nil }
 
     /// - Returns: whether the list has changed.
     @discardableResult
@@ -89,7 +89,7 @@ struct StoredList {
     }
 
     /// Calls `visit` with the ids strictly between the bounds, until it returns false.
-    func forEach(
+    package func forEach(
         above lower: TupleID? = nil, below upper: TupleID? = nil, newestFirst: Bool, _ visit: (TupleID) -> Bool
     ) {
         guard let newest, lower.map({ $0 < newest }) ?? true, upper != .zero else { return }

@@ -1,7 +1,7 @@
 import TupleSpace
 
 /// Items by the time at which they are due.
-final class Agenda: IndexTable {
+package final class Agenda: IndexTable {
     /// The keys of `items` in order, as milliseconds.
     @exclusivity(unchecked) private var times = IDList()
     @exclusivity(unchecked) private var items: [WallTime: Set<TupleID>] = [:]
@@ -19,7 +19,7 @@ final class Agenda: IndexTable {
     }
 
     /// The items that are due by now, earliest first.
-    func due(at now: WallTime, limit: Int = 1_000) -> [(item: TupleID, time: WallTime)] {
+    package func due(at now: WallTime, limit: Int = 1_000) -> [(item: TupleID, time: WallTime)] {
         var due: [(item: TupleID, time: WallTime)] = []
         times.forEach(below: now.milliseconds + 1, newestFirst: false) { milliseconds in
             let time = WallTime(milliseconds: milliseconds)

@@ -4,11 +4,11 @@ import TupleSpace
 ///
 /// There is usually one tuple. But a transaction may write the new one before it takes the old one, and an operator may write several. The result
 /// depends only on which tuples exist, so a running index and a rebuilt one agree.
-struct Latest<Record: Sendable>: Sendable {
+package struct Latest<Record: Sendable>: Sendable {
     private var all: [TupleID: Record] = [:]
     /// The id of the newest tuple; nil if there is none.
-    private(set) var id: TupleID?
-    private(set) var value: Record?
+    package private(set) var id: TupleID?
+    package private(set) var value: Record?
 
     /// - Parameter record: is not evaluated for a removal.
     mutating func apply(_ record: @autoclosure () -> Record, _ id: TupleID, isPresent: Bool) {

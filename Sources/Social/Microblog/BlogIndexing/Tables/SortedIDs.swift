@@ -2,7 +2,7 @@ import TupleSpace
 import TupleSpace
 
 /// An ascending set of tuples' ids, in memory.
-struct SortedIDs: Sendable {
+package struct SortedIDs: Sendable {
     private var ids = IDList()
 
     var count: Int { ids.count }
@@ -13,7 +13,7 @@ struct SortedIDs: Sendable {
     mutating func remove(_ id: TupleID) { ids.remove(id.rawValue) }
 
     /// Calls `visit` with the ids strictly between the bounds, until it returns false.
-    func forEach(above: TupleID? = nil, below: TupleID? = nil, newestFirst: Bool, _ visit: (TupleID) -> Bool) {
+    package func forEach(above: TupleID? = nil, below: TupleID? = nil, newestFirst: Bool, _ visit: (TupleID) -> Bool) {
         ids.forEach(above: above?.rawValue, below: below?.rawValue, newestFirst: newestFirst) { visit(TupleID($0)) }
     }
 }

@@ -23,7 +23,7 @@ extension TopicID: StoredKey {
 }
 
 /// A topic of the local timeline, with the table that its id belongs to.
-enum ListedTopic: Hashable, Comparable, Sendable {
+package enum ListedTopic: Hashable, Comparable, Sendable {
     /// It has at least one public post.
     case `public`(TopicID)
     /// All its posts are only for members: see `MembersTable`.
@@ -37,6 +37,6 @@ enum ListedTopic: Hashable, Comparable, Sendable {
         }
     }
 
-    static func < (one: Self, other: Self) -> Bool { one.rank < other.rank }
-    func hash(into hasher: inout Hasher) { hasher.combine(rank) }
+    package static func < (one: Self, other: Self) -> Bool { one.rank < other.rank }
+    package func hash(into hasher: inout Hasher) { hasher.combine(rank) }
 }

@@ -75,7 +75,7 @@ extension PictureService {
 
     /// Makes pictures permanent before something is written that shows them. If this server crashes in between, the post still has its pictures.
     /// - Parameter write: must include `steps(toShow:by:)` in its transaction.
-    func holding<Result>(
+    package func holding<Result>(
         _ images: [TupleID], of user: SignedInUser, allowsProcessing: Bool = false,
         while write: () async throws -> Result
     ) async throws -> Result {
@@ -94,20 +94,20 @@ extension PictureService {
     }
 
     /// Keeps pictures for as long as a post or profile shows them. Anybody can write tuples that name any image, so only the user's own images change.
-    func show(_ images: [TupleID], by name: AccountName) async throws {
+    package func show(_ images: [TupleID], by name: AccountName) async throws {
         for id in Set(images).prefix(BlogLimits.picturesPerPost) where try await image(id)?.owner == name {
             _ = try await server.renew(id, in: BlogSpaces.media, lease: .forever)
         }
     }
 
     /// Like `expire`, after a change that must not fail because of this. In case of doubt, the pictures stay.
-    func leave(_ images: [TupleID], of post: TupleID = TupleID.zero, by name: AccountName) async {
+    package func leave(_ images: [TupleID], of post: TupleID = TupleID.zero, by name: AccountName) async {
         await log.attempt(to: "let unused pictures expire") { try await expire(images, of: post, by: name) }
     }
 
     /// Lets those of the user's images expire that nothing else shows. An old index may not know of a newer post, so this confirms the view.
     /// - Parameter delay: nil for the time that any unused picture stays.
-    func expire(_ images: [TupleID], of post: TupleID, by name: AccountName, after delay: TimeSpan? = nil)
+    package func expire(_ images: [TupleID], of post: TupleID, by name: AccountName, after delay: TimeSpan? = nil)
         async throws
     {
         guard !images.isEmpty else { return }

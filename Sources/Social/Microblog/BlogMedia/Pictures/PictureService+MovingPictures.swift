@@ -11,7 +11,7 @@ extension PictureService {
     /// The next picture is one of this many oldest ones.
     private static let candidates = 1_000
 
-    func movePictures() async {
+    package func movePictures() async {
         // Find out early which formats this server can read, because forms list them.
         _ = await processor.abilities()
         var refused: Set<TupleID> = []

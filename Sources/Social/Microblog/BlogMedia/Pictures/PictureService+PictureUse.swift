@@ -22,7 +22,7 @@ extension PictureService {
     }
 
     /// Steps for the transaction that writes a post or profile with these images. They fail if an image was deleted.
-    static func steps(toShow images: [TupleID], by name: AccountName) -> [Transaction.Step] {
+    package static func steps(toShow images: [TupleID], by name: AccountName) -> [Transaction.Step] {
         images.flatMap { image -> [Transaction.Step] in
             [
                 .absent(space: BlogSpaces.own, .init(template(removed, image, by: name))),
@@ -37,7 +37,7 @@ extension PictureService {
 
     /// Claims a picture for deletion. From then on, nothing new can show it.
     /// - Returns: false if something began to show it a moment ago.
-    func claimRemoval(of image: TupleID, by name: AccountName) async throws(Failure) -> Bool {
+    package func claimRemoval(of image: TupleID, by name: AccountName) async throws(Failure) -> Bool {
         let steps: [Transaction.Step] = [
             .absent(space: BlogSpaces.own, .init(Self.template(Self.shown, image, by: name))),
             .write(Self.use(Self.removed, image, by: name), to: BlogSpaces.own, lease: Self.lease),

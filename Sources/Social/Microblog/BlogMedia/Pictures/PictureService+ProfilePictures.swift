@@ -13,7 +13,7 @@ extension PictureService {
     private var claim: Claim { Claim(.portraits, of: database) }
 
     /// - Parameter done: pictures that were tried before. Those that cannot be read stay as they are.
-    func resizeProfilePictures(except done: inout Set<TupleID>, _: JobPermit) async {
+    package func resizeProfilePictures(except done: inout Set<TupleID>, _: JobPermit) async {
         let large = index.read { Self.largeProfilePictures(in: $0) }.filter { !done.contains($0.id) }
         let claim = claim
         guard !large.isEmpty, await log.attempt(to: "take a claim", { try await claim.take(for: Self.lease) }) == true

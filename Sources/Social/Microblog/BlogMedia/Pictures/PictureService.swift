@@ -4,9 +4,9 @@ import Semaphores
 
 /// The pictures, videos and sounds of posts and profiles: who may see them, how they are stored, and when they are deleted.
 package final class PictureService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     /// The bytes of pictures.
-    let blobs: any BlobStore
+    package let blobs: any BlobStore
     /// Reads all pictures that people upload.
     let processor: PictureProcessor
     /// Nil without ffmpeg.
@@ -15,7 +15,7 @@ package final class PictureService: BlogService {
     /// Files during their upload.
     package let uploads: UploadSpace
     /// How long a picture stays that nothing shows.
-    let looseImageLifetime: TimeSpan
+    package let looseImageLifetime: TimeSpan
     /// Limits how many pictures are processed at once, because each may take much memory.
     let turns = FairSemaphore.forPictures(permits: 2, waiting: 64)
     /// The same for video and audio, which take seconds to store.
@@ -23,7 +23,7 @@ package final class PictureService: BlogService {
     /// The same for remote files, which must not keep members' uploads waiting.
     let remoteTurns = FairSemaphore.forPictures(permits: 1, waiting: 64)
 
-    init(
+    package init(
         database: BlogDatabase, blobs: any BlobStore, processor: PictureProcessor, videos: VideoProcessor?,
         withoutVideo: VideoObstacle = .noProgram, uploads: UploadSpace, looseImageLifetime: TimeSpan
     ) {

@@ -22,7 +22,7 @@ extension PictureService {
     }
 
     /// The same check for an archive, before anything is imported.
-    func checkRoom(forArchive bytes: Int, of user: SignedInUser) throws(BlogError) {
+    package func checkRoom(forArchive bytes: Int, of user: SignedInUser) throws(BlogError) {
         guard let allowance = allowance(of: user), bytes > allowance else { return }
         throw BlogError(
             .noRoom,

@@ -6,12 +6,18 @@ import Synchronization
 
 /// Temporary files for uploads. They are on the disk to save memory, and limits keep them from filling it: the log may be on the same disk.
 package final class UploadSpace: Sendable {
-    struct Limits: Sendable {
+    package struct Limits: Sendable {
         /// The limit for all current uploads together.
         var bytes = 1 << 30
         var requestsPerPerson = 8
         /// The number of bytes that must stay free on that disk.
         var bytesLeftFree: UInt64 = 256 << 20
+
+        package init(bytes: Int = 1 << 30, requestsPerPerson: Int = 8, bytesLeftFree: UInt64 = 256 << 20) {
+            self.bytes = bytes
+            self.requestsPerPerson = requestsPerPerson
+            self.bytesLeftFree = bytesLeftFree
+        }
     }
 
     /// The files of one request. They are deleted with it.
@@ -62,13 +68,13 @@ package final class UploadSpace: Sendable {
     private let limits: Limits
     private let state = Mutex(State())
 
-    init(directory: String, limits: Limits = Limits()) {
+    package init(directory: String, limits: Limits = Limits()) {
         self.directory = directory
         self.limits = limits
     }
 
     /// Makes a temporary file from bytes that are stored already.
-    func file(of bytes: [UInt8]) throws -> TemporaryFile { try TemporaryFile(bytes, in: directory) }
+    package func file(of bytes: [UInt8]) throws -> TemporaryFile { try TemporaryFile(bytes, in: directory) }
 
     /// The same for a file that is too large for memory.
     func copy(of content: any OpenBlob) async throws -> TemporaryFile {

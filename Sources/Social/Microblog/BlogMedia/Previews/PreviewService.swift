@@ -17,10 +17,16 @@ package struct PreviewService: BlogService {
     /// Pixels of each side. Sites count their readers by smaller pictures.
     private static let leastSide = 32
 
-    let database: BlogDatabase
+    package let database: BlogDatabase
     let pictures: PictureService
     /// Processes one picture at a time.
     let turns: FairSemaphore
+
+    package init(database: BlogDatabase, pictures: PictureService, turns: FairSemaphore) {
+        self.database = database
+        self.pictures = pictures
+        self.turns = turns
+    }
 
     // MARK: - Making previews
 
@@ -104,7 +110,7 @@ package struct PreviewService: BlogService {
     // MARK: - Deleting previews
 
     /// Deletes previews that no post shows.
-    func prune(_ permit: JobPermit) async throws {
+    package func prune(_ permit: JobPermit) async throws {
         let now = permit.time
         let (cards, isOn) = index.read { ($0.previews.entries, $0.previewCards.makesPreviews) }
         guard isOn else {

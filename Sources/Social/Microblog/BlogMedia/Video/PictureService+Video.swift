@@ -107,7 +107,7 @@ extension PictureService {
 
     /// - Parameter allowsProcessing: true for a post that can wait.
     /// - Throws: `invalid` if an attachment is being converted, or could not be.
-    func checkProcessed(_ ids: [TupleID], allowsProcessing: Bool = false) async throws {
+    package func checkProcessed(_ ids: [TupleID], allowsProcessing: Bool = false) async throws {
         for id in ids {
             guard let record = try await image(id) else { continue }
             if let problem = record.problem { throw problem }

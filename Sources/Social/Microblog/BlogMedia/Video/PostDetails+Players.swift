@@ -3,7 +3,7 @@ import Localization
 
 extension PostDetails {
     /// Apps and Mastodon show only one player, and nothing beside it.
-    func checkPlayers() throws(BlogError) {
+    package func checkPlayers() throws(BlogError) {
         guard images.count > 1, images.contains(where: { [.video, .audio].contains($0.kind) }) else { return }
         throw BlogError(.invalid, "A video or audio file must be the only attachment of its post.")
     }

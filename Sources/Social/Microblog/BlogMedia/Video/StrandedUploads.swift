@@ -5,15 +5,15 @@ import TupleSpace
 /// and the others may lack ffmpeg, HDR or memory.
 ///
 /// No server knows what the others can convert. But one that could would begin at once, unless it is busy with another upload.
-struct StrandedUploads {
+package struct StrandedUploads {
     let pictures: PictureService
     /// For each pending upload, the successive checks in which no server converted anything.
     private var idleChecks: [TupleID: Int] = [:]
 
-    init(pictures: PictureService) { self.pictures = pictures }
+    package init(pictures: PictureService) { self.pictures = pictures }
 
     /// Call this once a minute.
-    mutating func check(_: JobPermit) async {
+    package mutating func check(_: JobPermit) async {
         let pending = pictures.index.read { $0.media.conversions.map(\.id) }
         let log = pictures.database.log
         // An outage says nothing about the servers' abilities.

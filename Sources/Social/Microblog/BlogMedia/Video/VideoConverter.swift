@@ -4,16 +4,21 @@ import Timeouts
 import TupleSpace
 
 /// Converts pending uploads, one at a time at each server. If a server dies, its claim expires, and another one begins again.
-struct VideoConverter: BlogService {
+package struct VideoConverter: BlogService {
     let pictures: PictureService
     let videos: VideoProcessor
     /// The time after which another server takes over from one that died.
     private let lease = Duration.seconds(15)
 
-    var database: BlogDatabase { pictures.database }
+    package init(pictures: PictureService, videos: VideoProcessor) {
+        self.pictures = pictures
+        self.videos = videos
+    }
+
+    package var database: BlogDatabase { pictures.database }
 
     /// Runs until the task is cancelled.
-    func run() async {
+    package func run() async {
         // Each start tries a conversion, so that the log says what is missing before a user finds out.
         await pictures.checkVideo()
         var lastOwner: AccountName?

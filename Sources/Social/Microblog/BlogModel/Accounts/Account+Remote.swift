@@ -44,7 +44,7 @@ extension Account {
     }
 
     /// Hides a remote user's avatar and header, because a rule refuses them.
-    mutating func hideRemotePictures() {
+    package mutating func hideRemotePictures() {
         guard var remoteData else { return }
         remoteData.avatar = nil
         remoteData.header = nil
@@ -64,7 +64,7 @@ extension Account {
     /// - Parameters:
     ///   - here: this site.
     ///   - secret: the cluster's secret.
-    init(_ person: RemotePerson, here: SiteAddress?, _ secret: [UInt8]?) {
+    package init(_ person: RemotePerson, here: SiteAddress?, _ secret: [UInt8]?) {
         self = .stranger(AccountName(person.name))
         let host = name.host ?? ""
         func text(_ text: String) -> String {
@@ -91,7 +91,7 @@ extension Account {
 }
 
 /// Texts by remote users.
-enum RemoteText {
+package enum RemoteText {
     /// Rewrites the mentions in profiles that earlier releases stored to their local form: `@ada@blog.example` is our `@ada`, and a bare `@carl` is a user of the
     /// author's instance.
     /// - Parameters:
@@ -114,7 +114,7 @@ enum RemoteText {
     }
 
     /// The text without control characters, and no longer than this. A text that is cut ends with `…`.
-    static func cut(_ text: String, toBytes limit: Int) -> String {
+    package static func cut(_ text: String, toBytes limit: Int) -> String {
         FormattedText(ReadableText.filter(PostRules.plain(message: text))).shortened(toBytes: limit).text
     }
 

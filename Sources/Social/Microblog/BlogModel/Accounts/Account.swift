@@ -4,22 +4,22 @@ import RecordCoding
 import TupleSpace
 
 /// A user's account. Its id is the tuple's, and tells when the account was made.
-package struct Account: Equatable, Sendable, Identifiable {
-    enum Column: Int, CaseIterable { case key, name, role, standing, profile }
-    static let layout = RecordLayout<Column>(
+@usableFromInline package struct Account: Equatable, Sendable, Identifiable {
+    package enum Column: Int, CaseIterable { case key, name, role, standing, profile }
+    package static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.accounts,
         limits: .servers(.full, .onePer("account")),
         onAccountDeletion: .keep(because: "nobody else may get the name; the profile is erased"),
         afterRestore: .fromLatestState)
 
-    package enum Role: String, Sendable, CaseIterable, Comparable {
+    @usableFromInline package enum Role: String, Sendable, CaseIterable, Comparable {
         case user, moderator, admin
 
-        package static func < (a: Self, b: Self) -> Bool { a.rank < b.rank }
-        private var rank: Int { Self.allCases.firstIndex(of: self) ?? 0 }
+        @inlinable package static func < (a: Self, b: Self) -> Bool { a.rank < b.rank }
+        @usableFromInline var rank: Int { Self.allCases.firstIndex(of: self) ?? 0 }
     }
 
-    package enum Standing: String, Sendable {
+    @usableFromInline package enum Standing: String, Sendable {
         case active
         /// The user cannot sign in until a moderator restores the account, and the profile and the posts are hidden.
         case suspended
@@ -27,7 +27,7 @@ package struct Account: Equatable, Sendable, Identifiable {
         case deleted
     }
 
-    package var id: TupleID
+    @usableFromInline package var id: TupleID
     package var name: AccountName
     package var role: Role
     package var standing: Standing
@@ -55,7 +55,7 @@ package struct Account: Equatable, Sendable, Identifiable {
     package var shownProfile: Profile { standing == .suspended ? Profile() : profile }
 
     /// The account of somebody who posts without having one. Its id is derived from the name.
-    static func stranger(_ name: AccountName) -> Account {
+    package static func stranger(_ name: AccountName) -> Account {
         var hash = StableHash()
         Array(name.text.utf8).withUnsafeBytes { hash.mix($0) }
         return Account(id: TupleID(strangers | hash.value >> 3), name: name)
@@ -65,9 +65,9 @@ package struct Account: Equatable, Sendable, Identifiable {
     package var isStranger: Bool { id.rawValue >= Self.strangers }
 
     /// Ids from here on are derived from names. The ids of tuples contain a time, and stay below for some centuries.
-    static let strangers: UInt64 = 1 << 62
+    package static let strangers: UInt64 = 1 << 62
 
-    init?(_ stored: StoredTuple) {
+    package init?(_ stored: StoredTuple) {
         guard let row = Self.layout.row(stored.tuple.fields), let name = row[.name].name, let role = row[.role].text.flatMap(Role.init),
             let standing = row[.standing].text.flatMap(Standing.init), let profile = row[.profile].entries
         else { return nil }
@@ -75,22 +75,22 @@ package struct Account: Equatable, Sendable, Identifiable {
     }
 
     /// Finds the account with this name.
-    static func template(named name: AccountName) -> Template { layout.template([.key: .string(name.key)]) }
+    package static func template(named name: AccountName) -> Template { layout.template([.key: .string(name.key)]) }
 
     /// Finds the account only while it is active.
     /// - Parameter role: the role that it must have; nil for any.
-    static func template(of account: Account, as role: Role?) -> Template {
+    package static func template(of account: Account, as role: Role?) -> Template {
         layout.template([
             .key: .string(account.name.key), .name: .name(account.name), .role: role.map { .string($0.rawValue) },
             .standing: .string(Standing.active.rawValue),
         ])
     }
 
-    static let activeAdmins = layout.template([
+    package static let activeAdmins = layout.template([
         .role: .string(Role.admin.rawValue), .standing: .string(Standing.active.rawValue),
     ])
 
-    var fields: [Value] {
+    package var fields: [Value] {
         Self.layout.fields {
             switch $0 {
             case .key: .string(name.key)
@@ -105,5 +105,5 @@ package struct Account: Equatable, Sendable, Identifiable {
 
 extension Account {
     /// Whether this user is notified of reports.
-    var isModerating: Bool { role >= .moderator && standing == .active }
+    package var isModerating: Bool { role >= .moderator && standing == .active }
 }

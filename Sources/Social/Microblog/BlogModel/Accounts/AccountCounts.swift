@@ -7,4 +7,11 @@ package struct AccountCounts: Equatable, Sendable {
     package var following = 0
     package var followers = 0
     package var lastPost: TupleID?
+
+    package init(posts: Int = 0, following: Int = 0, followers: Int = 0, lastPost: TupleID? = nil) {
+        self.posts = posts
+        self.following = following
+        self.followers = followers
+        self.lastPost = lastPost
+    }
 }

@@ -10,7 +10,7 @@ package struct Applicant: Sendable, Identifiable {
     package var displayName = ""
     package var reason = ""
     /// The session that the approval opens for the app in which the person signed up.
-    var session: SessionRecord?
+    package var session: SessionRecord?
 
     package init(name: AccountName, displayName: String = "", reason: String) {
         self.name = name
@@ -25,21 +25,21 @@ package struct Applicant: Sendable, Identifiable {
         return account
     }
 
-    enum Column: Int, CaseIterable { case key, map }
-    static let layout = RecordLayout<Column>(
+    package enum Column: Int, CaseIterable { case key, map }
+    package static let layout = RecordLayout<Column>(
         "sign-up", in: BlogSpaces.reports, limits: .servers(.large, .atMost(BlogLimits.applicants, per: "site")),
         onAccountDeletion: .keep(because: "an applicant has no account yet"),
         afterRestore: .ifInLatestState)
-    enum PasswordColumn: Int, CaseIterable { case key, hash }
-    static let passwordLayout = RecordLayout<PasswordColumn>(
+    package enum PasswordColumn: Int, CaseIterable { case key, hash }
+    package static let passwordLayout = RecordLayout<PasswordColumn>(
         "sign-up", in: BlogSpaces.credentials, limits: .servers(.small, .atMost(BlogLimits.applicants, per: "site")),
         onAccountDeletion: .keep(because: "an applicant has no account yet"),
         afterRestore: .ifInLatestState)
 
     /// Finds the applicant in `BlogSpaces.reports`, and their password in `BlogSpaces.credentials`.
-    static func template(named name: AccountName?) -> Template { layout.template([.key: name.map { .string($0.key) }]) }
+    package static func template(named name: AccountName?) -> Template { layout.template([.key: name.map { .string($0.key) }]) }
 
-    init?(_ stored: StoredTuple) {
+    package init?(_ stored: StoredTuple) {
         guard let row = Self.layout.row(stored.tuple.fields), let entries = row[.map].entries,
             let name = entries["name"]?.name
         else { return nil }
@@ -50,7 +50,7 @@ package struct Applicant: Sendable, Identifiable {
         }
     }
 
-    var fields: [Value] {
+    package var fields: [Value] {
         let map = Value.map([
             "name": .name(name), "display name": .string(displayName), "reason": .string(reason),
             "session": session.map { .list($0.fields) },
@@ -63,7 +63,7 @@ package struct Applicant: Sendable, Identifiable {
         }
     }
 
-    func credential(_ hash: PasswordHash) -> [Value] {
+    package func credential(_ hash: PasswordHash) -> [Value] {
         Self.passwordLayout.fields {
             switch $0 {
             case .key: .string(name.key)

@@ -27,7 +27,7 @@ package struct Invitation: Equatable, Sendable, Identifiable {
     package var host: AccountName = ""
     /// The code for sign-up. Only its digest is stored, so this is nil unless the invitation is new, or from release 0.2.0.
     package var code: String?
-    var digest = ""
+    package var digest = ""
     /// The number of people who may use the invitation.
     package var places = 1
     /// The number of people who have used it.
@@ -44,7 +44,7 @@ package struct Invitation: Equatable, Sendable, Identifiable {
         self.note = PostRules.plain(title: note)
     }
 
-    init?(_ stored: StoredTuple, _ clock: BlogClock) {
+    package init?(_ stored: StoredTuple, _ clock: BlogClock) {
         let (row, former) = (Self.layout.row(stored), Self.formerLayout.row(stored))
         guard let role = (row?[.role] ?? former?[.role])?.text.flatMap(Account.Role.init),
             let host = (row?[.host] ?? former?[.host])?.name
@@ -66,14 +66,14 @@ package struct Invitation: Equatable, Sendable, Identifiable {
     }
 
     /// Finds invitations with this number of fields: 4, or 3 for those of earlier releases.
-    static func template(_ arity: Int, digest: String? = nil, host: AccountName? = nil) -> Template {
+    package static func template(_ arity: Int, digest: String? = nil, host: AccountName? = nil) -> Template {
         let (digest, host) = (digest.map(Value.string), host.map { Value.name($0) })
         guard arity == 4 else { return formerLayout.template([.digest: digest, .host: host]) }
         return layout.template([.digest: digest, .host: host], last: .map)
     }
 
     /// The fields of the invitation's tuple.
-    var fields: [Value] {
+    package var fields: [Value] {
         Self.layout.fields {
             switch $0 {
             case .digest: .string(digest)
@@ -87,7 +87,7 @@ package struct Invitation: Equatable, Sendable, Identifiable {
         }
     }
 
-    func check(days: Int) throws(BlogError) {
+    package func check(days: Int) throws(BlogError) {
         guard (1...Self.placeLimit).contains(places) else {
             throw BlogError(.invalid, "An invitation is for 1 to \(Self.placeLimit) people.")
         }

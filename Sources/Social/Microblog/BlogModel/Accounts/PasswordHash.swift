@@ -4,25 +4,31 @@ import Sodium
 import TupleSpace
 
 /// A stored password: its scrypt hash (RFC 7914). Each guess costs an attacker as much memory as it costs us.
-struct PasswordHash: Equatable, Sendable {
+package struct PasswordHash: Equatable, Sendable {
     /// The parameters log2 N, r and p of scrypt.
-    struct Cost: Equatable, Sendable {
+    package struct Cost: Equatable, Sendable {
         var rounds: Int
         var blockSize = 8
         var parallelism = 1
+
+        package init(rounds: Int, blockSize: Int = 8, parallelism: Int = 1) {
+            self.rounds = rounds
+            self.blockSize = blockSize
+            self.parallelism = parallelism
+        }
     }
 
     var cost: Cost
-    var salt: [UInt8]
+    package var salt: [UInt8]
     var hash: [UInt8]
 
-    init(_ password: String, cost: Cost) throws {
+    package init(_ password: String, cost: Cost) throws {
         self.cost = cost
         salt = RandomBytes.make(16)
         hash = try Self.derive(password, salt, cost)
     }
 
-    func matches(_ password: String) throws -> Bool {
+    package func matches(_ password: String) throws -> Bool {
         ConstantTime.areEqual(hash, try Self.derive(password, salt, cost))
     }
 
@@ -35,7 +41,7 @@ struct PasswordHash: Equatable, Sendable {
     }
 
     /// The fields of an account's `PasswordRecord`.
-    func fields(key: String) -> [Value] {
+    package func fields(key: String) -> [Value] {
         PasswordRecord.layout.fields {
             switch $0 {
             case .key: .string(key)
@@ -51,9 +57,9 @@ struct PasswordHash: Equatable, Sendable {
     /// The same without the leading key, as an applicant's record holds them.
     var fieldsAfterKey: [Value] { Array(fields(key: "").dropFirst()) }
 
-    init?(fieldsAfterKey: [Value]) { self.init([.null] + fieldsAfterKey) }
+    package init?(fieldsAfterKey: [Value]) { self.init([.null] + fieldsAfterKey) }
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = PasswordRecord.layout.row(fields), let rounds = row[.rounds].int, (1...24).contains(rounds),
             let blockSize = row[.blockSize].int, (1...64).contains(blockSize), let parallelism = row[.parallelism].int,
             (1...16).contains(parallelism), let salt = row[.salt].bytes, let hash = row[.hash].bytes, hash.count == 32
@@ -66,7 +72,7 @@ struct PasswordHash: Equatable, Sendable {
 
 extension PasswordHash {
     /// A hash that no password has.
-    init(cost: Cost) {
+    package init(cost: Cost) {
         self.cost = cost
         salt = []
         hash = [UInt8](repeating: 0, count: 32)

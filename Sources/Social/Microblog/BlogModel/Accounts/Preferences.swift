@@ -50,12 +50,12 @@ package struct Preferences: Equatable, Sendable {
     package var readLanguages: [String] = []
 
     /// The stored entries that this release does not know, by record. They are written back, so that a rolling upgrade loses none.
-    var unknownEntries: [PersonalRecord.Kind: [Value.MapEntry]] = [:]
+    package var unknownEntries: [PersonalRecord.Kind: [Value.MapEntry]] = [:]
 
     package init() {}
 
     /// These preferences, but with the other ones' choice wherever that shows the user to fewer people.
-    func narrowed(by other: Preferences) -> Preferences {
+    package func narrowed(by other: Preferences) -> Preferences {
         var narrowed = self
         narrowed.approvesFollowers = approvesFollowers || other.approvesFollowers
         narrowed.hidesFollows = hidesFollows || other.hidesFollows
@@ -113,7 +113,7 @@ package struct Preferences: Equatable, Sendable {
 
     /// Replaces the preferences that belong to this kind of record.
     /// - Parameter entries: the record's map; empty for the defaults.
-    mutating func read(_ entries: [Value.MapEntry], of kind: PersonalRecord.Kind) {
+    package mutating func read(_ entries: [Value.MapEntry], of kind: PersonalRecord.Kind) {
         for flag in Self.flags where flag.record == kind {
             let isChanged = entries[flag.storedKey] == .bool(!flag.defaultValue)
             self[flag] = isChanged != flag.defaultValue
@@ -136,7 +136,7 @@ package struct Preferences: Equatable, Sendable {
         unknownEntries[kind] = unknown.isEmpty ? nil : unknown
     }
 
-    func records(by name: AccountName) -> [PersonalRecord] {
+    package func records(by name: AccountName) -> [PersonalRecord] {
         [PersonalRecord.Kind.preferences, .furtherPreferences].map { kind in
             let known = knownEntries(of: kind).compactMap { key, value in
                 value.map { Value.MapEntry(key: key, value: $0) }

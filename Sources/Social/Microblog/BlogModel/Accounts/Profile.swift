@@ -32,7 +32,7 @@ package struct Profile: Equatable, Sendable {
     package var fields: [Field] = []
     package var isBot = false
     /// The links in `fields` whose pages link back, each with the time at which a server first saw that.
-    package internal(set) var verified: [String: WallTime] = [:]
+    package var verified: [String: WallTime] = [:]
 
     package init() {}
 
@@ -75,7 +75,7 @@ package struct Profile: Equatable, Sendable {
     }
 
     /// Applies the changes between two versions. Other parts may have changed since the user read the profile, and stay as they are.
-    mutating func change(from known: Profile, to new: Profile) {
+    package mutating func change(from known: Profile, to new: Profile) {
         func take<Part: Equatable>(_ part: WritableKeyPath<Profile, Part>) {
             if new[keyPath: part] != known[keyPath: part] { self[keyPath: part] = new[keyPath: part] }
         }
@@ -116,7 +116,7 @@ package struct Profile: Equatable, Sendable {
 
 extension Profile {
     /// The fields that are nothing but an `https` address.
-    var verifiableLinks: Set<String> {
+    package var verifiableLinks: Set<String> {
         Set(
             fields.compactMap { field in
                 var property = RemotePerson.Property(name: field.name, value: field.value)

@@ -43,7 +43,7 @@ package struct Backup: Equatable, Sendable {
         self.keeper = keeper
     }
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let entries = (Self.layout.row(fields) ?? Self.lostLayout.row(fields))?[.map].entries else { return nil }
         file = entries["file"]?.text ?? ""
         machine = entries["machine"]?.text ?? ""
@@ -53,8 +53,8 @@ package struct Backup: Equatable, Sendable {
         keeper?.canCheck = entries["unchecked"] != .bool(true)
     }
 
-    var fields: [Value] { Self.layout.fields(map: map) }
-    var lostFields: [Value] { Self.lostLayout.fields(map: map) }
+    package var fields: [Value] { Self.layout.fields(map: map) }
+    package var lostFields: [Value] { Self.lostLayout.fields(map: map) }
 
     private var map: Value {
         let member = keeper?.member
@@ -68,17 +68,19 @@ package struct Backup: Equatable, Sendable {
         ])
     }
 
-    static let template = layout.template(last: .map)
-    static let lostTemplate = lostLayout.template(last: .map)
+    package static let template = layout.template(last: .map)
+    package static let lostTemplate = lostLayout.template(last: .map)
 }
 
 /// Why the last attempt to make a backup failed. Kept as `("backup problem", map)` in the settings until the next good backup.
 package struct BackupProblem: Equatable, Sendable {
-    static let layout = RecordLayout<MapColumn>(
+    package static let layout = RecordLayout<MapColumn>(
         "backup problem", in: BlogSpaces.settings, limits: .servers(.large, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
 
     package var text: String
 
-    static let template = layout.template(last: .map)
+    package init(text: String) { self.text = text }
+
+    package static let template = layout.template(last: .map)
 }

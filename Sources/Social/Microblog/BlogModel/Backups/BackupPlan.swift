@@ -19,13 +19,13 @@ package struct BackupPlan: Equatable, Sendable {
         self.kept = kept
     }
 
-    static let template = layout.template(last: .map)
+    package static let template = layout.template(last: .map)
 
-    var fields: [Value] {
+    package var fields: [Value] {
         Self.layout.fields(map: .map(["nightly": .bool(isNightly), "kept": .id(UInt64(kept))]))
     }
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let entries = Self.layout.row(fields)?[.map].entries, let kept = entries["kept"]?.int, Self.retentionRange.contains(kept)
         else {
             return nil
@@ -39,14 +39,14 @@ package struct BackupPlan: Equatable, Sendable {
 
     /// The last time that it was three o'clock at night.
     /// - Parameter secondsEast: the difference between the local time and UTC.
-    static func lastNight(before now: WallTime, secondsEast: Int) -> WallTime {
+    package static func lastNight(before now: WallTime, secondsEast: Int) -> WallTime {
         let local = Int64(now.seconds) + Int64(secondsEast) - 3 * hour
         let night = local - local % day + 3 * hour - Int64(secondsEast)
         return WallTime(seconds: UInt64(max(0, night)))
     }
 
     /// This machine's difference from UTC at this time.
-    static func secondsEast(at now: WallTime) -> Int {
+    package static func secondsEast(at now: WallTime) -> Int {
         var (seconds, parts) = (time_t(now.seconds), tm())
         localtime_r(&seconds, &parts)
         return parts.tm_gmtoff
@@ -56,7 +56,7 @@ package struct BackupPlan: Equatable, Sendable {
 /// The age of the last good backup.
 package struct BackupAge: Equatable, Sendable {
     /// From this age on, in days, a backup is too old: by hand, and if there should be one every night.
-    static let (daysByHand, daysIfNightly) = (8, 2)
+    package static let (daysByHand, daysIfNightly) = (8, 2)
 
     /// Whole days; nil if there is no backup.
     package let days: Int?

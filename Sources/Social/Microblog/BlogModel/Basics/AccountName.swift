@@ -4,10 +4,10 @@ import TupleSpace
 /// A person's user name: `ada`, or `bea@b.example` for somebody on another instance.
 ///
 /// It says how a name is written, and not whether there is such an account: any program may write tuples with any name.
-package struct AccountName: Hashable, Sendable {
-    package let text: String
+@usableFromInline package struct AccountName: Hashable, Sendable {
+    @usableFromInline package let text: String
 
-    package init(_ text: some StringProtocol) { self.text = String(text) }
+    @inlinable package init(_ text: some StringProtocol) { self.text = String(text) }
 
     /// The instance of a remote user, such as `b.example`; nil for local users.
     package var host: Substring? {
@@ -36,24 +36,24 @@ package struct AccountName: Hashable, Sendable {
     }
 
     // Written out, because other modules cannot inline the synthesized forms.
-    package static func == (one: Self, other: Self) -> Bool { one.text == other.text }
-    package func hash(into hasher: inout Hasher) { hasher.combine(text) }
+    @inlinable package static func == (one: Self, other: Self) -> Bool { one.text == other.text }
+    @inlinable package func hash(into hasher: inout Hasher) { hasher.combine(text) }
 }
 
 extension AccountName: Comparable {
-    package static func < (one: Self, other: Self) -> Bool { one.text < other.text }
+    @inlinable package static func < (one: Self, other: Self) -> Bool { one.text < other.text }
 }
 
 extension AccountName: ExpressibleByStringLiteral, CustomStringConvertible {
-    package init(stringLiteral text: String) { self.text = text }
+    @usableFromInline package init(stringLiteral text: String) { self.text = text }
 
-    package var description: String { text }
+    @usableFromInline package var description: String { text }
 }
 
 extension Value {
-    var name: AccountName? { text.map { AccountName($0) } }
+    @inlinable package var name: AccountName? { text.map { AccountName($0) } }
 
-    static func name(_ name: AccountName) -> Value { .string(name.text) }
+    @inlinable package static func name(_ name: AccountName) -> Value { .string(name.text) }
 }
 
 extension JSON {

@@ -25,7 +25,7 @@ package struct BlogError: Error, Equatable, Sendable, CustomStringConvertible {
     /// The reason, in the reader's language.
     package var phrase: Phrase
     /// Whether the cause is a suspension that the person can appeal.
-    package internal(set) var canAppeal = false
+    package var canAppeal = false
     package var description: String { phrase.description }
 
     package init(_ kind: Kind, _ phrase: Phrase) {
@@ -33,7 +33,7 @@ package struct BlogError: Error, Equatable, Sendable, CustomStringConvertible {
         self.phrase = phrase
     }
 
-    static let signedOut = BlogError(.signedOut, "You are signed out. Sign in and try again.")
+    package static let signedOut = BlogError(.signedOut, "You are signed out. Sign in and try again.")
     package static let wrongPassword = BlogError(.notAllowed, "The user name or the password is wrong.")
     package static func needs(_ role: Account.Role) -> BlogError {
         role == .admin
@@ -44,7 +44,7 @@ package struct BlogError: Error, Equatable, Sendable, CustomStringConvertible {
         .notReady, "This server has just started and is still loading. Try again in a moment.")
     package static let noPost = BlogError(.notFound, "There is no such post.")
     /// The words that clients know for a missing list, filter or similar record.
-    static let noRecord = BlogError(.notFound, "Record not found")
-    static let noAccount = BlogError(.notFound, "There is no such account.")
-    static let justChanged = BlogError(.conflict, "This has just been changed. Check it and try again.")
+    package static let noRecord = BlogError(.notFound, "Record not found")
+    package static let noAccount = BlogError(.notFound, "There is no such account.")
+    package static let justChanged = BlogError(.conflict, "This has just been changed. Check it and try again.")
 }

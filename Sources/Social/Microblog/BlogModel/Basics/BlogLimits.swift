@@ -1,9 +1,9 @@
 /// The limits of what one person can have and send. They are numbers of things for each person, unless the name or the comment says otherwise.
 ///
 /// Raw tuples may break most of them, up to their `RecordLimits`. So the index also obeys those that bound its memory.
-package enum BlogLimits {
+@usableFromInline package enum BlogLimits {
     /// The average that a text may have, unless it has a limit in bytes of its own.
-    static let bytesPerCharacter = 16
+    @usableFromInline static let bytesPerCharacter = 16
 
     // MARK: - Posts
 
@@ -29,9 +29,9 @@ package enum BlogLimits {
     /// The maximum for one day, UTC.
     package static let scheduledPostsPerDay = 25
     /// The longest delay after which an overdue post is still published.
-    static let latestPostDelay = TimeSpan.days(1)
+    package static let latestPostDelay = TimeSpan.days(1)
     /// How long after a poll's end a server that starts still sends the final totals to other instances.
-    static let finalTotalsWindow = TimeSpan.days(30)
+    package static let finalTotalsWindow = TimeSpan.days(30)
 
     /// The ages at which people can have their posts deleted.
     package static let autoDeletionDays = 7...3_650
@@ -60,7 +60,7 @@ package enum BlogLimits {
     package static let failedMails = 100
     /// The accounts with one address that get a password link if somebody enters this address.
     package static let accountsPerReset = 10
-    static let mailQuoteLength = 5_000
+    package static let mailQuoteLength = 5_000
     static let mailLoginBytes = 1_000
     static let mailAuthorityBytes = 16_384
 
@@ -69,8 +69,8 @@ package enum BlogLimits {
     package static let passkeys = 10
     package static let passkeyLabelLength = 60
     /// The size of a public key. RSA with 8,192 bits fits.
-    static let passkeyBytes = 1_100
-    static let passkeyResponseBytes = 16_384
+    package static let passkeyBytes = 1_100
+    package static let passkeyResponseBytes = 16_384
     package static let recoveryCodes = 10
     /// The wrong codes of an authenticator app, at all servers together.
     package static let wrongCodesPerDay = 20
@@ -93,7 +93,7 @@ package enum BlogLimits {
     /// The people on all lists of one person together.
     package static let listMembers = 7_500
     /// Enough for 7,500 people whom the user follows, and more whom they mute.
-    static let followOptions = 15_000
+    package static let followOptions = 15_000
     package static let notes = 5_000
     package static let noteLength = 2_000
     package static let mutedThreads = 5_000
@@ -109,7 +109,7 @@ package enum BlogLimits {
     /// The highest limit for mentions. It is below the number of mentions that are read from a remote post.
     package static let mentionLimit = 49
     package static let refusedPosts = 200
-    static let refusedPostLifetime = TimeSpan.days(7)
+    package static let refusedPostLifetime = TimeSpan.days(7)
     package static let heldAccounts = 2_000
     package static let youngAccountDays = 30
     /// The accounts or posts that a moderator finds and changes at once.
@@ -122,15 +122,15 @@ package enum BlogLimits {
 
     /// Open reports. Nobody's reports get lost among those of another person.
     package static let reportsPerPerson = 20
-    static let postsPerReport = 20
+    package static let postsPerReport = 20
     /// Open reports from all other instances together. Each of them also has the limit of one person.
-    static let remoteReports = 200
+    package static let remoteReports = 200
     /// The people of one report from another instance, which becomes a report about each of them.
-    static let peoplePerReport = 5
+    package static let peoplePerReport = 5
     /// The pictures that are kept because one person reported them. Further posts are kept without their pictures.
-    static let reportedPictureBytes = 1 << 30
+    package static let reportedPictureBytes = 1 << 30
     /// The earlier reports that a new one replaces. One transaction must hold them all.
-    static let joinedReports = 8
+    package static let joinedReports = 8
     /// The characters of a moderator's message: a warning, a reason, or the answer to an appeal.
     package static let suspensionReasonLength = 500
     package static let resolvedReportDays = 90
@@ -139,7 +139,7 @@ package enum BlogLimits {
     /// The finished decisions that are kept about one account.
     package static let decisionsPerAccount = 100
     /// The Unicode scalars of a deleted post that its author is shown.
-    static let deletedExcerptLength = 200
+    package static let deletedExcerptLength = 200
     /// The days to appeal a warning or the deletion of a post.
     package static let appealDays = 20
     package static let appealLength = 2_000
@@ -153,20 +153,20 @@ package enum BlogLimits {
     /// The actions that a restore undid, of all people together.
     package static let undoneActions = 1_000
     /// A latest state that is more than this older than the backup counts as missing.
-    static let latestStateTolerance = TimeSpan.minutes(10)
+    package static let latestStateTolerance = TimeSpan.minutes(10)
     /// The deleted posts of one person that admins delete again by one button.
-    static let undonePosts = 500
+    package static let undonePosts = 500
     /// How long followers whom somebody blocked can report posts for followers from before.
-    static let formerFollowerWindow = TimeSpan.days(30)
+    package static let formerFollowerWindow = TimeSpan.days(30)
 
     // MARK: - Applications
 
     /// Each notification goes to all of them.
     package static let pushSubscriptions = 16
     /// Notifications that push services want later. Any others are sent only once.
-    static let postponedPushes = 20_000
+    package static let postponedPushes = 20_000
     /// The maximum for one person, whose devices may not answer for hours.
-    static let postponedPushesPerPerson = 1_000
+    package static let postponedPushesPerPerson = 1_000
     /// The time within which an application must exchange its code for a token.
     package static let codeLifetime = TimeSpan.minutes(10)
     /// The browsers in which one person is signed in. They may have as many apps, and as many keys.

@@ -1,6 +1,6 @@
 extension StringProtocol {
     /// The first characters. Unlike `prefix`, this also limits the bytes: one character may have any number of accents.
-    package func clipped(to characters: Int) -> String {
+    @inlinable package func clipped(to characters: Int) -> String {
         var bytesLeft = characters * BlogLimits.bytesPerCharacter
         guard utf8.count > bytesLeft else { return String(prefix(characters)) }
         var text = ""

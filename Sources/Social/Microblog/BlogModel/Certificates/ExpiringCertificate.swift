@@ -15,14 +15,14 @@ package struct ExpiringCertificate: Equatable, Sendable {
     static let layout = RecordLayout<Column>(
         "certificate expires", in: BlogSpaces.settings, limits: .servers(.medium, .onePer("server")),
         onAccountDeletion: .unaffected, afterRestore: .fromBackup)
-    static let all = layout.template(matching: [.server: .type(.string), .map: .type(.map)])
+    package static let all = layout.template(matching: [.server: .type(.string), .map: .type(.map)])
 
     package init(server: String, time: WallTime) {
         self.server = server
         self.time = time
     }
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let server = row[.server].text,
             let entries = row[.map].entries, let time = entries["time"]?.time
         else { return nil }
@@ -32,11 +32,11 @@ package struct ExpiringCertificate: Equatable, Sendable {
         problem = entries["problem"]?.text ?? ""
     }
 
-    static func template(of server: String) -> Template {
+    package static func template(of server: String) -> Template {
         layout.template([.server: .string(server)], last: .map)
     }
 
-    var fields: [Value] {
+    package var fields: [Value] {
         Self.layout.fields {
             switch $0 {
             case .server: .string(server)

@@ -15,7 +15,7 @@ package struct OrderAttempts: Equatable, Sendable {
 
     package static let perHour = 4
     package static let perWeek = 4
-    static let week = TimeSpan.days(7)
+    package static let week = TimeSpan.days(7)
     private static let firstPause = TimeSpan.minutes(2)
     private static let longestPause = TimeSpan.hours(12)
     /// After so many attempts, the pause does not get longer.
@@ -64,7 +64,7 @@ package struct OrderAttempts: Equatable, Sendable {
         "certificate order", in: BlogSpaces.settings, limits: .servers(.full, .onePer("host")),
         onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let entries = row[.map].entries else { return nil }
         if case .list(let list)? = entries["times"] { times = list.compactMap(\.time) }
         if case .list(let list)? = entries["issued"] { issued = list.compactMap(\.time) }
@@ -72,11 +72,11 @@ package struct OrderAttempts: Equatable, Sendable {
         notBefore = entries["notBefore"]?.time ?? .epoch
     }
 
-    static func template(for name: String) -> Template {
+    package static func template(for name: String) -> Template {
         layout.template([.host: .string(name)], last: .map)
     }
 
-    func fields(for name: String) -> [Value] {
+    package func fields(for name: String) -> [Value] {
         Self.layout.fields {
             switch $0 {
             case .host: .string(name)

@@ -79,7 +79,7 @@ package struct SharedCertificate: Equatable, Sendable {
         isSealed(byOneOf: members) ? openFromAnySealer(with: keys) : nil
     }
 
-    func openFromAnySealer(with keys: Keys) -> String? {
+    package func openFromAnySealer(with keys: Keys) -> String? {
         guard let copy = copies.first(where: { $0.reader == keys.publicKey }),
             let key = keys.common(with: sealer), let bytes = SecretBox.open(copy.sealed, key: key)
         else { return nil }
@@ -93,12 +93,12 @@ package struct SharedCertificate: Equatable, Sendable {
         "certificate", in: BlogSpaces.settings, limits: .servers(.large, .onePer("host")),
         onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields) else { return nil }
         self.init(map: row[.map])
     }
 
-    init?(map: Value) {
+    package init?(map: Value) {
         guard let entries = map.entries,
             let sealer = entries["from"]?.bytes, case .list(let list)? = entries["for"]
         else { return nil }
@@ -113,11 +113,11 @@ package struct SharedCertificate: Equatable, Sendable {
     }
 
     /// - Parameter name: the host name for which the certificate is.
-    static func template(for name: String) -> Template {
+    package static func template(for name: String) -> Template {
         layout.template([.host: .string(name)], last: .map)
     }
 
-    func fields(for name: String) -> [Value] {
+    package func fields(for name: String) -> [Value] {
         Self.layout.fields {
             switch $0 {
             case .host: .string(name)
@@ -126,7 +126,7 @@ package struct SharedCertificate: Equatable, Sendable {
         }
     }
 
-    var map: Value {
+    package var map: Value {
         let list = copies.map { Value.list([.bytes($0.reader), .bytes($0.sealed)]) }
         // Earlier releases ignore the last entry.
         let entries: KeyValuePairs<String, Value?> = [

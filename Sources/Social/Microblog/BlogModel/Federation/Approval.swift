@@ -3,26 +3,33 @@ import RecordCoding
 import TupleSpace
 
 /// A remote author's response to a quote of or a reply to one of their posts, or a local author's refusal of a remote quote.
-struct Approval: Sendable {
-    struct Key: Hashable, Sendable {
-        var interaction: Interaction
+package struct Approval: Sendable {
+    package struct Key: Hashable, Sendable {
+        package var interaction: Interaction
         /// The quote or reply.
-        var post: TupleID
+        package var post: TupleID
         /// The quoted or parent post, and its author. Programs could otherwise reuse an approval for another post.
-        var target: TupleID
-        var author: AccountName
+        package var target: TupleID
+        package var author: AccountName
+
+        package init(interaction: Interaction, post: TupleID, target: TupleID, author: AccountName) {
+            self.interaction = interaction
+            self.post = post
+            self.target = target
+            self.author = author
+        }
     }
 
-    var key: Key
+    package var key: Key
     /// The id of the document that proves the approval; empty if the author refused.
-    var id: String
+    package var id: String
 
-    init(_ id: String, _ key: Key) {
+    package init(_ id: String, _ key: Key) {
         self.id = id
         self.key = key
     }
 
-    init?(_ record: PersonalRecord) {
+    package init?(_ record: PersonalRecord) {
         guard record.kind == .approval, record.isWellFormed, let post = record[.post].tupleID,
             case .list(let about) = record[.target], let interaction = about.first?.text.flatMap(Interaction.init),
             let target = about.last?.tupleID, let id = record[.proof].text,
@@ -32,7 +39,7 @@ struct Approval: Sendable {
     }
 
     /// The steps that store this response instead of an earlier one.
-    var steps: [Transaction.Step] {
+    package var steps: [Transaction.Step] {
         let record = PersonalRecord.approval(by: key.author, post: .id(key.post), target: .list([.string(key.interaction.rawValue), .id(key.target)]), proof: .string(id))
         return [
             .takeIfAny(space: record.kind.space, .init(record.template(ignoring: .proof))),
@@ -41,33 +48,33 @@ struct Approval: Sendable {
     }
 
     /// The step that stores a local author's refusal of a quote that the same transaction writes.
-    static func step(toRefuse quote: Transaction.Field, of post: KnownPost) -> Transaction.Step {
+    package static func step(toRefuse quote: Transaction.Field, of post: KnownPost) -> Transaction.Step {
         let target = Value.list([.string(Interaction.quote.rawValue), .id(post.id)])
         return PersonalRecord.Kind.approval.step(
             by: AccountName(post.author), [.post: quote, .target: .value(target), .proof: .value(.string(""))])
     }
 
-    static func template(id: String, by author: AccountName) -> Template {
+    package static func template(id: String, by author: AccountName) -> Template {
         PersonalRecord.Kind.approval.template(by: author, [.proof: .string(id)])
     }
 }
 
 /// A local author's approval of a remote quote or reply: `("granted", author, post, token, id of the quote or reply)` in `BlogSpaces.relations`.
-enum GrantedApproval {
-    enum Column: Int, CaseIterable { case author, post, token, activity }
-    static let layout = RecordLayout<Column>(
+package enum GrantedApproval {
+    package enum Column: Int, CaseIterable { case author, post, token, activity }
+    package static let layout = RecordLayout<Column>(
         "granted", in: BlogSpaces.relations, limits: .owner(.small, .perOwner(100_000)),
         onAccountDeletion: .remove(whereNamedIn: [.author]),
         afterRestore: .ifInLatestState)
 
-    static func template(_ token: String, about post: TupleID, by author: AccountName) -> Template {
+    package static func template(_ token: String, about post: TupleID, by author: AccountName) -> Template {
         layout.template([.author: .name(author), .post: .id(post), .token: .string(token)])
     }
 
-    static func template(by author: String) -> Template { layout.template([.author: .string(author)]) }
+    package static func template(by author: String) -> Template { layout.template([.author: .string(author)]) }
 
     /// The steps that give or withdraw an approval.
-    static func steps(
+    package static func steps(
         _ isGiven: Bool, _ interaction: Interaction, _ uri: String, about post: TupleID, by author: AccountName
     ) -> [Transaction.Step] {
         let fields = layout.fields {

@@ -10,12 +10,17 @@ package struct BlocklistSubscription: Equatable, Sendable {
         package var id: String
         package var count: Int
 
-        enum Column: Int, CaseIterable { case id, rules }
-        static let layout = RecordLayout<Column>(
+        package init(id: String, count: Int) {
+            self.id = id
+            self.count = count
+        }
+
+        package enum Column: Int, CaseIterable { case id, rules }
+        package static let layout = RecordLayout<Column>(
             "blocklist part", in: FederationSpaces.hosts, limits: .servers(.full, .onePer("part of a blocklist")),
             onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 
-        static func fields(id: Value, rules: Value) -> [Value] {
+        package static func fields(id: Value, rules: Value) -> [Value] {
             layout.fields {
                 switch $0 {
                 case .id: id
@@ -24,7 +29,7 @@ package struct BlocklistSubscription: Equatable, Sendable {
             }
         }
 
-        var template: Template { Self.layout.template([.id: .string(id)]) }
+        package var template: Template { Self.layout.template([.id: .string(id)]) }
     }
 
     /// The reason why a download changed nothing.
@@ -41,18 +46,18 @@ package struct BlocklistSubscription: Equatable, Sendable {
     package var checked: WallTime = .epoch
     /// The entries of the last good download that were unusable.
     package var skipped = 0
-    var problem: Problem?
+    package var problem: Problem?
     /// The HTTP status or the network's error.
-    var detail = ""
+    package var detail = ""
 
-    init(address: String) { self.address = address }
+    package init(address: String) { self.address = address }
 
     /// The address may contain a secret, so logs and comments name only its host.
     package var host: String { RemotePerson.host(of: address) }
 
-    var versions: [Version] { [applied, pending].compactMap { $0 } }
+    package var versions: [Version] { [applied, pending].compactMap { $0 } }
 
-    func isDue(at now: WallTime) -> Bool { checked + .hours(problem == nil ? 24 : 1) <= now }
+    package func isDue(at now: WallTime) -> Bool { checked + .hours(problem == nil ? 24 : 1) <= now }
 
     package var failure: Phrase? {
         switch problem {
@@ -94,20 +99,20 @@ package struct BlocklistSubscription: Equatable, Sendable {
 
 /// All subscriptions: `("blocklists", list, is settled)` in `FederationSpaces.hosts`. They share one tuple, because
 /// the rules depend on all of them.
-struct BlocklistSubscriptions: Sendable {
-    var all: [BlocklistSubscription] = []
+package struct BlocklistSubscriptions: Sendable {
+    package var all: [BlocklistSubscription] = []
     /// Whether the site's rules agree with the applied versions. Otherwise, any server continues to change them.
-    var isSettled = true
+    package var isSettled = true
     /// The tuple as it was read; nil if there was none.
-    let stored: [Value]?
+    package let stored: [Value]?
 
     enum Column: Int, CaseIterable { case list, isSettled }
     static let layout = RecordLayout<Column>(
         "blocklists", in: FederationSpaces.hosts, limits: .servers(.full, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromLatestState)
-    static let template = layout.template()
+    package static let template = layout.template()
 
-    init(_ stored: [Value]?) {
+    package init(_ stored: [Value]?) {
         self.stored = stored
         guard let stored, case .list(let values) = stored[1] else { return }
         all = values.compactMap { BlocklistSubscription($0) }
@@ -115,7 +120,7 @@ struct BlocklistSubscriptions: Sendable {
     }
 
     /// The steps that store the changes. They fail if the tuple has changed since it was read.
-    var steps: [Transaction.Step] {
+    package var steps: [Transaction.Step] {
         let space = FederationSpaces.hosts
         return [
             stored.map { .take(space: space, .init(exactly: $0)) } ?? .absent(space: space, .init(Self.template)),
@@ -128,7 +133,7 @@ struct BlocklistSubscriptions: Sendable {
         ]
     }
 
-    func position(of address: String) throws(BlogError) -> Int {
+    package func position(of address: String) throws(BlogError) -> Int {
         guard let position = all.firstIndex(where: { $0.address == address.trimmed }) else {
             throw BlogError(.notFound, "This site does not subscribe to that list.")
         }

@@ -5,7 +5,7 @@ import TupleSpace
 // The layouts of the tuples whose types are in the module `Federation`, which knows neither accounts nor restores.
 
 extension OutboxEntry {
-    static let layout = RecordLayout(
+    package static let layout = RecordLayout(
         format, in: FederationSpaces.out, limits: .servers(.full, .passing),
         onAccountDeletion: .keep(because: "it must still be delivered"),
         afterRestore: .fromBackup)
@@ -48,19 +48,19 @@ extension DeferredActivity {
 }
 
 extension RemotePerson {
-    static let layout = RecordLayout(
+    package static let layout = RecordLayout(
         format, in: FederationSpaces.people, limits: .servers(.full, .onePer("remote actor")),
         onAccountDeletion: .unaffected,
         afterRestore: .custom("actors whom a block or rule names come from the latest state"))
 }
 
 extension RemoteFollow {
-    static let layout = RecordLayout(
+    package static let layout = RecordLayout(
         format, in: FederationSpaces.people, limits: .servers(.small, .onePer("follow")),
         onAccountDeletion: .remove(whereNamedIn: [.follower, .followed]),
         afterRestore: .ifInLatestState)
 
-    static func removal(of followed: AccountName, by follower: AccountName) -> Transaction.Step {
+    package static func removal(of followed: AccountName, by follower: AccountName) -> Transaction.Step {
         .takeIfAny(
             space: FederationSpaces.people, .init(template(of: followed.text, by: follower.text)))
     }
@@ -71,9 +71,9 @@ extension HostRule {
         format, in: FederationSpaces.rules, limits: .servers(.large, .onePer("target")), onAccountDeletion: .unaffected,
         afterRestore: .fromLatestState)
 
-    static let anyRule = layout.template()
+    package static let anyRule = layout.template()
 
-    static func template(for host: String) -> Template { layout.template([.target: .string(host)]) }
+    package static func template(for host: String) -> Template { layout.template([.target: .string(host)]) }
 }
 
 extension Relay {

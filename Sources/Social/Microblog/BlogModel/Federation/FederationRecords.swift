@@ -4,13 +4,13 @@ import Sodium
 import TupleSpace
 
 /// The cluster's signing key, encrypted.
-enum FederationKey {
-    enum Column: Int, CaseIterable { case sealed }
-    static let layout = RecordLayout<Column>(
+package enum FederationKey {
+    package enum Column: Int, CaseIterable { case sealed }
+    package static let layout = RecordLayout<Column>(
         "federation key", in: BlogSpaces.settings, limits: .servers(.small, .one), onAccountDeletion: .unaffected,
         afterRestore: .replacedFromLatestState)
 
-    static func fields(sealed: Value) -> [Value] {
+    package static func fields(sealed: Value) -> [Value] {
         layout.fields {
             switch $0 {
             case .sealed: sealed
@@ -20,13 +20,13 @@ enum FederationKey {
 }
 
 /// An expiring marker of a received activity or a deleted post, found by its digest.
-enum FederationMark {
-    enum Column: Int, CaseIterable { case digest }
-    static let layout = RecordLayout<Column>(
+package enum FederationMark {
+    package enum Column: Int, CaseIterable { case digest }
+    package static let layout = RecordLayout<Column>(
         nil, in: FederationSpaces.marks, limits: .servers(.tiny, .passing), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
 
-    static func fields(digest: Value) -> [Value] {
+    package static func fields(digest: Value) -> [Value] {
         layout.fields {
             switch $0 {
             case .digest: digest
@@ -34,14 +34,14 @@ enum FederationMark {
         }
     }
 
-    static func template(_ digest: [UInt8]) -> Template { layout.template([.digest: .bytes(digest)]) }
+    package static func template(_ digest: [UInt8]) -> Template { layout.template([.digest: .bytes(digest)]) }
 
     /// The digest that records a post that was received or deleted before. The digest of an activity is not enough,
     /// because instances send a post again in another activity.
-    static func digest(ofPost uri: String) -> [UInt8] { SHA256.hash("post \(uri)") }
+    package static func digest(ofPost uri: String) -> [UInt8] { SHA256.hash("post \(uri)") }
 
     /// The steps that keep a deleted post from being stored again for some time.
-    static func steps(toMarkDeleted uri: String, for lease: TimeSpan) -> [Transaction.Step] {
+    package static func steps(toMarkDeleted uri: String, for lease: TimeSpan) -> [Transaction.Step] {
         let mark = [Value.bytes(digest(ofPost: uri))]
         return [
             .takeIfAny(space: FederationSpaces.marks, .init(exactly: mark)),
@@ -51,22 +51,22 @@ enum FederationMark {
 }
 
 /// Tells the server that will store a post of a reply to it. The digest is of the post's address.
-enum AwaitedParent {
-    enum Column: Int, CaseIterable { case digest, reply }
-    static let layout = RecordLayout<Column>(
+package enum AwaitedParent {
+    package enum Column: Int, CaseIterable { case digest, reply }
+    package static let layout = RecordLayout<Column>(
         nil, in: FederationSpaces.marks, limits: .servers(.small, .passing), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
 }
 
 /// Leads from the digest of an activity's id to the fields of its `Fact`, because an `Undo` may name only the id.
-enum UndoRecord {
-    enum Column: Int, CaseIterable { case digest, fields }
-    static let layout = RecordLayout<Column>(
+package enum UndoRecord {
+    package enum Column: Int, CaseIterable { case digest, fields }
+    package static let layout = RecordLayout<Column>(
         "fact", at: 1, in: FederationSpaces.marks, limits: .servers(.small, .passing),
         onAccountDeletion: .keep(because: "it expires by itself"),
         afterRestore: .fromBackup)
 
-    static func fields(digest: Value, fields: Value) -> [Value] {
+    package static func fields(digest: Value, fields: Value) -> [Value] {
         layout.fields {
             switch $0 {
             case .digest: digest
@@ -77,22 +77,22 @@ enum UndoRecord {
 }
 
 /// When remote posts were last checked for their age.
-enum LastSweep {
-    static let layout = RecordLayout<TimeColumn>(
+package enum LastSweep {
+    package static let layout = RecordLayout<TimeColumn>(
         "swept", in: FederationSpaces.hosts, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
 }
 
 /// Says that no remote post has a lease of an earlier release.
-enum LeasesRemoved {
-    static let layout = RecordLayout<NoColumns>(
+package enum LeasesRemoved {
+    package static let layout = RecordLayout<NoColumns>(
         "leases removed", in: FederationSpaces.hosts, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
 }
 
 /// Says that the domain of the accounts does not redirect to this site.
-enum MissingRedirect {
-    static let layout = RecordLayout<NoColumns>(
+package enum MissingRedirect {
+    package static let layout = RecordLayout<NoColumns>(
         "no redirect", in: FederationSpaces.hosts, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
 }

@@ -5,8 +5,8 @@ import TupleSpace
 /// Whether this site federates, and under which address: `("federation", map)` in the settings. There is no tuple until an admin turns it on.
 ///
 /// The tuple's id tells since when.
-package struct FederationSetting: Equatable, Sendable {
-    package enum State: String, Sendable {
+@usableFromInline package struct FederationSetting: Equatable, Sendable {
+    @usableFromInline package enum State: String, Sendable {
         case on
         /// Nothing new is sent or received. Remote followers get a `Reject`, and can still fetch the key that proves
         /// it.
@@ -40,7 +40,7 @@ package struct FederationSetting: Equatable, Sendable {
     static let layout = RecordLayout<MapColumn>(
         "federation", in: BlogSpaces.settings, limits: .servers(.large, .one), onAccountDeletion: .unaffected,
         afterRestore: .custom("backup, with the stricter choices of the latest state"))
-    static let template = layout.template(last: .map)
+    package static let template = layout.template(last: .map)
 
     package init(_ state: State, at address: String, cluster: String? = nil) {
         self.state = state
@@ -60,7 +60,7 @@ package struct FederationSetting: Equatable, Sendable {
     }
 
     /// This setting, with the other one's choice wherever that lets fewer instances in, or tells less.
-    func narrowed(by other: FederationSetting) -> FederationSetting {
+    package func narrowed(by other: FederationSetting) -> FederationSetting {
         var narrowed = self
         narrowed.isOnlyForAllowed = isOnlyForAllowed || other.isOnlyForAllowed
         narrowed.wantsSignatures = wantsSignatures || other.wantsSignatures
@@ -69,9 +69,9 @@ package struct FederationSetting: Equatable, Sendable {
     }
 
     /// Whether this setting came into a cluster with the data of another one.
-    func isCopy(in own: String) -> Bool { cluster.map { $0 != own } ?? false }
+    package func isCopy(in own: String) -> Bool { cluster.map { $0 != own } ?? false }
 
-    var fields: [Value] {
+    package var fields: [Value] {
         Self.layout.fields(map: .map([
                 "state": .string(state.rawValue), "address": .string(address), "cluster": cluster.map { .string($0) },
                 "allowed": isOnlyForAllowed ? .bool(true) : nil, "signed": wantsSignatures ? .bool(true) : nil,
@@ -80,7 +80,7 @@ package struct FederationSetting: Equatable, Sendable {
     }
 
     /// The setting gets a new tuple, because the tuple's id tells since when it holds.
-    static func steps(to new: FederationSetting, by name: AccountName) -> [Transaction.Step] {
+    package static func steps(to new: FederationSetting, by name: AccountName) -> [Transaction.Step] {
         [
             .takeIfAny(space: BlogSpaces.settings, .init(template)),
             .write(new.fields, to: BlogSpaces.settings),

@@ -5,9 +5,9 @@ import TupleSpace
 ///
 /// It is a value, so a service may try changes on a copy. Each host or actor has at most one rule: that of the tuple
 /// that was written last.
-struct HostRules: Sendable {
+package struct HostRules: Sendable {
     /// Tells whether a list that was made of the rules is still up to date.
-    struct Version: Hashable, Sendable {
+    package struct Version: Hashable, Sendable {
         /// Tells this index from an earlier one.
         fileprivate let index = UInt64.random(in: 0...UInt64.max)
         fileprivate var changes = 0
@@ -15,35 +15,35 @@ struct HostRules: Sendable {
 
     /// The rules by host or full name in lower case.
     private var byTarget: [String: StoredRule] = [:]
-    private(set) var version = Version()
+    package private(set) var version = Version()
     /// The number of rules that limit an instance or person. Most sites have none, so that most checks end there.
     private var limits = 0
     /// The number of rules that refuse pictures.
     private var closedPictures = 0
     /// The lists of rules that an admin has confirmed, and that are still being applied: see `RuleImport`.
-    private(set) var unfinishedImports: Set<String> = []
+    package private(set) var unfinishedImports: Set<String> = []
 
-    var isEmpty: Bool { byTarget.isEmpty }
-    var count: Int { byTarget.count }
-    var all: [String: StoredRule].Values { byTarget.values }
-    var limitsAnybody: Bool { limits > 0 }
-    var refusesAnyPictures: Bool { closedPictures > 0 }
+    package var isEmpty: Bool { byTarget.isEmpty }
+    package var count: Int { byTarget.count }
+    package var all: [String: StoredRule].Values { byTarget.values }
+    package var limitsAnybody: Bool { limits > 0 }
+    package var refusesAnyPictures: Bool { closedPictures > 0 }
     /// The hosts whose rules come from shared blocklists.
-    var listedHosts: [String] { byTarget.compactMap { $0.value.rule.isListed ? $0.key : nil } }
+    package var listedHosts: [String] { byTarget.compactMap { $0.value.rule.isListed ? $0.key : nil } }
 
-    init(_ rules: [HostRule] = []) {
+    package init(_ rules: [HostRule] = []) {
         for rule in rules { change(rule, .zero, isPresent: true, upTo: .max) }
     }
 
     // MARK: - Reading
 
     /// The rule for exactly this host or full name, in lower case.
-    subscript(target: String) -> StoredRule? { byTarget[target] }
+    package subscript(target: String) -> StoredRule? { byTarget[target] }
 
     /// The rule for an instance: its own, or else that of the nearest domain above it. Rules from shared blocklists
     /// count only if the site has made none, and then the strictest does.
     /// - Parameter host: in lower case. It may have a port.
-    func rule(for host: some StringProtocol) -> HostRule? {
+    package func rule(for host: some StringProtocol) -> HostRule? {
         guard !isEmpty else { return nil }
         var domain = host.prefix { $0 != ":" }
         var listed: HostRule?
@@ -59,7 +59,7 @@ struct HostRules: Sendable {
 
     /// Whether a rule blocks an instance, or a person by their full name.
     /// - Parameter name: in lower case.
-    func blocks(_ name: String) -> Bool {
+    package func blocks(_ name: String) -> Bool {
         guard !isEmpty else { return false }
         let domain = Self.domain(of: name)
         if domain.count < name.count, byTarget[name]?.rule.kind == .block { return true }
@@ -68,10 +68,10 @@ struct HostRules: Sendable {
 
     /// Whether a rule blocks the actor. Actors whose instance is merely missing from the allowlist are not forgotten:
     /// an admin who restricts federation to the list may soon undo that.
-    func blocks(_ person: RemotePerson) -> Bool { block(of: person) != nil }
+    package func blocks(_ person: RemotePerson) -> Bool { block(of: person) != nil }
 
     /// The rule that blocks the actor.
-    func block(of person: RemotePerson) -> StoredRule? {
+    package func block(of person: RemotePerson) -> StoredRule? {
         guard !isEmpty else { return nil }
         let handle = person.handle.lowercased()
         let rules = [rule(for: person.host), rule(for: Self.domain(of: handle)), byTarget[handle]?.rule]
@@ -80,21 +80,21 @@ struct HostRules: Sendable {
 
     /// Whether an instance is on the allowlist.
     /// - Parameter name: as for `blocks`.
-    func allows(_ name: String) -> Bool { rule(for: Self.domain(of: name))?.kind == .allow }
+    package func allows(_ name: String) -> Bool { rule(for: Self.domain(of: name))?.kind == .allow }
 
     /// Whether reports from the sender's instance are ignored.
-    func refusesReports(from sender: RemotePerson) -> Bool {
+    package func refusesReports(from sender: RemotePerson) -> Bool {
         [sender.host, String(Self.domain(of: sender.name.lowercased()))].contains {
             rule(for: $0)?.refusesReports ?? false
         }
     }
 
     /// The host in a full name, or the whole text if it is a host.
-    static func domain(of name: String) -> Substring { name.split(separator: "@").last ?? "" }
+    package static func domain(of name: String) -> Substring { name.split(separator: "@").last ?? "" }
 
     // MARK: - Changing
 
-    mutating func change(_ rule: HostRule, _ id: TupleID, isPresent: Bool, upTo limit: Int) {
+    package mutating func change(_ rule: HostRule, _ id: TupleID, isPresent: Bool, upTo limit: Int) {
         let host = rule.host.lowercased()
         version.changes += 1
         // The former tuple may go after the new one has come.
@@ -112,7 +112,7 @@ struct HostRules: Sendable {
         if rule.refusesPictures { closedPictures += step }
     }
 
-    mutating func change(import id: String, isPresent: Bool) {
+    package mutating func change(import id: String, isPresent: Bool) {
         if isPresent { unfinishedImports.insert(id) } else { unfinishedImports.remove(id) }
     }
 }

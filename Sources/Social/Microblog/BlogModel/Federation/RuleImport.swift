@@ -15,7 +15,9 @@ package struct RuleImport: Sendable {
         package var count = 0
         package var examples: [String] = []
 
-        mutating func add(_ host: String) {
+        package init() {}
+
+        package mutating func add(_ host: String) {
             count += 1
             if examples.count < 10 { examples.append(host) }
         }
@@ -32,10 +34,12 @@ package struct RuleImport: Sendable {
     package var people: [(name: AccountName, follows: Int)] = []
     package var leftOut = SkippedItems()
 
+    package init() {}
+
     // MARK: - Tuples
 
-    enum PartColumn: Int, CaseIterable { case id, number, count, rules }
-    static let partLayout = RecordLayout<PartColumn>(
+    package enum PartColumn: Int, CaseIterable { case id, number, count, rules }
+    package static let partLayout = RecordLayout<PartColumn>(
         "import", in: FederationSpaces.rules, limits: .servers(.full, .passing), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
     enum ConfirmedColumn: Int, CaseIterable { case id }
@@ -43,11 +47,11 @@ package struct RuleImport: Sendable {
         "import", in: FederationSpaces.rules, limits: .servers(.tiny, .passing), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
 
-    static func template(ofPartsOf id: String) -> Template {
+    package static func template(ofPartsOf id: String) -> Template {
         partLayout.template([.id: .string(id)])
     }
 
-    static func confirmed(_ id: String) -> [Value] {
+    package static func confirmed(_ id: String) -> [Value] {
         confirmedLayout.fields {
             switch $0 {
             case .id: .string(id)
@@ -55,14 +59,14 @@ package struct RuleImport: Sendable {
         }
     }
 
-    static func template(ofConfirmed id: String) -> Template { Template(exactly: confirmed(id)) }
+    package static func template(ofConfirmed id: String) -> Template { Template(exactly: confirmed(id)) }
 
-    static func id(ofConfirmed fields: [Value]) -> String? {
+    package static func id(ofConfirmed fields: [Value]) -> String? {
         confirmedLayout.row(fields)?[.id].text
     }
 
     /// The rules in tuples that are small enough for transactions.
-    static func parts(_ rules: [(new: HostRule, former: HostRule?)], of id: String) -> [[Value]] {
+    package static func parts(_ rules: [(new: HostRule, former: HostRule?)], of id: String) -> [[Value]] {
         var parts = [[Value]]()
         var part = [Value]()
         var bytes = 0
@@ -96,7 +100,7 @@ package struct RuleImport: Sendable {
     private static let rulesPerPart = 450
     private static let bytesPerPart = 300_000
 
-    static func rules(inPart fields: [Value]) -> [HostRule] {
+    package static func rules(inPart fields: [Value]) -> [HostRule] {
         guard case .list(let list)? = partLayout.row(fields)?[.rules] else { return [] }
         return list.compactMap { if case .list(let fields) = $0 { HostRule(fields) } else { nil } }
     }

@@ -6,6 +6,11 @@ import TupleSpace
 package struct StoredRule: Sendable, Identifiable {
     package var id: TupleID
     package var rule: HostRule
+
+    package init(id: TupleID, rule: HostRule) {
+        self.id = id
+        self.rule = rule
+    }
 }
 
 extension HostRule {
@@ -19,7 +24,7 @@ extension HostRule {
     }
 
     /// The stricter of two rules, which also refuses the pictures and reports that either refuses.
-    func combined(with other: HostRule) -> HostRule {
+    package func combined(with other: HostRule) -> HostRule {
         var rule = strictness >= other.strictness ? self : other
         rule.refusesPictures = refusesPictures || other.refusesPictures
         rule.refusesReports = refusesReports || other.refusesReports
@@ -27,7 +32,7 @@ extension HostRule {
     }
 
     /// Whether this rule refuses everything that the other one refuses.
-    func covers(_ other: HostRule) -> Bool {
+    package func covers(_ other: HostRule) -> Bool {
         kind == .block
             || strictness >= other.strictness && (refusesPictures || !other.refusesPictures)
                 && (refusesReports || !other.refusesReports)

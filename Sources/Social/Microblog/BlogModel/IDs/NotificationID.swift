@@ -13,7 +13,7 @@ package struct NotificationID: Hashable, Comparable, Sendable, CustomStringConve
     @inlinable package init(_ tuple: TupleID) { self.tuple = tuple }
 
     /// - Parameter pollEnd: the lowest id of the millisecond in which the poll of `post` ends.
-    init(pollEnd: TupleID, post: TupleID) {
+    package init(pollEnd: TupleID, post: TupleID) {
         tuple = TupleID(syntheticAt: pollEnd, discriminator: post.milliseconds ^ post.rawValue)
     }
 

@@ -18,5 +18,5 @@ extension TupleID {
     }
 
     /// The id halfway to a higher one, rounded up.
-    func midpoint(to higher: TupleID) -> TupleID { TupleID(rawValue + (higher.rawValue - rawValue + 1) / 2) }
+    package func midpoint(to higher: TupleID) -> TupleID { TupleID(rawValue + (higher.rawValue - rawValue + 1) / 2) }
 }

@@ -9,9 +9,9 @@ extension TupleID {
     /// - Parameters:
     ///   - first: the lowest id of the millisecond.
     ///   - discriminator: only its lowest 15 bits count.
-    init(syntheticAt first: TupleID, discriminator: UInt64) {
+    package init(syntheticAt first: TupleID, discriminator: UInt64) {
         self.init(first.rawValue | Self.syntheticBit | discriminator & (Self.syntheticBit - 1))
     }
 
-    var isSynthetic: Bool { rawValue & Self.syntheticBit != 0 }
+    package var isSynthetic: Bool { rawValue & Self.syntheticBit != 0 }
 }

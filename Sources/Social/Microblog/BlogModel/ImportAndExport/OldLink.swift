@@ -3,13 +3,13 @@ import TupleSpace
 
 /// Leads from a post's id at an earlier site to the imported post. `trustLayout` marks an account whose archives an
 /// operator trusts.
-enum OldLink {
-    enum Column: Int, CaseIterable { case key, oldID, post }
-    static let layout = RecordLayout<Column>(
+package enum OldLink {
+    package enum Column: Int, CaseIterable { case key, oldID, post }
+    package static let layout = RecordLayout<Column>(
         "old link", in: BlogSpaces.settings, limits: .servers(.small, .onePer("imported post")),
         onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup)
 
-    static func fields(key: Value, oldID: Value, post: Value) -> [Value] {
+    package static func fields(key: Value, oldID: Value, post: Value) -> [Value] {
         layout.fields {
             switch $0 {
             case .key: key
@@ -19,8 +19,8 @@ enum OldLink {
         }
     }
 
-    enum TrustColumn: Int, CaseIterable { case key, choice }
-    static let trustLayout = RecordLayout<TrustColumn>(
+    package enum TrustColumn: Int, CaseIterable { case key, choice }
+    package static let trustLayout = RecordLayout<TrustColumn>(
         "old links", in: BlogSpaces.settings, limits: .servers(.tiny, .onePer("account")),
         onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup)
 }

@@ -35,7 +35,7 @@ package enum BlogSpaces {
     package static let withPictures = [media, reports]
 
     /// The first account empties these spaces, because anybody could write there before. Posts and the addresses of adaptors stay.
-    static let emptyAtFirst = [
+    package static let emptyAtFirst = [
         accounts, credentials, sessions, settings, topics, invitations, relations, own, limited, reports, audit, media,
     ]
 

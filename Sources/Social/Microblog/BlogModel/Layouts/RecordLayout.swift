@@ -9,9 +9,9 @@ import TupleSpace
 ///         onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromBackup)
 ///
 /// Its `RecordFormat` finds, reads and writes the tuples. Each layout must be in `Records.all`.
-struct RecordLayout<Column: RecordColumn>: RecordCoder {
-    let shape: RecordShape
-    let format: RecordFormat<Column>
+@usableFromInline package struct RecordLayout<Column: RecordColumn>: RecordCoder {
+    @usableFromInline package let shape: RecordShape
+    @usableFromInline package let format: RecordFormat<Column>
 
     init(
         _ format: RecordFormat<Column>, in space: String, limits: RecordLimits,
@@ -33,23 +33,23 @@ struct RecordLayout<Column: RecordColumn>: RecordCoder {
             afterRestore: afterRestore)
     }
 
-    var space: String { shape.space }
+    @inlinable package var space: String { shape.space }
 }
 
 // The columns of the many tuples that have only a tag, or a tag and one value.
 
-enum NoColumns: CaseIterable, RawRepresentable {
-    init?(rawValue: Int) { nil }
-    var rawValue: Int { switch self {} }
+package enum NoColumns: CaseIterable, RawRepresentable {
+    package init?(rawValue: Int) { nil }
+    package var rawValue: Int { switch self {} }
 }
 
-enum MapColumn: Int, CaseIterable { case map }
-enum ChoiceColumn: Int, CaseIterable { case choice }
-enum TimeColumn: Int, CaseIterable { case time }
+package enum MapColumn: Int, CaseIterable { case map }
+package enum ChoiceColumn: Int, CaseIterable { case choice }
+package enum TimeColumn: Int, CaseIterable { case time }
 
 extension RecordLayout {
-    func fields() -> [Value] where Column == NoColumns { shape.tag.map { [.string($0)] } ?? [] }
-    func fields(map: Value) -> [Value] where Column == MapColumn { fields { _ in map } }
-    func fields(choice: Value) -> [Value] where Column == ChoiceColumn { fields { _ in choice } }
-    func fields(time: Value) -> [Value] where Column == TimeColumn { fields { _ in time } }
+    package func fields() -> [Value] where Column == NoColumns { shape.tag.map { [.string($0)] } ?? [] }
+    package func fields(map: Value) -> [Value] where Column == MapColumn { fields { _ in map } }
+    package func fields(choice: Value) -> [Value] where Column == ChoiceColumn { fields { _ in choice } }
+    package func fields(time: Value) -> [Value] where Column == TimeColumn { fields { _ in time } }
 }

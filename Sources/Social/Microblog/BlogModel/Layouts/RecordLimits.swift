@@ -3,7 +3,7 @@ import TupleSpace
 /// Who may write a kind of tuple, how large one may be, and how many there may be.
 ///
 /// The state machine holds members to these limits: see `RecordRule`. `BlogDatabase.submit` checks the sizes of the servers' own records.
-struct RecordLimits: Equatable, Sendable {
+package struct RecordLimits: Equatable, Sendable {
     enum Writer: Sendable {
         case servers
         /// The member whom the tuple names as its owner, with any program, and servers.
@@ -11,7 +11,7 @@ struct RecordLimits: Equatable, Sendable {
     }
 
     /// The most bytes of the encoded tuple.
-    enum Size: Int, Sendable {
+    package enum Size: Int, Sendable {
         /// Names and numbers.
         case tiny = 2_048
         /// Addresses and short texts.
@@ -46,5 +46,5 @@ struct RecordLimits: Equatable, Sendable {
 
 extension [Value] {
     /// The size of these values as an encoded tuple. Its number of fields takes one byte.
-    var encodedBytes: Int { reduce(1) { $0 + $1.encodedByteCount } }
+    package var encodedBytes: Int { reduce(1) { $0 + $1.encodedByteCount } }
 }

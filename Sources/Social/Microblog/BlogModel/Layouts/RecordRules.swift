@@ -1,5 +1,5 @@
 /// What the deletion of a local account does to a kind of tuple. `AccountService.forget` carries these rules out.
-enum DeletionRule<Column: Sendable>: Sendable {
+package enum DeletionRule<Column: Sendable>: Sendable {
     /// The tuple never concerns a local account.
     case unaffected
     case keep(because: String)
@@ -23,7 +23,7 @@ enum DeletionRule<Column: Sendable>: Sendable {
 
 /// A deletion that no template can express. A record only names its case, and `AccountService` has the code, so
 /// records depend on no service. The raw value describes the rule in the manual.
-enum CustomDeletion: String, Sendable {
+package enum CustomDeletion: String, Sendable {
     case bookmarks = "goes with `owner`, or the post's author"
     case votes = "goes with `owner`, or the poll's author"
     case postRemains = "goes with `author`, as do the tuples about its post"
@@ -35,7 +35,7 @@ enum CustomDeletion: String, Sendable {
 }
 
 /// What a restore from a backup does to a kind of tuple.
-enum RestoreRule: Equatable, Sendable {
+package enum RestoreRule: Equatable, Sendable {
     /// The site gets the tuples as the backup has them. Choose this only if they decide nobody's access.
     case fromBackup
     /// `LatestState` records these tuples, so that the restore can repeat or report changes from after the backup.

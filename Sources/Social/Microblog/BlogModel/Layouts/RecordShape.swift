@@ -1,7 +1,7 @@
 import TupleSpace
 
 /// A `RecordLayout` with names instead of typed columns, so that one list can hold all layouts.
-struct RecordShape: Sendable, CustomStringConvertible {
+@usableFromInline package struct RecordShape: Sendable, CustomStringConvertible {
     enum Field: Equatable, Sendable {
         case tag(String)
         /// A string that begins with this text, and ends with an id.
@@ -10,10 +10,10 @@ struct RecordShape: Sendable, CustomStringConvertible {
     }
 
     let fields: [Field]
-    let space: String
+    @usableFromInline package let space: String
     let limits: RecordLimits
-    let onAccountDeletion: DeletionRule<String>
-    let afterRestore: RestoreRule
+    package let onAccountDeletion: DeletionRule<String>
+    package let afterRestore: RestoreRule
 
     init(
         _ fields: [Field], in space: String, limits: RecordLimits, onAccountDeletion: DeletionRule<String>,
@@ -32,7 +32,7 @@ struct RecordShape: Sendable, CustomStringConvertible {
     }
 
     /// The fields of a template that finds all these tuples.
-    var templateFields: [TemplateField] {
+    package var templateFields: [TemplateField] {
         fields.map { if case .tag(let tag) = $0 { .literal(.string(tag)) } else { .any } }
     }
 
@@ -51,7 +51,7 @@ struct RecordShape: Sendable, CustomStringConvertible {
     func isOversized(_ fields: [Value]) -> Bool { fields.encodedBytes > limits.size.rawValue }
 
     /// Finds the tuples that go when an account is deleted, unless a custom rule decides that.
-    func removals(of name: AccountName) -> [(template: Template, space: String)] {
+    package func removals(of name: AccountName) -> [(template: Template, space: String)] {
         switch onAccountDeletion {
         case .unaffected, .keep, .custom: []
         case .remove(let columns): columns.map { (template(where: $0, is: .name(name)), space) }
@@ -69,7 +69,7 @@ struct RecordShape: Sendable, CustomStringConvertible {
     }
 
     /// For example `("data", digest, user, maker)`.
-    var description: String {
+    @usableFromInline package var description: String {
         let names = fields.map { field in
             switch field {
             case .tag(let tag): "\"\(tag)\""

@@ -2,14 +2,14 @@ import RecordCoding
 import TupleSpace
 
 /// One mail that counts against a `MailQueue.Quota`, until its lease ends.
-enum UsedMailQuota {
-    enum Column: Int, CaseIterable { case user, kind, number }
-    static let layout = RecordLayout<Column>(
+package enum UsedMailQuota {
+    package enum Column: Int, CaseIterable { case user, kind, number }
+    package static let layout = RecordLayout<Column>(
         "mail quota", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing),
         onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .fromBackup)
 
-    static func fields(user: Value, kind: Value, number: Value) -> [Value] {
+    package static func fields(user: Value, kind: Value, number: Value) -> [Value] {
         layout.fields {
             switch $0 {
             case .user: user
@@ -21,14 +21,14 @@ enum UsedMailQuota {
 }
 
 /// The newest item of a kind, such as a report, about which a moderator got a mail.
-enum MailMarker {
-    enum Column: Int, CaseIterable { case user, kind, newest }
-    static let layout = RecordLayout<Column>(
+package enum MailMarker {
+    package enum Column: Int, CaseIterable { case user, kind, newest }
+    package static let layout = RecordLayout<Column>(
         "mail marker", in: BlogSpaces.credentials, limits: .servers(.tiny, .onePer("account and kind")),
         onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .fromBackup)
 
-    static func fields(user: Value, kind: Value, newest: Value) -> [Value] {
+    package static func fields(user: Value, kind: Value, newest: Value) -> [Value] {
         layout.fields {
             switch $0 {
             case .user: user
@@ -40,14 +40,14 @@ enum MailMarker {
 }
 
 /// The name or address that somebody entered to get a password link, sealed by `MailSeal`.
-enum PasswordRequest {
-    enum Column: Int, CaseIterable { case sealed }
-    static let layout = RecordLayout<Column>(
+package enum PasswordRequest {
+    package enum Column: Int, CaseIterable { case sealed }
+    package static let layout = RecordLayout<Column>(
         "password request", in: BlogSpaces.credentials,
         limits: .servers(.large, .atMost(BlogLimits.waitingMails, per: "site")), onAccountDeletion: .unaffected,
         afterRestore: .dropped)
 
-    static func fields(sealed: Value) -> [Value] {
+    package static func fields(sealed: Value) -> [Value] {
         layout.fields {
             switch $0 {
             case .sealed: sealed

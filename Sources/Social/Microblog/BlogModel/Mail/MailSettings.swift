@@ -9,17 +9,17 @@ package struct MailSettings: Equatable, Sendable {
     static let layout = RecordLayout<MapColumn>(
         "mail", in: BlogSpaces.credentials, limits: .servers(.large, .one), onAccountDeletion: .unaffected,
         afterRestore: .replacedFromLatestState)
-    enum MarkerColumn: Int, CaseIterable { case isOn }
-    static let markerLayout = RecordLayout<MarkerColumn>(
+    package enum MarkerColumn: Int, CaseIterable { case isOn }
+    package static let markerLayout = RecordLayout<MarkerColumn>(
         "mail", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .replacedFromLatestState)
 
     package var server = SMTPServer()
     package var sender = ""
 
-    static let template = layout.template(last: .map)
+    package static let template = layout.template(last: .map)
     /// This tuple in the settings tells the index that mail is on.
-    static let marker = markerLayout.fields {
+    package static let marker = markerLayout.fields {
         switch $0 {
         case .isOn: .bool(true)
         }
@@ -27,7 +27,7 @@ package struct MailSettings: Equatable, Sendable {
 
     package init() {}
 
-    init(_ fields: [Value], _ seal: MailSeal) {
+    package init(_ fields: [Value], _ seal: MailSeal) {
         let entries = Self.layout.row(fields)?[.map].entries ?? []
         sender = entries["sender"]?.text ?? ""
         server.host = entries["host"]?.text ?? ""
@@ -38,7 +38,7 @@ package struct MailSettings: Equatable, Sendable {
         server.authority = entries["authority"]?.text ?? ""
     }
 
-    func fields(_ seal: MailSeal) -> [Value] {
+    package func fields(_ seal: MailSeal) -> [Value] {
         let entries: KeyValuePairs<String, Value?> = [
             "sender": .string(sender), "host": .string(server.host), "port": .int(Int64(server.port)),
             "security": .string(server.security.rawValue), "user": .string(server.user),
@@ -48,14 +48,14 @@ package struct MailSettings: Equatable, Sendable {
     }
 
     /// Takes the former password if none was entered, but only for the same server. Otherwise an admin could have it sent to another one.
-    mutating func keepPassword(of former: MailSettings?) {
+    package mutating func keepPassword(of former: MailSettings?) {
         guard server.password.isEmpty, let former else { return }
         var kept = server
         kept.password = former.server.password
         if kept == former.server { server = kept }
     }
 
-    func check() throws(BlogError) {
+    package func check() throws(BlogError) {
         guard server.urlHost != nil, (1...65_535).contains(server.port) else {
             throw BlogError(
                 .invalid, "The mail server needs a name such as smtp.example.org, and a port from 1 to 65535.")
@@ -85,19 +85,19 @@ package struct MailSettings: Equatable, Sendable {
 }
 
 /// Encrypts the mail server's password and the texts of mails, so that tools which print tuples do not show them.
-struct MailSeal {
+package struct MailSeal {
     /// One for each version of the secret, the newest first.
     private let keys: [[UInt8]]
 
-    init(secrets: [[UInt8]]) {
+    package init(secrets: [[UInt8]]) {
         keys = secrets.map {
             SHA256.authenticationCode(of: Array("starling mail 1".utf8), key: $0)
         }
     }
 
-    func close(_ text: String) -> Value { .bytes(SecretBox.seal(Array(text.utf8), key: keys[0])) }
+    package func close(_ text: String) -> Value { .bytes(SecretBox.seal(Array(text.utf8), key: keys[0])) }
 
-    func open(_ value: Value?) -> String? {
+    package func open(_ value: Value?) -> String? {
         guard let sealed = value?.bytes else { return nil }
         return keys.lazy.compactMap { SecretBox.open(sealed, key: $0) }.first.map {
             String(decoding: $0, as: UTF8.self)
@@ -106,7 +106,7 @@ struct MailSeal {
 }
 
 extension MailAddress {
-    init(entered text: String) throws(BlogError) {
+    package init(entered text: String) throws(BlogError) {
         guard let address = MailAddress(text.trimmed) else {
             throw BlogError(
                 .invalid,

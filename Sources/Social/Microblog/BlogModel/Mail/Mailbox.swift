@@ -30,7 +30,7 @@ package struct Mailbox: Equatable, Sendable {
         self.language = language
     }
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         let (row, unconfirmed) = (Self.layout.row(fields), Self.unconfirmedLayout.row(fields))
         guard let name = (row?[.user] ?? unconfirmed?[.user])?.name,
             let entries = (row?[.map] ?? unconfirmed?[.map])?.entries,
@@ -41,7 +41,7 @@ package struct Mailbox: Equatable, Sendable {
         getsMissedMail = entries["missed"] == .bool(true)
     }
 
-    var say: Language { Languages.named(language) ?? Languages.english }
+    package var say: Language { Languages.named(language) ?? Languages.english }
 
     private var map: Value {
         .map([
@@ -50,7 +50,7 @@ package struct Mailbox: Equatable, Sendable {
         ])
     }
 
-    var fields: [Value] {
+    package var fields: [Value] {
         Self.layout.fields {
             switch $0 {
             case .user: .name(name)
@@ -61,19 +61,19 @@ package struct Mailbox: Equatable, Sendable {
     }
 
     /// Replaces the stored tuple of the same address.
-    var stepsToStore: [Transaction.Step] {
+    package var stepsToStore: [Transaction.Step] {
         [
             .take(space: BlogSpaces.credentials, .init(Self.template(of: name, address: address))),
             .write(fields, to: BlogSpaces.credentials),
         ]
     }
 
-    static func template(of name: AccountName? = nil, address: String? = nil) -> Template {
+    package static func template(of name: AccountName? = nil, address: String? = nil) -> Template {
         layout.template([.user: name.map { .name($0) }, .address: address.map { .string($0.lowercased()) }])
     }
 
     /// The tuple of an address that waits for its confirmation.
-    func fields(confirmedBy code: Secret) -> [Value] {
+    package func fields(confirmedBy code: Secret) -> [Value] {
         Self.unconfirmedLayout.fields {
             switch $0 {
             case .user: .name(name)
@@ -83,12 +83,12 @@ package struct Mailbox: Equatable, Sendable {
         }
     }
 
-    static func unconfirmed(of name: AccountName? = nil, code: String? = nil) -> Template {
+    package static func unconfirmed(of name: AccountName? = nil, code: String? = nil) -> Template {
         unconfirmedLayout.template([
             .user: name.map { .name($0) }, .digest: code.map { .string(Secret.digest($0).text) },
         ])
     }
 
     /// The page of a person's e-mail settings.
-    static let settingsPath = "/account/email"
+    package static let settingsPath = "/account/email"
 }

@@ -18,28 +18,47 @@ package struct QueuedMail: Equatable, Sendable {
 
     /// The account for which the mail is.
     package var name: AccountName
-    var number = UInt64.random(in: 0...UInt64(Int64.max))
-    var address: String
+    package var number = UInt64.random(in: 0...UInt64(Int64.max))
+    package var address: String
     package var subject: String
     /// The text, sealed by `MailSeal`; nil if the mail was given up.
-    var body: Value?
+    package var body: Value?
     /// When the mail was queued.
     package var time: WallTime
     /// An admin waits for the result, so there is only one attempt.
-    var isTest = false
+    package var isTest = false
     package var attempts = 0
     /// The time of the next attempt, unless the settings change before.
-    var due: WallTime = .epoch
+    package var due: WallTime = .epoch
     /// The id of the settings with which the last attempt failed.
-    var settings: TupleID = .zero
+    package var settings: TupleID = .zero
     package var problem: MailProblem?
     /// The text in the body that stands for the code of a password link. The code is made when the mail is sent, so that it is never stored.
-    var placeholder: String?
+    package var placeholder: String?
 
-    static func waiting(_ number: UInt64? = nil) -> Template { layout.template([.number: number.map { .id($0) }]) }
-    static func failed(_ number: UInt64? = nil) -> Template { failedLayout.template([.number: number.map { .id($0) }]) }
+    package init(
+        name: AccountName, number: UInt64 = UInt64.random(in: 0...UInt64(Int64.max)), address: String, subject: String,
+        body: Value? = nil, time: WallTime, isTest: Bool = false, attempts: Int = 0, due: WallTime = .epoch,
+        settings: TupleID = .zero, problem: MailProblem? = nil, placeholder: String? = nil
+    ) {
+        self.name = name
+        self.number = number
+        self.address = address
+        self.subject = subject
+        self.body = body
+        self.time = time
+        self.isTest = isTest
+        self.attempts = attempts
+        self.due = due
+        self.settings = settings
+        self.problem = problem
+        self.placeholder = placeholder
+    }
 
-    var fields: [Value] {
+    package static func waiting(_ number: UInt64? = nil) -> Template { layout.template([.number: number.map { .id($0) }]) }
+    package static func failed(_ number: UInt64? = nil) -> Template { failedLayout.template([.number: number.map { .id($0) }]) }
+
+    package var fields: [Value] {
         let entries: KeyValuePairs<String, Value?> = [
             "address": .string(address), "subject": .string(subject), "body": body, "time": .time(time),
             "test": .bool(isTest), "attempts": .int(Int64(attempts)), "due": .time(due), "settings": .id(settings),
@@ -57,7 +76,7 @@ package struct QueuedMail: Equatable, Sendable {
 }
 
 extension QueuedMail {
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields) ?? Self.failedLayout.row(fields), let name = row[.user].name, let number = row[.number].id, let entries = row[.map].entries else { return nil }
         self.init(
             name: name, number: number, address: entries["address"]?.text ?? "",
@@ -78,15 +97,20 @@ package struct MailProblem: Equatable, Sendable {
     var cause: String
     var detail = ""
 
-    static let queueFull = MailProblem(cause: "queue-full")
-    static let turnedOff = MailProblem(cause: "turned-off")
-    static let restored = MailProblem(cause: "restored")
+    package init(cause: String, detail: String = "") {
+        self.cause = cause
+        self.detail = detail
+    }
+
+    package static let queueFull = MailProblem(cause: "queue-full")
+    package static let turnedOff = MailProblem(cause: "turned-off")
+    package static let restored = MailProblem(cause: "restored")
 
     /// The problem and its remedy, with the mail server's own words.
     package var phrase: Phrase { detail.isEmpty ? advice : "\(advice) (\(detail))" }
 
     /// The same for logs, which must not contain addresses.
-    var error: BlogError { BlogError(.outOfOrder, advice) }
+    package var error: BlogError { BlogError(.outOfOrder, advice) }
 
     private var advice: Phrase {
         switch SMTPFailure.Cause(rawValue: cause) {

@@ -2,8 +2,8 @@ import RecordCoding
 import TupleSpace
 
 package struct AuditRecord: Sendable, Identifiable {
-    enum Column: Int, CaseIterable { case what, who, about, detail }
-    static let layout = RecordLayout<Column>(
+    package enum Column: Int, CaseIterable { case what, who, about, detail }
+    package static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.audit, limits: .servers(.full, .passing), onAccountDeletion: .custom(.signIns),
         afterRestore: .fromBackup)
 
@@ -13,13 +13,13 @@ package struct AuditRecord: Sendable, Identifiable {
     package var about: String
     package var detail: String
 
-    static func template(what: String? = nil, who: AccountName? = nil, about: AccountName? = nil)
+    package static func template(what: String? = nil, who: AccountName? = nil, about: AccountName? = nil)
         -> Template
     {
         layout.template([.what: what.map { .string($0) }, .who: who.map { .name($0) }, .about: about.map { .name($0) }])
     }
 
-    init?(_ stored: StoredTuple) {
+    package init?(_ stored: StoredTuple) {
         guard let row = Self.layout.row(stored), let what = row[.what].text, let who = row[.who].text,
             let about = row[.about].text, let detail = row[.detail].text
         else { return nil }
@@ -30,10 +30,10 @@ package struct AuditRecord: Sendable, Identifiable {
         self.detail = detail
     }
 
-    var isAboutReport: Bool { ["resolve", "reopen", "note", "delete note"].contains(what) }
+    package var isAboutReport: Bool { ["resolve", "reopen", "note", "delete note"].contains(what) }
 
     /// Other entries are about a topic, an instance or a kind of sign-in, and a user may have the same name.
-    var isAboutSomebody: Bool {
+    package var isAboutSomebody: Bool {
         let others = ["sign-in", "sign-up rule", "invite", "take invitation back", "describe the site", "topic"]
         return !others.contains(what) && !what.hasPrefix("cluster-") && !what.hasPrefix("backup")
     }
@@ -41,7 +41,7 @@ package struct AuditRecord: Sendable, Identifiable {
 
 extension Transaction.Step {
     /// Writes an entry to the audit log.
-    static func auditEntry(
+    package static func auditEntry(
         _ what: String, _ who: AccountName, _ about: some CustomStringConvertible, _ detail: String = ""
     )
         -> Transaction.Step

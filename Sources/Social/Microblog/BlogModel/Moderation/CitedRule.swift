@@ -7,6 +7,11 @@ package struct CitedRule: Equatable, Sendable {
     package var number: Int
     package var text: String
 
+    package init(number: Int, text: String) {
+        self.number = number
+        self.text = text
+    }
+
     var value: Value { .map(["rule": .int(Int64(number)), "text": .string(text)]) }
 }
 
@@ -26,7 +31,7 @@ extension CitedRule {
         }
     }
 
-    static func unknown(_ text: String) -> BlogError {
+    package static func unknown(_ text: String) -> BlogError {
         BlogError(.invalid, "This site has no rule \(text.prefix(20)). Choose one of its current rules.")
     }
 }

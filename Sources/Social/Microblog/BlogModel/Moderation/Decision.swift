@@ -4,8 +4,8 @@ import RecordCoding
 import TupleSpace
 
 /// A moderator's action against an account, with its appeal: `("decision", name, map)` in `BlogSpaces.reports`.
-package struct Decision: Equatable, Sendable, Identifiable {
-    package enum Kind: String, Sendable {
+@usableFromInline package struct Decision: Equatable, Sendable, Identifiable {
+    @usableFromInline package enum Kind: String, Sendable {
         case warning
         /// Only followers get the account's posts and notifications. Mastodon calls this `silence`.
         case limit
@@ -17,7 +17,7 @@ package struct Decision: Equatable, Sendable, Identifiable {
     }
 
     /// The id of the decision's first tuple. The answer to an appeal writes a new tuple, to notify the person again.
-    package internal(set) var id = TupleID.zero
+    @usableFromInline package internal(set) var id = TupleID.zero
     package var name: AccountName
     package var kind: Kind
     /// Only the staff learns this name.
@@ -36,13 +36,13 @@ package struct Decision: Equatable, Sendable, Identifiable {
     /// The posts of the report that led to the decision.
     package var reportedPosts: [TupleID] = []
     /// The id of the first limit that this one continues.
-    var since: TupleID?
+    package var since: TupleID?
     /// A change finds its tuple by the fields, so two decisions with the same moderator and text must still differ.
     private var nonce: UInt64?
     /// The fields as they were read. A change fails if the tuple no longer has them.
-    private(set) var stored: [Value] = []
+    package private(set) var stored: [Value] = []
 
-    init(_ kind: Kind, about name: AccountName, by moderator: AccountName) {
+    package init(_ kind: Kind, about name: AccountName, by moderator: AccountName) {
         self.kind = kind
         self.name = name
         self.moderator = moderator
@@ -75,15 +75,15 @@ package struct Decision: Equatable, Sendable, Identifiable {
 
     // MARK: - The tuple
 
-    enum Column: Int, CaseIterable { case user, map }
-    static let layout = RecordLayout<Column>(
+    package enum Column: Int, CaseIterable { case user, map }
+    package static let layout = RecordLayout<Column>(
         "decision", in: BlogSpaces.reports, limits: .servers(.full, .onePer("decision")),
         onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .fromLatestState)
 
-    static func template(about name: AccountName?) -> Template { layout.template([.user: name.map { .name($0) }]) }
+    package static func template(about name: AccountName?) -> Template { layout.template([.user: name.map { .name($0) }]) }
 
-    init?(_ tuple: StoredTuple) {
+    package init?(_ tuple: StoredTuple) {
         let fields = tuple.tuple.fields
         guard let row = Self.layout.row(fields), let name = row[.user].name, let entries = row[.map].entries,
             let kind = entries["kind"]?.text.flatMap(Kind.init)
@@ -103,7 +103,7 @@ package struct Decision: Equatable, Sendable, Identifiable {
         if case .list(let list)? = entries["rules"] { rules = list.compactMap(CitedRule.init) }
     }
 
-    var fields: [Value] {
+    package var fields: [Value] {
         func number(_ number: UInt64?) -> Value? { number.map { .id($0) } }
         let map = Value.map([
             "id": id == .zero ? nil : .id(id), "kind": .string(kind.rawValue), "by": .name(moderator),
@@ -120,8 +120,8 @@ package struct Decision: Equatable, Sendable, Identifiable {
         }
     }
 
-    var written: Transaction.Step { .write(fields, to: BlogSpaces.reports) }
-    var removal: Transaction.Step { .take(space: BlogSpaces.reports, .init(exactly: stored)) }
+    package var written: Transaction.Step { .write(fields, to: BlogSpaces.reports) }
+    package var removal: Transaction.Step { .take(space: BlogSpaces.reports, .init(exactly: stored)) }
 }
 
 /// A person's request to take a decision back. Each decision can have one.
@@ -133,6 +133,12 @@ package struct Appeal: Equatable, Sendable {
     package var text: String
     package var state = State.pending
     package var answer = ""
+
+    package init(text: String, state: Appeal.State = State.pending, answer: String = "") {
+        self.text = text
+        self.state = state
+        self.answer = answer
+    }
 
     var value: Value {
         .map(["text": .string(text), "state": .string(state.rawValue), "answer": .string(answer)])

@@ -15,22 +15,22 @@ package struct ForwardedReport: Equatable, Sendable {
     static let layout = RecordLayout<MapColumn>(
         "forwarded", in: BlogSpaces.reports, limits: .servers(.full, .passing), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
-    static let template = layout.template(last: .map)
+    package static let template = layout.template(last: .map)
 
-    init(about person: String, _ posts: [String], comment: String) {
+    package init(about person: String, _ posts: [String], comment: String) {
         self.person = person
         self.posts = posts
         self.comment = comment
     }
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let entries = row[.map].entries,
             let person = entries["person"]?.text, case .list(let posts)? = entries["posts"]
         else { return nil }
         self.init(about: person, posts.compactMap(\.text), comment: entries["comment"]?.text ?? "")
     }
 
-    var fields: [Value] {
+    package var fields: [Value] {
         Self.layout.fields(map: .map([
                 "person": .string(person), "posts": .list(posts.map { .string($0) }), "comment": .string(comment),
             ]))

@@ -7,16 +7,16 @@ package struct ModeratorNote: Sendable, Identifiable {
     package var id: TupleID
     package var author: AccountName
     package var text: String
-    var fields: [Value]
+    package var fields: [Value]
 
-    enum Column: Int, CaseIterable { case user, map }
-    static let layout = RecordLayout<Column>(
+    package enum Column: Int, CaseIterable { case user, map }
+    package static let layout = RecordLayout<Column>(
         "note", in: BlogSpaces.reports, limits: .servers(.large, .atMost(BlogLimits.moderatorNotes, per: "account")),
         onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromBackup)
 
-    static func template(about name: AccountName) -> Template { layout.template([.user: .name(name)]) }
+    package static func template(about name: AccountName) -> Template { layout.template([.user: .name(name)]) }
 
-    init?(_ stored: StoredTuple) {
+    package init?(_ stored: StoredTuple) {
         guard let entries = Self.layout.row(stored)?[.map].entries, let author = entries["by"]?.name,
             let text = entries["text"]?.text
         else { return nil }

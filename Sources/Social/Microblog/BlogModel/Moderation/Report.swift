@@ -5,20 +5,20 @@ import Sodium
 import TupleSpace
 
 package struct Report: Sendable, Identifiable {
-    enum Column: Int, CaseIterable { case user, reporter, category, comment, posts }
-    static let layout = RecordLayout<Column>(
+    package enum Column: Int, CaseIterable { case user, reporter, category, comment, posts }
+    package static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.reports,
         limits: .servers(.full, .atMost(BlogLimits.reportsPerPerson, per: "reporter")),
         onAccountDeletion: .custom(.openReports), afterRestore: .fromBackup)
-    enum ResolvedColumn: Int, CaseIterable { case user, reporter, category, comment, posts, id }
-    static let resolvedLayout = RecordLayout<ResolvedColumn>(
+    package enum ResolvedColumn: Int, CaseIterable { case user, reporter, category, comment, posts, id }
+    package static let resolvedLayout = RecordLayout<ResolvedColumn>(
         nil, in: BlogSpaces.reports, limits: .servers(.full, .passing), onAccountDeletion: .custom(.resolvedReports),
         afterRestore: .fromBackup)
 
     /// The id of the report's first tuple.
     package var id: TupleID
     /// Whether the report was opened again. Its list of posts then has its id, too.
-    var isReopened = false
+    package var isReopened = false
     package var name: AccountName
     package var reporter: AccountName
     package var category: String
@@ -28,7 +28,7 @@ package struct Report: Sendable, Identifiable {
     /// The id of the resolved report's tuple, which tells when it was resolved; nil while the report is open.
     package private(set) var resolved: TupleID?
 
-    init(name: AccountName, reporter: AccountName, category: String, comment: String, posts: [TupleID]) {
+    package init(name: AccountName, reporter: AccountName, category: String, comment: String, posts: [TupleID]) {
         id = TupleID.zero
         self.name = name
         self.reporter = reporter
@@ -37,7 +37,7 @@ package struct Report: Sendable, Identifiable {
         self.posts = posts
     }
 
-    init?(_ stored: StoredTuple) {
+    package init?(_ stored: StoredTuple) {
         guard let row = Self.layout.row(stored.tuple.fields), let name = row[.user].name, let reporter = row[.reporter].name,
             let category = row[.category].text, let comment = row[.comment].text, case .list(let posts) = row[.posts]
         else { return nil }
@@ -53,14 +53,14 @@ package struct Report: Sendable, Identifiable {
     }
 
     /// Reads a resolved report, which also has the id that it had while it was open.
-    static func resolved(_ stored: StoredTuple) -> Report? {
+    package static func resolved(_ stored: StoredTuple) -> Report? {
         guard let row = Self.resolvedLayout.row(stored.tuple.fields), let id = row[.id].tupleID else { return nil }
         var report = Report(StoredTuple(id: id, tuple: Tuple(row.fields(before: .id))))
         report?.resolved = stored.id
         return report
     }
 
-    var fields: [Value] {
+    package var fields: [Value] {
         Self.layout.fields {
             switch $0 {
             case .user: .name(name)
@@ -74,9 +74,9 @@ package struct Report: Sendable, Identifiable {
         }
     }
 
-    var template: Template { Template(exactly: fields) }
+    package var template: Template { Template(exactly: fields) }
 
-    static func checked(category: String) throws(BlogError) -> String {
+    package static func checked(category: String) throws(BlogError) -> String {
         guard ["spam", "legal", "violation", "other"].contains(category) else {
             throw BlogError(.invalid, "The category of a report is spam, legal, violation or other.")
         }
@@ -92,7 +92,7 @@ package struct Report: Sendable, Identifiable {
     package var isByFormerUser: Bool { reporter.text.hasPrefix(Self.formerReporter) }
 
     /// Replaces the name of a reporter whose account was deleted. It is no valid user name, and the same each time.
-    static func pseudonym(of name: AccountName, _ secret: [UInt8]) -> AccountName {
+    package static func pseudonym(of name: AccountName, _ secret: [UInt8]) -> AccountName {
         let code = SHA256.authenticationCode(of: Array("reporter:\(name)".utf8), key: secret)
         return AccountName(formerReporter + Base64URL.encode(code.prefix(9)))
     }
@@ -100,5 +100,5 @@ package struct Report: Sendable, Identifiable {
 
 extension AccountName {
     /// The instance, if this is the reporter of a remote report. No local user can have a name with a dot.
-    var reportingServer: String? { text.contains(".") && !isRemote ? text : nil }
+    package var reportingServer: String? { text.contains(".") && !isRemote ? text : nil }
 }

@@ -2,14 +2,14 @@ import RecordCoding
 import TupleSpace
 
 /// Tells the other moderators who looks after a report.
-enum ReportAssignment {
-    enum Column: Int, CaseIterable { case report, moderator }
-    static let layout = RecordLayout<Column>(
+package enum ReportAssignment {
+    package enum Column: Int, CaseIterable { case report, moderator }
+    package static let layout = RecordLayout<Column>(
         "assigned", in: BlogSpaces.reports, limits: .servers(.tiny, .onePer("report")),
         onAccountDeletion: .remove(whereNamedIn: [.moderator]),
         afterRestore: .fromBackup)
 
-    static func fields(report: Value, moderator: Value) -> [Value] {
+    package static func fields(report: Value, moderator: Value) -> [Value] {
         layout.fields {
             switch $0 {
             case .report: report

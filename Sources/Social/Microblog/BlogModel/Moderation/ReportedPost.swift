@@ -2,25 +2,25 @@ import RecordCoding
 import TupleSpace
 
 /// A copy of a reported post: `(reported user, reporter, id, map)` in `BlogSpaces.reports`. Moderators can read it even if the post is deleted.
-struct ReportedPost: Sendable {
-    enum Column: Int, CaseIterable { case user, reporter, post, map }
-    static let layout = RecordLayout<Column>(
+package struct ReportedPost: Sendable {
+    package enum Column: Int, CaseIterable { case user, reporter, post, map }
+    package static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.reports,
         limits: .servers(.full, .onePer("reported post")),
         onAccountDeletion: .custom(.reportedPosts), afterRestore: .fromBackup)
 
     /// The id of the copy's own tuple, which tells when the copy was made.
-    var tuple = TupleID.zero
-    var about: AccountName
-    var reporter: AccountName
+    package var tuple = TupleID.zero
+    package var about: AccountName
+    package var reporter: AccountName
     /// The reported post, or the reported boost.
-    var id: TupleID
+    package var id: TupleID
     /// The post as it was then. `limited` has its details.
-    var post: Post
+    package var post: Post
     /// The post's pictures, by id. They are needed as long as the copy exists.
-    var pictures: [TupleID: PictureRecord] = [:]
+    package var pictures: [TupleID: PictureRecord] = [:]
 
-    init(about name: AccountName, by reporter: AccountName, _ id: TupleID, _ post: Post) {
+    package init(about name: AccountName, by reporter: AccountName, _ id: TupleID, _ post: Post) {
         about = name
         self.reporter = reporter
         self.id = id
@@ -28,7 +28,7 @@ struct ReportedPost: Sendable {
     }
 
     /// Returns nil for a report.
-    init?(_ stored: StoredTuple) {
+    package init?(_ stored: StoredTuple) {
         guard let row = Self.layout.row(stored.tuple.fields), let about = row[.user].name, let reporter = row[.reporter].name, let id = row[.post].tupleID,
             let entries = row[.map].entries, case .list(let words)? = entries["post"],
             let post = Post(StoredTuple(id: stored.id, tuple: Tuple(words)), in: BlogSpaces.limited)
@@ -41,7 +41,7 @@ struct ReportedPost: Sendable {
         }
     }
 
-    var fields: [Value] {
+    package var fields: [Value] {
         let pictures = pictures.sorted { $0.key < $1.key }.map { Value.list([.id($0.key)] + $0.value.fields()) }
         return Self.layout.fields {
             switch $0 {
@@ -57,7 +57,7 @@ struct ReportedPost: Sendable {
     /// - Parameters:
     ///   - name: the reported user; nil: anybody.
     ///   - reporter: the user who reported the post; nil: anybody.
-    static func template(about name: AccountName? = nil, by reporter: AccountName? = nil, _ id: TupleID? = nil)
+    package static func template(about name: AccountName? = nil, by reporter: AccountName? = nil, _ id: TupleID? = nil)
         -> Template
     {
         layout.template([
@@ -65,14 +65,14 @@ struct ReportedPost: Sendable {
         ])
     }
 
-    var pictureBytes: Int { pictures.values.reduce(0) { $0 + $1.byteCount } }
+    package var pictureBytes: Int { pictures.values.reduce(0) { $0 + $1.byteCount } }
 
-    func isPart(of report: Report) -> Bool {
+    package func isPart(of report: Report) -> Bool {
         report.name == about && report.reporter == reporter && report.posts.contains(id)
     }
 
     /// Whether two people reported the same version of a post.
-    func isSame(as other: ReportedPost) -> Bool {
+    package func isSame(as other: ReportedPost) -> Bool {
         id == other.id && post.message == other.post.message && post.limited?.details == other.post.limited?.details
     }
 }
@@ -87,4 +87,9 @@ package struct ReportedStatus: Sendable {
     package var status: Status
     /// The later change of the post, if any.
     package var change: Change?
+
+    package init(status: Status, change: Change? = nil) {
+        self.status = status
+        self.change = change
+    }
 }

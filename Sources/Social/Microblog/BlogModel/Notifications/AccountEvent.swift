@@ -17,7 +17,7 @@ package enum AccountEvent: String, Sendable, CaseIterable {
     /// See `FollowersOnlyChange`.
     case followersOnlyChange = "followers only"
 
-    func phrase(_ detail: Phrase) -> Phrase {
+    package func phrase(_ detail: Phrase) -> Phrase {
         switch self {
         case .passwordChanged: Self.warning(Phrase("Your password was changed."))
         case .passwordLink:
@@ -41,7 +41,7 @@ package enum AccountEvent: String, Sendable, CaseIterable {
     }
 
     /// Nil if the event is not mailed. A thief can dismiss a notification, so changes to the sign-in also go by mail.
-    var mailSubject: Phrase? {
+    package var mailSubject: Phrase? {
         switch self {
         case .passwordChanged, .passwordLink, .factorsChanged, .recoveryCodeUsed: Phrase("Your account’s security")
         case .scheduledPostFailed, .restored, .secretsReplaced, .restoredOnlyHere, .followersOnlyChange: nil

@@ -13,11 +13,11 @@ package enum AccountNotice: Equatable, Sendable {
     /// Notices with the same event and key are shown once.
     case event(AccountEvent, key: UInt64, detail: Phrase?)
 
-    static let lease = Timeout.lasting(.days(366))
+    package static let lease = Timeout.lasting(.days(366))
     /// The characters that are shown of a stored text.
     private static let textLimit = 400
 
-    init?(_ record: PersonalRecord) {
+    package init?(_ record: PersonalRecord) {
         func text(_ column: OwnedColumn) -> String? { record[column].text.map { $0.clipped(to: Self.textLimit) } }
         switch record.kind {
         case .overQuota:
@@ -39,7 +39,7 @@ package enum AccountNotice: Equatable, Sendable {
         }
     }
 
-    func record(for name: AccountName) -> PersonalRecord {
+    package func record(for name: AccountName) -> PersonalRecord {
         switch self {
         case .severed(let target, let rule, let followers, let followed):
             PersonalRecord.severed(by: name, target: .string(target), rule: .id(rule), counts: .list([.int(Int64(followers)), .int(Int64(followed))]))

@@ -6,7 +6,17 @@ package struct BlogNotification: Equatable, Sendable {
     package var from: AccountName
     package var post: TupleID?
     /// The end of the poll; nil for other kinds.
-    var pollEnd: WallTime?
+    package var pollEnd: WallTime?
+
+    package init(
+        id: NotificationID, kind: NotificationKind, from: AccountName, post: TupleID? = nil, pollEnd: WallTime? = nil
+    ) {
+        self.id = id
+        self.kind = kind
+        self.from = from
+        self.post = post
+        self.pollEnd = pollEnd
+    }
 
     /// The id by which servers tell one another of the notification. A mention that an edit added gets the id of the edit, but only once the
     /// index has both the edit and the new text. So the post's id counts.
@@ -25,10 +35,15 @@ package struct NotificationGroup: Equatable, Sendable {
     package var key: String
     package var members: [BlogNotification]
 
+    package init(key: String, members: [BlogNotification]) {
+        self.key = key
+        self.members = members
+    }
+
     /// A page of groups, the one with the newest notification first.
     /// - Parameter notifications: those from the beginning of the page on. The page ends at the first one whose
     ///   group does not fit.
-    static func page(
+    package static func page(
         _ notifications: some Sequence<BlogNotification>, limit: Int, together kinds: Set<NotificationKind>
     ) -> [NotificationGroup] {
         var groups: [NotificationGroup] = []

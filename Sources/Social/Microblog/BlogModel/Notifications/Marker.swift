@@ -10,11 +10,11 @@ package struct Marker: Equatable, Sendable {
     package var timeline: Timeline
     package var lastRead: TupleID
     /// The same as in the tuple. Servers of earlier releases store the number that an app sent: see `NotificationNumbers`.
-    let written: TupleID
+    package let written: TupleID
     /// Counts from 1 with each change.
     package var version: Int
 
-    init?(_ record: PersonalRecord, _ tuple: TupleID) {
+    package init?(_ record: PersonalRecord, _ tuple: TupleID) {
         guard record.kind == .marker, record.isWellFormed, let last = record[.lastRead].tupleID,
             let timeline = record[.timeline].text.flatMap(Timeline.init), let version = record[.version].int
         else { return nil }
@@ -26,7 +26,7 @@ package struct Marker: Equatable, Sendable {
         lastRead = timeline == .notifications ? min(NotificationNumbers.lastID(inSecond: last.rawValue).tuple, max(last, tuple)) : last
     }
 
-    static func record(of name: AccountName, _ timeline: Timeline, _ last: TupleID, version: Int) -> PersonalRecord {
+    package static func record(of name: AccountName, _ timeline: Timeline, _ last: TupleID, version: Int) -> PersonalRecord {
         PersonalRecord.marker(by: name, timeline: .string(timeline.rawValue), lastRead: .id(last), version: .int(Int64(version)))
     }
 }

@@ -4,7 +4,7 @@ import Localization
 ///
 /// No switch over the kinds has a `default`, so the compiler finds each place that must know a new one. The raw value is part of the keys of
 /// groups, which apps store.
-package enum NotificationKind: String, Sendable, CaseIterable {
+@usableFromInline package enum NotificationKind: String, Sendable, CaseIterable {
     /// Somebody named the user in a post, or replied to one of the user's posts.
     case mention
     case favourite, boost, follow

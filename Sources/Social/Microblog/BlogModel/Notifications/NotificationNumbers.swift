@@ -9,16 +9,26 @@ import TupleSpace
 /// Servers of the first releases know only ids. To them, a number would be an id from long ago, and an app that asks for what came after it would get
 /// everything again. So apps get the ids as long as there is such a server. All later servers understand both, for ever.
 package struct NotificationNumbers: Sendable {
-    struct Entry: Equatable, Sendable {
+    package struct Entry: Equatable, Sendable {
         /// The notification's id.
-        var id: NotificationID
-        var number: UInt64
+        package var id: NotificationID
+        package var number: UInt64
+
+        package init(id: NotificationID, number: UInt64) {
+            self.id = id
+            self.number = number
+        }
     }
 
     /// Sorted by id.
     let entries: [Entry]
     /// Whether apps get the ids instead of the numbers.
-    var areIDs = false
+    package var areIDs = false
+
+    package init(entries: [Entry], areIDs: Bool = false) {
+        self.entries = entries
+        self.areIDs = areIDs
+    }
 
     /// Higher numbers are ids of notifications. Earlier releases gave these to apps.
     static let highest: UInt64 = 1 << 32 - 1
@@ -27,7 +37,7 @@ package struct NotificationNumbers: Sendable {
     private static let single = "ungrouped-"
 
     /// The number that a notification has unless it is taken.
-    static func second(of id: NotificationID) -> UInt64 {
+    package static func second(of id: NotificationID) -> UInt64 {
         max((max(id.tuple.milliseconds, beginning) - beginning) / 1_000, 1)
     }
 
@@ -94,16 +104,16 @@ package struct NotificationNumbers: Sendable {
 
 /// Numbers that differ from the second of their notifications: `(batch, list of ids, each followed by the number)`. Each batch has a number of its
 /// own, so that two servers cannot give the same number at the same time.
-struct NumberBatch {
-    var number: UInt64
-    var entries: [NotificationNumbers.Entry]
+package struct NumberBatch {
+    package var number: UInt64
+    package var entries: [NotificationNumbers.Entry]
 
-    init(_ number: UInt64, _ entries: [NotificationNumbers.Entry]) {
+    package init(_ number: UInt64, _ entries: [NotificationNumbers.Entry]) {
         self.number = number
         self.entries = entries
     }
 
-    init?(_ record: PersonalRecord) {
+    package init?(_ record: PersonalRecord) {
         guard record.isWellFormed, let number = record[.batch].id, case .list(let list) = record[.list]
         else { return nil }
         let numbers = list.prefix(2 * BlogLimits.notifications).compactMap(\.id)
@@ -113,7 +123,7 @@ struct NumberBatch {
         self.init(number, entries.filter { 1...NotificationNumbers.highest ~= $0.number })
     }
 
-    func record(by name: AccountName) -> PersonalRecord {
+    package func record(by name: AccountName) -> PersonalRecord {
         let list = entries.flatMap { [Value.id($0.id.tuple), .id($0.number)] }
         return PersonalRecord.notificationNumbers(by: name, batch: .id(number), list: .list(list))
     }

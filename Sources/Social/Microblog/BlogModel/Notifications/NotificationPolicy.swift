@@ -2,14 +2,14 @@ import Federation
 import TupleSpace
 
 /// A user's policy for notifications from strangers, in Mastodon's terms: `(map)` from `People` to `Action`, without those that are accepted.
-package struct NotificationPolicy: Equatable, Sendable {
-    package enum Action: String, Sendable, Comparable {
+@usableFromInline package struct NotificationPolicy: Equatable, Sendable {
+    @usableFromInline package enum Action: String, Sendable, Comparable {
         case accept
         /// The notification is held back until the user accepts or refuses it.
         case filter
         case drop
 
-        package static func < (a: Self, b: Self) -> Bool { a.rank < b.rank }
+        @usableFromInline package static func < (a: Self, b: Self) -> Bool { a.rank < b.rank }
         private var rank: Int { self == .accept ? 0 : self == .filter ? 1 : 2 }
     }
 
@@ -49,35 +49,35 @@ package struct NotificationPolicy: Equatable, Sendable {
 }
 
 /// A user's policy, and those before it. Each notification stays under the policy with which it arrived.
-struct PolicyHistory: Sendable {
+package struct PolicyHistory: Sendable {
     private static let limit = 20
 
-    private(set) var current = NotificationPolicy()
+    package private(set) var current = NotificationPolicy()
     /// The oldest first, each with the last notification to which it applies.
     private var former: [(policy: NotificationPolicy, last: NotificationID)] = []
 
-    init() {}
+    package init() {}
 
-    init(_ record: PersonalRecord) {
+    package init(_ record: PersonalRecord) {
         let entries = record[.map].entries ?? []
         current = NotificationPolicy(entries)
         guard case .list(let list)? = entries["former"] else { return }
         former = list.suffix(Self.limit).compactMap(\.entries).map { (NotificationPolicy($0), $0["last"]?.notificationID ?? .zero) }
     }
 
-    var isDefault: Bool { current.actions.isEmpty && former.isEmpty }
+    package var isDefault: Bool { current.actions.isEmpty && former.isEmpty }
 
-    func policy(for notification: NotificationID) -> NotificationPolicy {
+    package func policy(for notification: NotificationID) -> NotificationPolicy {
         former.first { notification <= $0.last }?.policy ?? current
     }
 
     /// - Parameter last: the user's newest notification; 0 if there is none.
-    mutating func change(to policy: NotificationPolicy, after last: NotificationID) {
+    package mutating func change(to policy: NotificationPolicy, after last: NotificationID) {
         if last > former.last?.last ?? .zero { former = (former + [(current, last)]).suffix(Self.limit) }
         current = policy
     }
 
-    func record(of name: AccountName) -> PersonalRecord {
+    package func record(of name: AccountName) -> PersonalRecord {
         let list = former.map { $0.policy.value(with: .init(key: "last", value: .id($0.last.tuple))) }
         let value = current.value(with: list.isEmpty ? nil : .init(key: "former", value: .list(list)))
         return PersonalRecord.notificationPolicy(by: name, map: value)

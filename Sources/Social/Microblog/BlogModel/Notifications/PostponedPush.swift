@@ -29,7 +29,7 @@ package struct PostponedPush: Hashable, Sendable {
         self.due = due
     }
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let user = row[.user].name, let subscription = row[.subscription].tupleID,
             let notification = row[.notification].notificationID, let attempts = row[.attempts].int, attempts > 0, let due = row[.due].time
         else { return nil }
@@ -65,19 +65,19 @@ package struct PostponedPush: Hashable, Sendable {
     // MARK: - Tuples
 
     /// Finds exactly this state. Another server may have begun an attempt.
-    var template: Template { Template(exactly: fields) }
+    package var template: Template { Template(exactly: fields) }
 
-    static func template(dueBy now: WallTime) -> Template {
+    package static func template(dueBy now: WallTime) -> Template {
         let due = TemplateField.range(lower: .int(0), upper: .time(now), open: false)
         return layout.template(matching: [.due: due])
     }
 
     /// - Parameter name: nil for those of all users.
-    static func template(of name: AccountName?) -> Template {
+    package static func template(of name: AccountName?) -> Template {
         layout.template([.user: name.map { .name($0) }])
     }
 
-    func written(at now: WallTime) -> Transaction.Step {
+    package func written(at now: WallTime) -> Transaction.Step {
         let lease = due.since(now) + Self.timeout
         return .write(fields, to: BlogSpaces.settings, lease: .lasting(lease))
     }

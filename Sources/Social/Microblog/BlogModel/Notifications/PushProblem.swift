@@ -32,14 +32,14 @@ package struct PushProblem: Hashable, Sendable {
         self.cause = cause
     }
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let server = row[.server].text, let host = row[.host].text,
             let cause = row[.cause].text.flatMap(Cause.init)
         else { return nil }
         self.init(of: server, with: host, cause)
     }
 
-    var fields: [Value] {
+    package var fields: [Value] {
         Self.layout.fields {
             switch $0 {
             case .server: .string(server)
@@ -48,6 +48,6 @@ package struct PushProblem: Hashable, Sendable {
             }
         }
     }
-    var template: Template { Template(exactly: fields) }
-    static let template = layout.template()
+    package var template: Template { Template(exactly: fields) }
+    package static let template = layout.template()
 }

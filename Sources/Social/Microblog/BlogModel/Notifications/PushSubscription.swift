@@ -42,7 +42,7 @@ package struct PushSubscription: Equatable, Sendable {
     }
 
     /// Returns nil also for a record that is longer than any that a server writes.
-    init?(_ record: PersonalRecord) {
+    package init?(_ record: PersonalRecord) {
         guard record.kind == .push, record.isWellFormed,
             let session = record[.session].text.flatMap(TokenDigest.init),
             let entries = record[.map].entries, let endpoint = entries["endpoint"]?.text,
@@ -58,7 +58,7 @@ package struct PushSubscription: Equatable, Sendable {
             token: token, origin: origin, language: entries["language"]?.text)
     }
 
-    func record(of name: AccountName) -> PersonalRecord {
+    package func record(of name: AccountName) -> PersonalRecord {
         let map = Value.map([
             "endpoint": .string(endpoint), "key": .bytes(key), "secret": .bytes(secret),
             "standard": isStandard ? .bool(true) : nil, "alerts": .list(alerts.map { .string($0) }),
@@ -69,7 +69,7 @@ package struct PushSubscription: Equatable, Sendable {
     }
 
     /// Finds the subscription of a session, whatever its content.
-    static func template(of session: TokenDigest, by name: AccountName) -> Template {
+    package static func template(of session: TokenDigest, by name: AccountName) -> Template {
         PersonalRecord.Kind.push.template(by: name, about: .string(session.text))
     }
 }
@@ -77,7 +77,7 @@ package struct PushSubscription: Equatable, Sendable {
 extension PushSubscription {
     /// The subscriptions that devices left when they signed in earlier. They have no effect, but would count again once the latest one has ended.
     /// - Parameter isEnding: whether a subscription ends now.
-    static func former(
+    package static func former(
         among all: [(id: TupleID, subscription: PushSubscription)], _ isEnding: (TupleID, PushSubscription) -> Bool
     ) -> [TupleID] {
         let ending = all.filter { isEnding($0.id, $0.subscription) }

@@ -1,7 +1,7 @@
 /// A key that all servers share, as one sealed copy for each of them: see `PushTokenKey`.
-enum SealedKey {
-    enum Column: Int, CaseIterable { case purpose, map }
-    static let layout = RecordLayout<Column>(
+package enum SealedKey {
+    package enum Column: Int, CaseIterable { case purpose, map }
+    package static let layout = RecordLayout<Column>(
         "sealed key", in: BlogSpaces.settings, limits: .servers(.small, .onePer("purpose")),
         onAccountDeletion: .unaffected, afterRestore: .fromBackup)
 }

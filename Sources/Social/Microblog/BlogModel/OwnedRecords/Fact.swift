@@ -28,12 +28,12 @@ package enum Fact: Equatable, Sendable {
     case record(PersonalRecord)
 
     /// The numbers of fields that tuples of these spaces can have. Each number needs its own template.
-    static let arities = [(space: BlogSpaces.relations, fields: 3...5), (space: BlogSpaces.own, fields: 3...5)]
+    package static let arities = [(space: BlogSpaces.relations, fields: 3...5), (space: BlogSpaces.own, fields: 3...5)]
 
     private static let kinds = FactKind.allCases.map { (kind: $0, columns: $0.layout.columns) }
     private static let tags = FactKind.allCases.map(\.rawValue)
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = OwnedRow(fields) else { return nil }
         guard let index = Self.tags.firstIndex(of: row.tag) else {
             guard let record = PersonalRecord(fields) else { return nil }
@@ -93,7 +93,7 @@ package enum Fact: Equatable, Sendable {
         }
     }
 
-    var fields: [Value] {
+    package var fields: [Value] {
         switch self {
         case .boost(let name, let post, let author): FactKind.boost.fields(by: name, [.post: .id(post), .author: .name(author)])
         case .favourite(let name, let post, let author):
@@ -119,7 +119,7 @@ package enum Fact: Equatable, Sendable {
         }
     }
 
-    var space: String {
+    package var space: String {
         switch self {
         case .boost, .favourite, .follow, .reply, .details, .edit, .quote, .quotePolicy, .withdrawnQuote:
             BlogSpaces.relations
@@ -128,5 +128,5 @@ package enum Fact: Equatable, Sendable {
         }
     }
 
-    var template: Template { Template(exactly: fields) }
+    package var template: Template { Template(exactly: fields) }
 }

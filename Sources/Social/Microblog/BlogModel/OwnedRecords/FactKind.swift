@@ -1,13 +1,13 @@
 import TupleSpace
 
 /// The layouts of the cases of `Fact`. `IndexLoader` reads the commonest ones from their bytes, for fast restarts.
-enum FactKind: String, OwnedKind {
+@usableFromInline package enum FactKind: String, OwnedKind {
     case boost, favourite, follow, reply, details, edit, quote
     case quotePolicy = "quote-policy"
     case withdrawnQuote = "withdrawn-quote"
     case bookmark, mute, block, topic, cleared, dismissed
 
-    var layout: OwnedLayout {
+    package var layout: OwnedLayout {
         let (shared, own) = (BlogSpaces.relations, BlogSpaces.own)
         return switch self {
         case .boost, .favourite: OwnedLayout(shared, [.post, .author], .withOwner(or: .author), .fromBackup)
@@ -25,7 +25,7 @@ enum FactKind: String, OwnedKind {
         }
     }
 
-    var limits: RecordLimits {
+    package var limits: RecordLimits {
         switch self {
         case .boost, .favourite, .reply, .quote, .quotePolicy, .withdrawnQuote, .bookmark: .owner(.tiny, .perPost(20))
         case .details: .owner(.large, .perPost(20))

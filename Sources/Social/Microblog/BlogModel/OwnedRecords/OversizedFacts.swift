@@ -2,7 +2,7 @@ import TupleSpace
 
 extension Fact {
     /// Whether anybody could see or do more without this fact. The switches have no `default`, so a new kind must say so.
-    var restricts: Bool {
+    package var restricts: Bool {
         switch self {
         case .boost, .favourite, .follow, .edit, .bookmark, .followedTopic: false
         // The index keeps their `restrictingPart`.
@@ -32,7 +32,7 @@ extension PersonalRecord.Kind {
 
 extension PostDetails {
     /// The details without their long texts. The warning still hides the post, and its pictures still count as used.
-    var restrictingPart: PostDetails {
+    package var restrictingPart: PostDetails {
         func cut(_ text: String, to length: Int) -> String { String(text.unicodeScalars.prefix(length)) }
         var part = self
         part.warning = cut(warning, to: BlogLimits.warningLength)

@@ -1,13 +1,13 @@
 import TupleSpace
 
 /// A kind of tuple that begins with its tag and its owner: a `Fact` or a `PersonalRecord`. The owner's programs may write most of these, too.
-protocol OwnedKind: RawRepresentable<String>, CaseIterable, Sendable {
+package protocol OwnedKind: RawRepresentable<String>, CaseIterable, Sendable {
     var layout: OwnedLayout { get }
     /// `RecordRule.standard` must say the same, so a change needs a new feature level.
     var limits: RecordLimits { get }
 }
 
-struct OwnedLayout: Sendable {
+package struct OwnedLayout: Sendable {
     let space: String
     /// The fields after the owner.
     let columns: [OwnedColumn]
@@ -25,17 +25,17 @@ struct OwnedLayout: Sendable {
     }
 
     /// The owner of such a tuple.
-    static func owner(of stored: StoredTuple) -> AccountName? { stored.tuple.fields.dropFirst().first?.name }
+    package static func owner(of stored: StoredTuple) -> AccountName? { stored.tuple.fields.dropFirst().first?.name }
 
     /// Finds all tuples of an owner, also of kinds that this release does not know.
-    static func templates(ownedBy name: AccountName) -> [(template: Template, space: String)] {
+    package static func templates(ownedBy name: AccountName) -> [(template: Template, space: String)] {
         Fact.arities.flatMap { space, arities in
             arities.map { (Template([.any, .literal(.name(name))] + Array(repeating: .any, count: $0 - 2)), space) }
         }
     }
 
     /// The same with every number of fields, because a member's programs may write any.
-    static func templates(ofAnyLengthOwnedBy name: AccountName) -> [(template: Template, space: String)] {
+    package static func templates(ofAnyLengthOwnedBy name: AccountName) -> [(template: Template, space: String)] {
         [BlogSpaces.relations, BlogSpaces.own].flatMap { space in
             (0...Limits.fieldsPerTuple - 2).map {
                 (Template([.any, .literal(.name(name))] + Array(repeating: .any, count: $0)), space)
@@ -44,7 +44,7 @@ struct OwnedLayout: Sendable {
     }
 
     /// Finds all tuples about a post: its likes, replies, edits, votes, bookmarks and pins, also of kinds that this release does not know.
-    static func templates(about post: TupleID) -> [(template: Template, space: String)] {
+    package static func templates(about post: TupleID) -> [(template: Template, space: String)] {
         let id = Value.id(post)
         return [
             (Template([.any, .any, .literal(id), .any]), BlogSpaces.relations),
@@ -55,7 +55,7 @@ struct OwnedLayout: Sendable {
     }
 
     /// Finds an owner's likes, boosts and other relations with four fields.
-    static func reactions(by name: AccountName) -> Template { Template([.any, .literal(.name(name)), .any, .any]) }
+    package static func reactions(by name: AccountName) -> Template { Template([.any, .literal(.name(name)), .any, .any]) }
 }
 
 /// The tuple of a `Fact` or a `PersonalRecord`, read by the columns of its kind.
@@ -93,7 +93,7 @@ extension DeletionRule<String> {
 }
 
 extension OwnedKind {
-    var shape: RecordShape {
+    package var shape: RecordShape {
         let layout = layout
         return RecordShape(
             [.tag(rawValue), .column("owner")] + layout.columns.map { .column($0.label) }, in: layout.space,
@@ -102,14 +102,14 @@ extension OwnedKind {
 
     /// Finds the tuples of this kind. Nil matches anything.
     /// - Parameter subject: the first field after the owner, such as a post or a user.
-    func template(by owner: AccountName? = nil, about subject: Value? = nil) -> Template {
+    package func template(by owner: AccountName? = nil, about subject: Value? = nil) -> Template {
         let known: [Value?] = [.string(rawValue), owner.map { .name($0) }, subject]
         return Template(
             known.map { $0.map { .literal($0) } ?? .any } + Array(repeating: .any, count: layout.columns.count - 1))
     }
 
     /// Finds the tuples of this kind with these values. Nil matches anything.
-    func template(by owner: AccountName?, _ known: [OwnedColumn: Value?]) -> Template {
+    package func template(by owner: AccountName?, _ known: [OwnedColumn: Value?]) -> Template {
         let values: [Value?] = [.string(rawValue), owner.map { .name($0) }] + layout.columns.map { known[$0] ?? nil }
         return Template(values.map { $0.map { .literal($0) } ?? .any })
     }
@@ -125,7 +125,7 @@ extension OwnedKind {
     }
 
     /// Writes a tuple whose values may come from earlier steps of the same transaction.
-    func step(by owner: AccountName, _ values: KeyValuePairs<OwnedColumn, Transaction.Field>) -> Transaction.Step {
+    package func step(by owner: AccountName, _ values: KeyValuePairs<OwnedColumn, Transaction.Field>) -> Transaction.Step {
         assertComplete(values)
         let head: [Transaction.Field] = [.value(.string(rawValue)), .value(.name(owner))]
         return .write(space: layout.space, .init(head + values.map(\.value)), lease: .forever)

@@ -1,7 +1,7 @@
 extension PersonalRecord.Kind: OwnedKind {
-    var space: String { layout.space }
+    package var space: String { layout.space }
 
-    var layout: OwnedLayout {
+    package var layout: OwnedLayout {
         let (shared, own) = (BlogSpaces.relations, BlogSpaces.own)
         return switch self {
         case .pin: OwnedLayout(shared, [.post], .withOwner, .fromBackup)
@@ -45,7 +45,7 @@ extension PersonalRecord.Kind: OwnedKind {
     }
 
     /// The numbers are above those of `BlogLimits`, because they include records that no longer count there, such as the pin of a deleted post.
-    var limits: RecordLimits {
+    package var limits: RecordLimits {
         switch self {
         case .closedBoost: .servers(.tiny, .onePer("boost"))
         case .severed, .undelivered, .overQuota, .notice: .servers(.small, .passing)

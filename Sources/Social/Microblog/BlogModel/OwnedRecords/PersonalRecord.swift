@@ -2,8 +2,8 @@ import Localization
 import TupleSpace
 
 /// A record that a user keeps, other than posts and relations: `(kind, name, …)`, with one to three more fields. `Kind` says what they are.
-package struct PersonalRecord: Hashable, Sendable {
-    package enum Kind: String, Sendable, CaseIterable {
+@usableFromInline package struct PersonalRecord: Hashable, Sendable {
+    @usableFromInline package enum Kind: String, Sendable, CaseIterable {
         // Records that others see, in `BlogSpaces.relations`.
         /// `(post)`: pinned to the top of the user's profile.
         case pin
@@ -97,30 +97,30 @@ package struct PersonalRecord: Hashable, Sendable {
     }
 
     /// Prefer the function with the kind's name, for which the compiler checks the columns.
-    init(_ kind: Kind, by name: AccountName, _ values: KeyValuePairs<OwnedColumn, Value>) {
+    package init(_ kind: Kind, by name: AccountName, _ values: KeyValuePairs<OwnedColumn, Value>) {
         kind.assertComplete(values)
         self.init(kind, by: name, values.map(\.value))
     }
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = OwnedRow(fields), let kind = Kind(rawValue: row.tag) else { return nil }
         self.init(kind, by: row.owner, Array(row.values))
     }
 
-    static func closedBoost(of post: TupleID, by name: AccountName) -> PersonalRecord {
+    package static func closedBoost(of post: TupleID, by name: AccountName) -> PersonalRecord {
         PersonalRecord(.closedBoost, by: name, [.post: .id(post), .isSet: .bool(true)])
     }
 
-    var fields: [Value] { [.string(kind.rawValue), .name(by)] + values }
+    package var fields: [Value] { [.string(kind.rawValue), .name(by)] + values }
 
     /// The field in a column of the kind's layout. It is null if the tuple is too short, because users' programs may write any tuple.
-    subscript(column: OwnedColumn) -> Value {
+    package subscript(column: OwnedColumn) -> Value {
         guard let position = columns.firstIndex(of: column), position < values.count else { return .null }
         return values[position]
     }
 
     /// Finds the records that differ from this one at most in these columns, if its kind has them.
-    func template(ignoring ignored: OwnedColumn...) -> Template {
+    package func template(ignoring ignored: OwnedColumn...) -> Template {
         var template = fields.map { TemplateField.literal($0) }
         for (index, column) in zip(values.indices, columns) where ignored.contains(column) {
             template[OwnedRow.firstColumn + index] = .any
@@ -129,7 +129,7 @@ package struct PersonalRecord: Hashable, Sendable {
     }
 
     /// Whether the record has exactly the columns of its kind's layout.
-    var isWellFormed: Bool { values.count == columns.count }
+    package var isWellFormed: Bool { values.count == columns.count }
 
     private var columns: [OwnedColumn] { Self.columnsByKind[kind] ?? [] }
     private static let columnsByKind = Dictionary(uniqueKeysWithValues: Kind.allCases.map { ($0, $0.layout.columns) })
@@ -137,23 +137,23 @@ package struct PersonalRecord: Hashable, Sendable {
 
 // These functions take one argument for each column, so that a record with a missing value does not compile.
 extension PersonalRecord {
-    static func pin(by owner: AccountName, post: Value) -> Self { Self(.pin, by: owner, [.post: post]) }
+    package static func pin(by owner: AccountName, post: Value) -> Self { Self(.pin, by: owner, [.post: post]) }
 
     static func vote(by owner: AccountName, post: Value, choices: Value, question: Value) -> Self {
         Self(.vote, by: owner, [.post: post, .choices: choices, .question: question])
     }
 
-    static func featuredTopic(by owner: AccountName, hashtag: Value) -> Self {
+    package static func featuredTopic(by owner: AccountName, hashtag: Value) -> Self {
         Self(.featuredTopic, by: owner, [.hashtag: hashtag])
     }
 
-    static func endorsement(by owner: AccountName, user: Value) -> Self { Self(.endorsement, by: owner, [.user: user]) }
+    package static func endorsement(by owner: AccountName, user: Value) -> Self { Self(.endorsement, by: owner, [.user: user]) }
 
     static func collection(by owner: AccountName, name: Value, map: Value) -> Self {
         Self(.collection, by: owner, [.name: name, .map: map])
     }
 
-    static func collected(by owner: AccountName, collection: Value, user: Value) -> Self {
+    package static func collected(by owner: AccountName, collection: Value, user: Value) -> Self {
         Self(.collected, by: owner, [.collection: collection, .user: user])
     }
 
@@ -161,9 +161,9 @@ extension PersonalRecord {
         Self(.approval, by: owner, [.post: post, .target: target, .proof: proof])
     }
 
-    static func mutedThread(by owner: AccountName, post: Value) -> Self { Self(.mutedThread, by: owner, [.post: post]) }
+    package static func mutedThread(by owner: AccountName, post: Value) -> Self { Self(.mutedThread, by: owner, [.post: post]) }
 
-    static func note(by owner: AccountName, user: Value, text: Value) -> Self {
+    package static func note(by owner: AccountName, user: Value, text: Value) -> Self {
         Self(.note, by: owner, [.user: user, .text: text])
     }
 
@@ -189,23 +189,23 @@ extension PersonalRecord {
 
     static func autoDeletion(by owner: AccountName, map: Value) -> Self { Self(.autoDeletion, by: owner, [.map: map]) }
 
-    static func acceptedNotifications(by owner: AccountName, user: Value) -> Self {
+    package static func acceptedNotifications(by owner: AccountName, user: Value) -> Self {
         Self(.acceptedNotifications, by: owner, [.user: user])
     }
 
-    static func approvedFollower(by owner: AccountName, user: Value) -> Self {
+    package static func approvedFollower(by owner: AccountName, user: Value) -> Self {
         Self(.approvedFollower, by: owner, [.user: user])
     }
 
-    static func heldFollower(by owner: AccountName, user: Value) -> Self {
+    package static func heldFollower(by owner: AccountName, user: Value) -> Self {
         Self(.heldFollower, by: owner, [.user: user])
     }
 
-    static func formerFollower(by owner: AccountName, user: Value) -> Self {
+    package static func formerFollower(by owner: AccountName, user: Value) -> Self {
         Self(.formerFollower, by: owner, [.user: user])
     }
 
-    static func refusedNotifications(by owner: AccountName, user: Value, notification: Value) -> Self {
+    package static func refusedNotifications(by owner: AccountName, user: Value, notification: Value) -> Self {
         Self(.refusedNotifications, by: owner, [.user: user, .notification: notification])
     }
 
@@ -213,7 +213,7 @@ extension PersonalRecord {
         Self(.notificationNumbers, by: owner, [.batch: batch, .list: list])
     }
 
-    static func approvesFollowers(by owner: AccountName) -> Self {
+    package static func approvesFollowers(by owner: AccountName) -> Self {
         Self(.approvesFollowers, by: owner, [.isSet: .bool(true)])
     }
 
@@ -233,11 +233,11 @@ extension PersonalRecord {
         Self(.notice, by: owner, [.event: event, .key: key, .detail: detail])
     }
 
-    static func acceptingFollowers(by owner: AccountName, after: Value) -> Self {
+    package static func acceptingFollowers(by owner: AccountName, after: Value) -> Self {
         Self(.acceptingFollowers, by: owner, [.after: after])
     }
 
-    static func blockedHost(by owner: AccountName, host: Value) -> Self { Self(.blockedHost, by: owner, [.host: host]) }
+    package static func blockedHost(by owner: AccountName, host: Value) -> Self { Self(.blockedHost, by: owner, [.host: host]) }
 
     static func followOptions(by owner: AccountName, user: Value, map: Value) -> Self {
         Self(.followOptions, by: owner, [.user: user, .map: map])
@@ -251,11 +251,11 @@ extension PersonalRecord {
         Self(.scheduled, by: owner, [.time: time, .map: map])
     }
 
-    static func announcementRead(by owner: AccountName, announcement: Value) -> Self {
+    package static func announcementRead(by owner: AccountName, announcement: Value) -> Self {
         Self(.announcementRead, by: owner, [.announcement: announcement])
     }
 
-    static func announcementReaction(by owner: AccountName, announcement: Value, emoji: Value) -> Self {
+    package static func announcementReaction(by owner: AccountName, announcement: Value, emoji: Value) -> Self {
         Self(.announcementReaction, by: owner, [.announcement: announcement, .emoji: emoji])
     }
 
@@ -266,8 +266,8 @@ extension PersonalRecord {
 
 extension PersonalRecord {
     /// Finds records with exactly this content.
-    var template: Template { Template(exactly: fields) }
+    package var template: Template { Template(exactly: fields) }
 
-    var written: Transaction.Step { .write(fields, to: kind.space) }
+    package var written: Transaction.Step { .write(fields, to: kind.space) }
 
 }

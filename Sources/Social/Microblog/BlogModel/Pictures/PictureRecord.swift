@@ -5,8 +5,8 @@ import TupleSpace
 
 /// The tuple of a picture, video or sound in `BlogSpaces.media`: `(user, media type, description, width, height, content)`.
 package struct PictureRecord: Equatable, Sendable {
-    enum Column: Int, CaseIterable { case owner, type, description, width, height, content }
-    static let layout = RecordLayout<Column>(
+    package enum Column: Int, CaseIterable { case owner, type, description, width, height, content }
+    package static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.media, limits: .servers(.full, .share), onAccountDeletion: .remove(whereNamedIn: [.owner]),
         afterRestore: .fromBackup)
 
@@ -24,7 +24,20 @@ package struct PictureRecord: Equatable, Sendable {
         /// Set for a video or sound. Then `full` is its first part, and `small` its poster.
         @Boxed package var recording: Recording?
 
-        var blobs: Set<BlobID> { Set([full, small?.blob].compactMap { $0 } + (recording?.parts ?? [])) }
+        package init(
+            full: BlobID, byteCount: Int, small: Small? = nil, blurhash: String? = nil, focus: PictureFocus? = nil,
+            isAnimated: Bool = false, recording: Recording? = nil
+        ) {
+            self.full = full
+            self.byteCount = byteCount
+            self.small = small
+            self.blurhash = blurhash
+            self.focus = focus
+            self.isAnimated = isAnimated
+            self.recording = recording
+        }
+
+        package var blobs: Set<BlobID> { Set([full, small?.blob].compactMap { $0 } + (recording?.parts ?? [])) }
     }
 
     package struct Small: Equatable, Sendable {
@@ -33,6 +46,13 @@ package struct PictureRecord: Equatable, Sendable {
         package var byteCount: Int
         package var width: Int
         package var height: Int
+
+        package init(blob: BlobID, byteCount: Int, width: Int, height: Int) {
+            self.blob = blob
+            self.byteCount = byteCount
+            self.width = width
+            self.height = height
+        }
     }
 
     package var owner: AccountName
@@ -44,7 +64,7 @@ package struct PictureRecord: Equatable, Sendable {
     /// Nil if the bytes are in the tuple, as release 0.1.0 stored them.
     package var files: Files?
 
-    init(owner: AccountName, type: String, description: String, width: Int, height: Int, files: Files? = nil) {
+    package init(owner: AccountName, type: String, description: String, width: Int, height: Int, files: Files? = nil) {
         self.owner = owner
         self.type = type
         self.description = description
@@ -54,7 +74,7 @@ package struct PictureRecord: Equatable, Sendable {
     }
 
     /// Nil if the tuple is not a picture. Its writer is a server or an operator, but perhaps of another release.
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let owner = row[.owner].name, let type = row[.type].text,
             let description = row[.description].text,
             let width = row[.width].int, let height = row[.height].int
@@ -67,10 +87,10 @@ package struct PictureRecord: Equatable, Sendable {
     /// The number of bytes that the picture takes outside the tuplespace.
     var byteCount: Int { files.map { $0.byteCount + ($0.small?.byteCount ?? 0) } ?? 0 }
 
-    static let template = layout.template()
+    package static let template = layout.template()
 
     /// - Parameter content: the last field; nil to use `files`.
-    func fields(_ content: Value? = nil) -> [Value] {
+    package func fields(_ content: Value? = nil) -> [Value] {
         Self.layout.fields {
             switch $0 {
             case .owner: .name(owner)
@@ -84,7 +104,7 @@ package struct PictureRecord: Equatable, Sendable {
     }
 
     /// Stands as the owner of custom emoji. No account can have this name.
-    static let emojiOwner = AccountName(":emoji:")
+    package static let emojiOwner = AccountName(":emoji:")
 }
 
 extension PictureRecord.Files {
@@ -102,7 +122,7 @@ extension PictureRecord.Files {
         recording = entries["recording"]?.entries.flatMap(Recording.init)
     }
 
-    var value: Value {
+    package var value: Value {
         .map([
             "blob": .string(full.description), "bytes": .int(Int64(byteCount)), "small": small?.value,
             "blurhash": blurhash.map { .string($0) }, "focus": focus.map { .string($0.text) },

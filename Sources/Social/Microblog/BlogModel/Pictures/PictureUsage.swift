@@ -13,19 +13,19 @@ package struct PictureUsage: Equatable, Sendable {
     /// The number of megabytes, rounded up.
     package static func megabytes(_ bytes: Int) -> Int { (bytes + (1 << 20) - 1) >> 20 }
 
-    static func += (usage: inout Self, record: PictureRecord) {
+    package static func += (usage: inout Self, record: PictureRecord) {
         usage.count += 1
         usage.bytes += record.byteCount
     }
 
-    static func -= (usage: inout Self, record: PictureRecord) {
+    package static func -= (usage: inout Self, record: PictureRecord) {
         usage.count -= 1
         usage.bytes -= record.byteCount
     }
 }
 
 extension AccountName {
-    var isPerson: Bool {
+    package var isPerson: Bool {
         ![PreviewCard.owner, PictureRecord.emojiOwner, SitePicture.owner].contains(self)
     }
 }

@@ -5,7 +5,7 @@ import TupleSpace
 
 /// What the record of a video or sound has beyond that of a picture. See docs/formats/posts.md.
 package struct Recording: Hashable, Sendable {
-    enum State: Hashable, Sendable {
+    package enum State: Hashable, Sendable {
         /// The parts are the file as it was uploaded. They are never served, because they may tell where it was taken.
         /// - Parameter mark: a random number that tells two uploads of one file apart, because transactions find tuples by content.
         case pending(attempts: Int, mark: UInt64)
@@ -14,13 +14,13 @@ package struct Recording: Hashable, Sendable {
     }
 
     package var kind: MediaKind
-    var milliseconds: Int
-    var parts: [BlobID]
-    var state: State
+    package var milliseconds: Int
+    package var parts: [BlobID]
+    package var state: State
     /// The hash of the upload's first part, if it was converted. A form that is sent twice is recognized by it.
-    var source: BlobID?
+    package var source: BlobID?
 
-    init(_ probe: VideoProbe, parts: [BlobID], _ state: State) {
+    package init(_ probe: VideoProbe, parts: [BlobID], _ state: State) {
         kind = !probe.hasVideo ? .audio : probe.hasSound ? .video : .gifv
         milliseconds = probe.milliseconds
         self.parts = parts
@@ -65,5 +65,5 @@ extension PictureRecord {
     }
 
     /// Whether the file can be served and posted.
-    var isReady: Bool { files?.recording?.state ?? .ready == .ready }
+    package var isReady: Bool { files?.recording?.state ?? .ready == .ready }
 }

@@ -6,7 +6,7 @@ import TupleSpace
 package struct RemoteFile: Hashable, Sendable {
     package var url: String
     package var milliseconds: Int?
-    var poster: String?
+    package var poster: String?
     var blurhash: String?
     var focus: String?
 
@@ -30,7 +30,7 @@ package struct RemoteFile: Hashable, Sendable {
 
 extension AttachedPicture {
     /// An unknown size is 0 by 0.
-    init?(_ file: Note.Attachment) {
+    package init?(_ file: Note.Attachment) {
         guard let url = file.url, url.hasPrefix("https://") || url.hasPrefix("http://"), url.utf8.count <= 1_024 else {
             return nil
         }
@@ -46,7 +46,7 @@ extension AttachedPicture {
     }
 
     /// - Parameter secret: the cluster's secret.
-    func proxied(in post: TupleID, of owner: AccountName, _ secret: [UInt8]?) -> ShownPicture? {
+    package func proxied(in post: TupleID, of owner: AccountName, _ secret: [UInt8]?) -> ShownPicture? {
         guard let remote, let secret, owner.isRemote else { return nil }
         func path(_ url: String) -> String { ProxiedPicture(url, of: post).path(secret: secret) }
         // The middle is the focus if the instance sent nonsense.

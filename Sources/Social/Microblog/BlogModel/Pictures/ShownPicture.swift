@@ -8,6 +8,12 @@ package struct ShownPicture: Equatable, Sendable {
         package var address: String
         package var width: Int
         package var height: Int
+
+        package init(address: String, width: Int, height: Int) {
+            self.address = address
+            self.width = width
+            self.height = height
+        }
     }
 
     package var image: AttachedPicture
@@ -24,4 +30,20 @@ package struct ShownPicture: Equatable, Sendable {
     package var milliseconds: Int?
     /// The address of a remote file on its own instance.
     package var origin: String?
+
+    package init(
+        image: AttachedPicture, address: String, small: Small? = nil, blurhash: String? = nil,
+        focus: PictureFocus? = nil, isAnimated: Bool = false, kind: MediaKind = MediaKind.image,
+        milliseconds: Int? = nil, origin: String? = nil
+    ) {
+        self.image = image
+        self.address = address
+        self.small = small
+        self.blurhash = blurhash
+        self.focus = focus
+        self.isAnimated = isAnimated
+        self.kind = kind
+        self.milliseconds = milliseconds
+        self.origin = origin
+    }
 }

@@ -16,14 +16,14 @@ package struct AutoDeletionRule: Equatable, Sendable {
 }
 
 /// A rule that its owner confirmed. Kept as `("auto-deletion", user, map)`.
-struct ConfirmedRule: Sendable {
-    let id: TupleID
-    let record: PersonalRecord
-    let rule: AutoDeletionRule
+package struct ConfirmedRule: Sendable {
+    package let id: TupleID
+    package let record: PersonalRecord
+    package let rule: AutoDeletionRule
     /// The time of the site's last restore before the confirmation, or 0.
-    let restored: WallTime
+    package let restored: WallTime
 
-    init?(_ record: PersonalRecord, id: TupleID) {
+    package init?(_ record: PersonalRecord, id: TupleID) {
         guard record.kind == .autoDeletion, record.isWellFormed, let entries = record[.map].entries,
             let days = entries["days"]?.int, BlogLimits.autoDeletionDays.contains(days)
         else { return nil }
@@ -37,7 +37,7 @@ struct ConfirmedRule: Sendable {
         restored = entries["restored"]?.time ?? .epoch
     }
 
-    static func record(_ rule: AutoDeletionRule, by name: AccountName, restored: WallTime) -> PersonalRecord {
+    package static func record(_ rule: AutoDeletionRule, by name: AccountName, restored: WallTime) -> PersonalRecord {
         let map = Value.map([
             "days": .int(Int64(rule.days)), "keep pinned": .bool(rule.keepsPinned),
             "keep bookmarked": .bool(rule.keepsBookmarked), "keep direct": .bool(rule.keepsDirect),

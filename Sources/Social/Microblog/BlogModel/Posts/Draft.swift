@@ -24,12 +24,12 @@ package struct Draft: Equatable, Sendable {
     }
 
     /// Whether the parent's author may read this reply without being mentioned. A direct reply that names nobody can be for nobody else.
-    var reachesParent: Bool {
+    package var reachesParent: Bool {
         addressesParent || visibility == .direct && !details.parts(of: message).contains(where: \.isMention)
     }
 
     /// This draft, and what remains of it if the parent post, the quoted post or both are gone.
-    var remainders: [Draft] {
+    package var remainders: [Draft] {
         var drafts = [self]
         if answers != nil {
             drafts += drafts.map { draft in

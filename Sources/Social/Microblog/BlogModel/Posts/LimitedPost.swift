@@ -3,53 +3,68 @@ import TupleSpace
 
 /// The data of a post that not every client may read: `(user, topic, message, id, details)` in `BlogSpaces.limited`. One tuple has everything
 /// that decides who sees the post, so that no server ever shows it too early.
-struct LimitedPost: Hashable, Sendable {
-    enum Column: Int, CaseIterable { case author, topic, message, id, map }
-    static let layout = RecordLayout<Column>(
+package struct LimitedPost: Hashable, Sendable {
+    package enum Column: Int, CaseIterable { case author, topic, message, id, map }
+    package static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.limited, limits: .servers(.full, .share),
         onAccountDeletion: .remove(whereNamedIn: [.author]), afterRestore: .fromLatestState
     )
-    enum DeletedColumn: Int, CaseIterable { case author, topic, message, id, map, deleter }
+    package enum DeletedColumn: Int, CaseIterable { case author, topic, message, id, map, deleter }
     /// A post that was deleted a moment ago: see `PostService.restore`.
-    static let deletedLayout = RecordLayout<DeletedColumn>(
+    package static let deletedLayout = RecordLayout<DeletedColumn>(
         nil, in: BlogSpaces.limited, limits: .servers(.full, .passing),
         onAccountDeletion: .remove(whereNamedIn: [.author]), afterRestore: .fromBackup)
 
     /// The id of the tuple. The post has another id if it was imported, or was in `blog` before.
-    var tuple: TupleID
-    var visibility = Visibility.public
+    package var tuple: TupleID
+    package var visibility = Visibility.public
     /// The users whom the post named when it was written, and who had an account. Remote users have their full names
     /// here.
-    var audience: [AccountName] = []
+    package var audience: [AccountName] = []
     /// Whether a post for followers also goes to followers at other instances: see `FollowersOnlyChange`.
-    var isShared = false
+    package var isShared = false
     /// For a shared post, one follower of each inbox that it went to.
-    var addressees: [AccountName] = []
-    var details = PostDetails()
+    package var addressees: [AccountName] = []
+    package var details = PostDetails()
     /// True for imported or fetched posts, which notify nobody.
-    var isBackfilled = false
+    package var isBackfilled = false
     /// Nil unless the post is remote.
-    var remote: RemoteOrigin?
+    package var remote: RemoteOrigin?
+
+    package init(
+        tuple: TupleID, visibility: Visibility = Visibility.public, audience: [AccountName] = [],
+        isShared: Bool = false, addressees: [AccountName] = [], details: PostDetails = PostDetails(),
+        isBackfilled: Bool = false, remote: RemoteOrigin? = nil
+    ) {
+        self.tuple = tuple
+        self.visibility = visibility
+        self.audience = audience
+        self.isShared = isShared
+        self.addressees = addressees
+        self.details = details
+        self.isBackfilled = isBackfilled
+        self.remote = remote
+    }
 
     /// The audience without remote users. They may not exist, so the index must not keep anything about them.
-    var localAudience: [AccountName] { audience.filter { !$0.isRemote } }
+    package var localAudience: [AccountName] { audience.filter { !$0.isRemote } }
 
     /// The value of the id field if the post has the id of its tuple.
     static let ownID = Value.int(0)
 
-    static let template = layout.template()
+    package static let template = layout.template()
 
-    static let deletedTemplate = deletedLayout.template()
+    package static let deletedTemplate = deletedLayout.template()
 
     /// Finds the post with this id, if its tuple has another id.
-    static func template(called id: TupleID) -> Template {
+    package static func template(called id: TupleID) -> Template {
         layout.template([.id: .id(id)])
     }
 }
 
 extension Post {
     /// - Parameter space: the space of the tuple.
-    init?(_ stored: StoredTuple, in space: String) {
+    package init?(_ stored: StoredTuple, in space: String) {
         guard space == BlogSpaces.limited else {
             self.init(stored)
             return
@@ -70,16 +85,16 @@ extension Post {
     }
 
     /// Whether the post was imported or fetched. If so, it notifies nobody.
-    var isBackfilled: Bool { limited?.isBackfilled ?? false }
+    package var isBackfilled: Bool { limited?.isBackfilled ?? false }
 
     /// The space of the post's tuple.
-    var space: String { limited == nil ? BlogSpaces.posts : BlogSpaces.limited }
+    package var space: String { limited == nil ? BlogSpaces.posts : BlogSpaces.limited }
 
     /// The id of the post's tuple.
-    var tupleID: TupleID { limited?.tuple ?? id }
+    package var tupleID: TupleID { limited?.tuple ?? id }
 
     /// The fields of the post's tuple.
-    var fields: [Value] {
+    package var fields: [Value] {
         guard let limited else { return Self.tuple(user: user.text, topic: topic, message: message).fields }
         let (audience, visibility) = (limited.audience, limited.visibility)
         let more = Value.map([

@@ -32,7 +32,7 @@ package struct Poll: Hashable, Sendable {
     }
 
     /// The poll of a remote post; nil if it exceeds the limits.
-    init?(_ remote: NotePoll, now: WallTime) {
+    package init?(_ remote: NotePoll, now: WallTime) {
         options = remote.options.map { RemoteText.cut($0.replacing("\n", with: " "), toBytes: Self.optionBytes) }
         isMultiple = remote.isMultiple
         hidesTotals = false
@@ -97,14 +97,14 @@ package struct Poll: Hashable, Sendable {
     }
 
     /// A hash of the options, which changes if the author edits the poll. Each vote has the hash of the poll that it was for.
-    var question: UInt64 {
+    package var question: UInt64 {
         var hash = StableHash()
         for text in options + [isMultiple ? "several" : "one"] { Array(text.utf8).withUnsafeBytes { hash.mix($0) } }
         return hash.value >> 1
     }
 
     /// Whether a vote may have exactly these choices.
-    func allows(_ choices: [Int]) -> Bool {
+    package func allows(_ choices: [Int]) -> Bool {
         !choices.isEmpty && (isMultiple || choices.count == 1) && choices.allSatisfy(options.indices.contains)
             && Set(choices).count == choices.count
     }
@@ -112,10 +112,10 @@ package struct Poll: Hashable, Sendable {
 
 /// Clients of the tuplespace, feeds and earlier servers do not know polls. For them, the options follow the message, one per line.
 extension PostDetails {
-    var optionLines: String { (poll?.options ?? []).map { "\n- \($0)" }.joined() }
+    package var optionLines: String { (poll?.options ?? []).map { "\n- \($0)" }.joined() }
 
     /// The message for the post's tuple: the author's words and the options.
-    func message(_ words: String) -> String {
+    package func message(_ words: String) -> String {
         words.hasSuffix(optionLines) ? words : words + optionLines
     }
 

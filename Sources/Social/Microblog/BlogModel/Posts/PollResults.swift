@@ -4,14 +4,14 @@ import TupleSpace
 package struct PollResults: Equatable, Sendable {
     package var poll: Poll
     /// The number of votes for each option. Not everybody may see them before the end: see `votes(at:)`.
-    var votes: [Int]
+    package var votes: [Int]
     package var voters = 0
     /// The reader's choices; empty if the reader has not voted.
     package var ownChoices: [Int] = []
     /// Whether the reader may vote while the poll is open.
     package var isOpenToReader = false
 
-    init(_ poll: Poll) {
+    package init(_ poll: Poll) {
         self.poll = poll
         votes = poll.options.map { _ in 0 }
     }

@@ -7,8 +7,8 @@ import TupleSpace
 /// A public post without a warning is a tuple `(user, topic, message)` in the space `blog`, which any client can write and read. All others, and
 /// imported posts, are in a space that only servers can read: see `LimitedPost`.
 package struct Post: Hashable, Sendable, Identifiable {
-    enum Column: Int, CaseIterable { case author, topic, message }
-    static let layout = RecordLayout<Column>(
+    package enum Column: Int, CaseIterable { case author, topic, message }
+    package static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.posts, limits: .owner(.full, .share), onAccountDeletion: .remove(whereNamedIn: [.author]),
         afterRestore: .fromLatestState)
 
@@ -17,7 +17,7 @@ package struct Post: Hashable, Sendable, Identifiable {
     package var topic: String
     package var message: String
     /// Nil for a tuple in `blog`.
-    var limited: LimitedPost?
+    package var limited: LimitedPost?
 
     package init(id: TupleID, user: AccountName, topic: String, message: String) {
         self.id = id
@@ -42,7 +42,7 @@ package struct Post: Hashable, Sendable, Identifiable {
 
     package var visibility: Visibility { limited?.visibility ?? .public }
 
-    var isMembersOnly: Bool { limited?.details.isMembersOnly ?? false }
+    package var isMembersOnly: Bool { limited?.details.isMembersOnly ?? false }
 
     /// Prepares a tuple for import. The message of a post becomes plain, as if its author had posted it here. Other tuples stay as they are.
     package static func plain(_ tuple: Tuple) -> Tuple {
@@ -62,7 +62,7 @@ package struct Post: Hashable, Sendable, Identifiable {
 }
 
 /// The readers of a post, in Mastodon's terms.
-package enum Visibility: String, Sendable, CaseIterable {
+@usableFromInline package enum Visibility: String, Sendable, CaseIterable {
     case `public`
     /// Everybody may read the post, but no list of new posts shows it.
     case unlisted
@@ -72,7 +72,7 @@ package enum Visibility: String, Sendable, CaseIterable {
     case direct
 
     /// Whether some people may not read the post.
-    package var isClosed: Bool { self == .private || self == .direct }
+    @inlinable package var isClosed: Bool { self == .private || self == .direct }
 }
 
 extension Post {

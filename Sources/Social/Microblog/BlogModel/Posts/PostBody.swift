@@ -37,7 +37,7 @@ extension PostDetails {
     }
 
     /// The mentions, hashtags and links that a local post shows, and perhaps its other text. Readers, topics and notifications all follow from these.
-    func parts(of message: String) -> [MessagePart] {
+    package func parts(of message: String) -> [MessagePart] {
         guard readsAsMarkdown(message) else { return MessagePart.parts(of: message) }
         let body = FormattedText(markdownSource: message)
         return body.spans.flatMap { span -> [MessagePart] in
@@ -50,12 +50,12 @@ extension PostDetails {
         }
     }
 
-    func hashtags(in message: String) -> [String] {
+    package func hashtags(in message: String) -> [String] {
         parts(of: message).compactMap { if case .hashtag(let word) = $0 { String(word) } else { nil } }
     }
 
     /// Whether Markdown changes whom or what a message names. Such a post must be a `LimitedPost`: the index reads a plain tuple before its details.
-    func changesNames(in message: String) -> Bool {
+    package func changesNames(in message: String) -> Bool {
         isMarkdown && parts(of: message).filter(\.isName) != MessagePart.parts(of: message).filter(\.isName)
     }
 }

@@ -18,16 +18,16 @@ package struct PostDetails: Hashable, Sendable {
     package var isMembersOnly = false
     package var isMarkdown = false
     /// The people who may reply, besides those whom the post mentions; nil for everybody.
-    var replyRule: InteractionRule?
+    package var replyRule: InteractionRule?
     /// The same for quotes of a remote post; nil if it does not say. Local posts have a `Fact.quotePolicy`.
-    var quoteRule: InteractionRule?
+    package var quoteRule: InteractionRule?
     /// Whether this local post shows the remote post that it quotes only once its author has approved.
-    package internal(set) var needsQuoteApproval = false
+    package var needsQuoteApproval = false
     /// Proves that the parent's rule allowed this reply when it was written. It then stays if its author unfollows.
-    var replySeal: UInt64?
+    package var replySeal: UInt64?
     /// When a stored remote post got its first `quoteRule`. Older quotes stay.
-    var quoteRuleSince: WallTime?
-    @Boxed var remote: RemoteContent?
+    package var quoteRuleSince: WallTime?
+    @Boxed package var remote: RemoteContent?
 
     /// The people who may reply. Mentioned people always may.
     package var replyPolicy: QuotePolicy {
@@ -38,7 +38,7 @@ package struct PostDetails: Hashable, Sendable {
     package init() {}
 
     /// - Parameter isRemote: whether a server wrote the map for a remote post. The programs of local users could forge its further entries.
-    init(_ entries: [Value.MapEntry], isRemote: Bool = false) {
+    package init(_ entries: [Value.MapEntry], isRemote: Bool = false) {
         isMarkdown = entries["format"]?.text == "markdown"
         needsQuoteApproval = entries["asks"] == .bool(true)
         isMembersOnly = entries["local"] == .bool(true)
@@ -61,12 +61,12 @@ package struct PostDetails: Hashable, Sendable {
     }
 
     /// - Parameter image: one of the post's images. Otherwise, nothing changes.
-    mutating func describe(_ image: TupleID, _ description: String) {
+    package mutating func describe(_ image: TupleID, _ description: String) {
         for index in images.indices where images[index].id == image { images[index].description = description }
     }
 
     /// Checks the sizes of a local post's warning, language and pictures.
-    func checkLimits() throws(BlogError) {
+    package func checkLimits() throws(BlogError) {
         guard warning.utf8.count <= PostRules.messageBytes, warning.count <= BlogLimits.warningLength else {
             throw BlogError(.invalid, "A warning has at most \(BlogLimits.warningLength) characters.")
         }
@@ -87,13 +87,13 @@ package struct PostDetails: Hashable, Sendable {
         }
     }
 
-    static func check(language: String) throws(BlogError) {
+    package static func check(language: String) throws(BlogError) {
         guard (1...16).contains(language.utf8.count), language.allSatisfy({ $0.isLetter || $0 == "-" }) else {
             throw BlogError(.invalid, "A language is a short code such as en.")
         }
     }
 
-    var value: Value {
+    package var value: Value {
         guard let remote else { return commonValue }
         return .map(
             ((commonValue.entries ?? []) + remote.entries).sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }

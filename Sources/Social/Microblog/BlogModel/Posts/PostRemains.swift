@@ -3,16 +3,22 @@ import TupleSpace
 
 /// Says that a deleted post's earlier versions, likes and pictures may still be stored. They can be too many for the deletion's transaction, which
 /// writes this record instead. It stays while the deletion can be undone.
-struct PostRemains: Sendable {
-    enum Column: Int, CaseIterable { case post, author, pictures }
-    static let layout = RecordLayout<Column>(
+package struct PostRemains: Sendable {
+    package enum Column: Int, CaseIterable { case post, author, pictures }
+    package static let layout = RecordLayout<Column>(
         "post remains", in: BlogSpaces.settings, limits: .servers(.full, .passing),
         onAccountDeletion: .custom(.postRemains),
         afterRestore: .fromBackup)
 
-    let post: TupleID
-    let author: AccountName
-    let pictures: [TupleID]
+    package let post: TupleID
+    package let author: AccountName
+    package let pictures: [TupleID]
+
+    package init(post: TupleID, author: AccountName, pictures: [TupleID]) {
+        self.post = post
+        self.author = author
+        self.pictures = pictures
+    }
 
     private var fields: [Value] {
         let ids = pictures.prefix(BlogLimits.picturesPerPost).map { Value.id($0) }
@@ -25,13 +31,13 @@ struct PostRemains: Sendable {
         }
     }
 
-    var written: Transaction.Step { .write(fields, to: BlogSpaces.settings) }
-    var template: Template { Self.layout.template([.post: .id(post)]) }
-    var removal: Transaction.Step { .takeIfAny(space: BlogSpaces.settings, .init(template)) }
+    package var written: Transaction.Step { .write(fields, to: BlogSpaces.settings) }
+    package var template: Template { Self.layout.template([.post: .id(post)]) }
+    package var removal: Transaction.Step { .takeIfAny(space: BlogSpaces.settings, .init(template)) }
 }
 
 extension PostRemains {
-    init?(_ stored: StoredTuple) {
+    package init?(_ stored: StoredTuple) {
         guard let row = Self.layout.row(stored), let post = row[.post].tupleID, let author = row[.author].name,
             case .list(let pictures) = row[.pictures]
         else { return nil }

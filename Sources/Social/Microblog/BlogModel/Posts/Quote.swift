@@ -2,9 +2,9 @@
 import TupleSpace
 
 /// The quoted post, as a reader of the post that quotes it sees it.
-package struct Quote: Equatable, Sendable {
+@usableFromInline package struct Quote: Equatable, Sendable {
     /// In Mastodon's terms.
-    package enum State: String, Sendable {
+    @usableFromInline package enum State: String, Sendable {
         case accepted
         /// The remote author of the quoted post has not approved yet.
         case pending
@@ -57,7 +57,7 @@ package struct QuotedAddress: Equatable, Sendable {
     }
 
     /// Divides a text into the author's own words and the line that seems to be the address of a quoted post. The options of a poll follow that line.
-    static func divide(_ text: String) -> (words: String, address: Substring) {
+    package static func divide(_ text: String) -> (words: String, address: Substring) {
         guard let line = line(in: text) else { return (text, "") }
         var words = String(text[..<line.lowerBound])
         for _ in 0..<2 where words.last == "\n" { words.removeLast() }
@@ -79,7 +79,7 @@ package struct QuotedAddress: Equatable, Sendable {
     }
 
     /// Splits a text that quotes this post into the author's own words and the address.
-    static func split(_ text: String, quoting post: TupleID) -> (words: String, address: QuotedAddress?) {
+    package static func split(_ text: String, quoting post: TupleID) -> (words: String, address: QuotedAddress?) {
         let start = text.lastIndex(of: "\n").map { text.index(after: $0) } ?? text.startIndex
         let (line, url) = (text[start...], text[start...].dropFirst(sign.count))
         guard line.hasPrefix(sign + "http"), line.hasSuffix("/\(post)"), !url.contains(where: \.isWhitespace) else {
@@ -93,7 +93,7 @@ package struct QuotedAddress: Equatable, Sendable {
 
 extension PostDetails {
     /// The author's own text, without the options of a poll and the address of a quoted post.
-    func ownText(of message: String, quoting post: TupleID?) -> String {
+    package func ownText(of message: String, quoting post: TupleID?) -> String {
         let words = ownText(of: message)
         guard let post, remote == nil else { return words }
         let own = QuotedAddress.split(words, quoting: post).words

@@ -3,16 +3,16 @@ import RichText
 import TupleSpace
 
 /// The parsed content of a remote post, beside its message. Local posts have none: their message is parsed when it is read.
-struct RemoteContent: Hashable, Sendable {
-    var spans: [FormattedText.Span] = []
-    var tags = NoteTags()
+package struct RemoteContent: Hashable, Sendable {
+    package var spans: [FormattedText.Span] = []
+    package var tags = NoteTags()
     /// The address for the preview, if the post names one.
-    var link: String?
+    package var link: String?
     /// The id of the post that this one claims to quote. A `Fact.quote` follows once its author's approval is verified.
-    var quote: String?
-    var quoteApproval: String?
+    package var quote: String?
+    package var quoteApproval: String?
 
-    init() {}
+    package init() {}
 
     /// Nil if the message says everything, as in the posts that earlier releases stored.
     init?(_ entries: [Value.MapEntry]) {

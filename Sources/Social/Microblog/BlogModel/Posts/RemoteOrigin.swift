@@ -7,24 +7,24 @@ package struct RemoteOrigin: Hashable, Sendable {
     /// The address of the post's page; nil if it is the same.
     package var url: String?
     /// When the author edited the post last; nil: never.
-    var updated: WallTime?
+    package var updated: WallTime?
     /// The id of the parent post if that is remote, too. In a `PostContent`, it is nil if this instance has the parent.
     package var answers: String?
     /// When the post was written; nil if the time in the post's id is right.
-    var written: WallTime?
+    package var written: WallTime?
 
     /// Whether only a relay offered the post. Then it expires sooner.
-    var isRelayed = false
+    package var isRelayed = false
     /// The numbers by the post's own instance. They change without an edit.
-    var likes = 0
-    var boosts = 0
+    package var likes = 0
+    package var boosts = 0
     /// When these two last changed; nil if they never have.
-    var reacted: WallTime?
+    package var reacted: WallTime?
     /// The number of voters, followed by the votes for each option, and when they arrived.
-    var totals: [Int] = []
-    var counted: WallTime?
+    package var totals: [Int] = []
+    package var counted: WallTime?
 
-    init(uri: String, url: String? = nil, updated: WallTime? = nil) {
+    package init(uri: String, url: String? = nil, updated: WallTime? = nil) {
         self.uri = uri
         self.url = url == uri ? nil : url
         self.updated = updated

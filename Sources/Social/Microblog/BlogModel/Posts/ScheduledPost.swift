@@ -16,11 +16,11 @@ package struct ScheduledPost: Equatable, Sendable, Identifiable {
     /// Whether an attachment is being converted. The index knows this; it is not stored.
     package var awaitsConversion = false
     /// Whether the post could not be published at its time. The post then waits until the author publishes or moves it.
-    var isHeld = false
+    package var isHeld = false
     /// A random number that tells apart posts with the same content, because transactions find tuples by their content.
     private var mark: UInt64
 
-    init(by name: AccountName, _ draft: Draft, at time: WallTime) {
+    package init(by name: AccountName, _ draft: Draft, at time: WallTime) {
         by = name
         self.draft = draft
         self.time = time
@@ -40,12 +40,12 @@ package struct ScheduledPost: Equatable, Sendable, Identifiable {
     /// The time that publishing takes at most while all servers run.
     private static let defaultDelay = TimeSpan.minutes(1)
 
-    var template: Template { record(by: by).template }
+    package var template: Template { record(by: by).template }
 }
 
 extension ScheduledPost {
     /// Returns nil also for a record that is no valid post.
-    init?(_ record: PersonalRecord, id: TupleID) {
+    package init?(_ record: PersonalRecord, id: TupleID) {
         guard record.kind == .scheduled, record.isWellFormed, let time = record[.time].time,
             let entries = record[.map].entries, let message = (entries["message"] ?? entries["text"])?.text,
             let visibility = Visibility(rawValue: entries["visibility"]?.text ?? Visibility.public.rawValue)
@@ -66,7 +66,7 @@ extension ScheduledPost {
         isHeld = entries["held"] == .bool(true)
     }
 
-    func record(by name: AccountName) -> PersonalRecord {
+    package func record(by name: AccountName) -> PersonalRecord {
         // Servers of the first releases publish no record without a message. They would lose the quote, and let everybody quote the post.
         let isForAllServers = draft.quoted == nil && draft.quotePolicy == .everybody
         let post = Value.map([

@@ -12,6 +12,13 @@ package struct Status: Equatable, Sendable, Identifiable {
     /// Whether a remote user made this boost for their followers only.
     package var isBoostForFollowers = false
 
+    package init(id: TupleID, account: Account, content: Content, isBoostForFollowers: Bool = false) {
+        self.id = id
+        self.account = account
+        self.content = content
+        self.isBoostForFollowers = isBoostForFollowers
+    }
+
     package indirect enum Content: Equatable, Sendable {
         case post(PostContent)
         case boost(Status)
@@ -26,7 +33,7 @@ package struct Status: Equatable, Sendable, Identifiable {
     }
 
     /// These two are read for each post of a timeline. `original` would copy the post and its author.
-    var quote: Quote? {
+    package var quote: Quote? {
         switch content {
         case .post(let post): post.quote
         case .boost(let status): status.quote
@@ -91,10 +98,10 @@ package struct PostContent: Equatable, Sendable {
     /// Whether the remote author of the parent post has yet to approve this reply.
     package var awaitsApproval = false
     /// Whether this is a reply with the topic of its parent.
-    var inheritsTopic = false
-    var isInPrivateTopic = false
+    package var inheritsTopic = false
+    package var isInPrivateTopic = false
     /// Whether a new post with the same `visibility` would have more readers.
-    var isNarrowerThanDefault = false
+    package var isNarrowerThanDefault = false
     // These depend on the reader.
     package var isFavourite = false
     package var isBoosted = false
@@ -113,12 +120,70 @@ package struct PostContent: Equatable, Sendable {
     package var mayQuote = false
     package var mayReply = true
 
+    package init(
+        topic: String, message: String, isShortened: Bool = false, visibility: Visibility = Visibility.public,
+        details: PostDetails = PostDetails(), poll: PollResults? = nil, remote: RemoteOrigin? = nil,
+        written: WallTime? = nil, pictures: [ShownPicture] = [], card: PreviewCard? = nil, awaitsCard: Bool = false,
+        parent: Parent? = nil, isParentGone: Bool = false, edited: TupleID? = nil, replies: Int = 0, boosts: Int = 0,
+        favourites: Int = 0, quotes: Int = 0, quote: Quote? = nil, mentioned: [Account] = [], emoji: [CustomEmoji] = [],
+        awaitsApproval: Bool = false, inheritsTopic: Bool = false, isInPrivateTopic: Bool = false,
+        isNarrowerThanDefault: Bool = false, isFavourite: Bool = false, isBoosted: Bool = false,
+        isBookmarked: Bool = false, isMuted: Bool = false, isAuthorMuted: Bool = false, isPinned: Bool = false,
+        filters: [FilterMatch] = [], quotePolicy: QuotePolicy = QuotePolicy.everybody,
+        manualQuotePolicy: QuotePolicy = QuotePolicy.nobody, mustAskToQuote: Bool = false, mayQuote: Bool = false,
+        mayReply: Bool = true
+    ) {
+        self.topic = topic
+        self.message = message
+        self.isShortened = isShortened
+        self.visibility = visibility
+        self.details = details
+        self.poll = poll
+        self.remote = remote
+        self.written = written
+        self.pictures = pictures
+        self.card = card
+        self.awaitsCard = awaitsCard
+        self.parent = parent
+        self.isParentGone = isParentGone
+        self.edited = edited
+        self.replies = replies
+        self.boosts = boosts
+        self.favourites = favourites
+        self.quotes = quotes
+        self.quote = quote
+        self.mentioned = mentioned
+        self.emoji = emoji
+        self.awaitsApproval = awaitsApproval
+        self.inheritsTopic = inheritsTopic
+        self.isInPrivateTopic = isInPrivateTopic
+        self.isNarrowerThanDefault = isNarrowerThanDefault
+        self.isFavourite = isFavourite
+        self.isBoosted = isBoosted
+        self.isBookmarked = isBookmarked
+        self.isMuted = isMuted
+        self.isAuthorMuted = isAuthorMuted
+        self.isPinned = isPinned
+        self.filters = filters
+        self.quotePolicy = quotePolicy
+        self.manualQuotePolicy = manualQuotePolicy
+        self.mustAskToQuote = mustAskToQuote
+        self.mayQuote = mayQuote
+        self.mayReply = mayReply
+    }
+
     /// The parent post and its author.
     package struct Parent: Equatable, Sendable {
         package var post: TupleID
         package var account: Account
         /// The account whom the reply answers: see `Threads.addressee(of:)`.
         package var addressee: TupleID
+
+        package init(post: TupleID, account: Account, addressee: TupleID) {
+            self.post = post
+            self.account = account
+            self.addressee = addressee
+        }
     }
 
     /// The content without everything that depends on the reader or the time. It is cached for all readers, so clear every such member here.

@@ -2,17 +2,17 @@ import Federation
 import TupleSpace
 
 /// A user's vote in a poll: `("vote", name, post, choices, question)` in `BlogSpaces.relations`. Nobody but the voter and servers can read it.
-struct Vote: Equatable, Sendable {
+package struct Vote: Equatable, Sendable {
     /// The id of the vote's tuple, which tells the time of the vote.
-    var id = TupleID.zero
-    var by: AccountName
-    var post: TupleID
+    package var id = TupleID.zero
+    package var by: AccountName
+    package var post: TupleID
     /// The numbers of the chosen options, from 0.
-    var choices: [Int]
+    package var choices: [Int]
     /// See `Poll.question`.
-    var question: UInt64
+    package var question: UInt64
 
-    init(by name: AccountName, post: TupleID, choices: [Int], question: UInt64) {
+    package init(by name: AccountName, post: TupleID, choices: [Int], question: UInt64) {
         by = name
         self.post = post
         self.choices = choices
@@ -20,7 +20,7 @@ struct Vote: Equatable, Sendable {
     }
 
     /// - Returns: nil for a record of another kind, and for impossible choices.
-    init?(_ record: PersonalRecord, id: TupleID) {
+    package init?(_ record: PersonalRecord, id: TupleID) {
         guard record.kind == .vote, record.isWellFormed, let post = record[.post].tupleID,
             case .list(let choices) = record[.choices], choices.count <= FederationLimits.pollOptions,
             let question = record[.question].id
@@ -29,7 +29,7 @@ struct Vote: Equatable, Sendable {
         self.id = id
     }
 
-    var record: PersonalRecord {
+    package var record: PersonalRecord {
         PersonalRecord.vote(by: by, post: .id(post), choices: .list(choices.map { .int(Int64($0)) }), question: .id(question))
     }
 
@@ -37,7 +37,7 @@ struct Vote: Equatable, Sendable {
     /// - Parameters:
     ///   - name: the voter; nil: anybody.
     ///   - question: the hash of the poll's question at that time; nil: any.
-    static func template(by name: AccountName? = nil, post: TupleID, question: UInt64? = nil) -> Template {
+    package static func template(by name: AccountName? = nil, post: TupleID, question: UInt64? = nil) -> Template {
         PersonalRecord.Kind.vote.template(by: name, [.post: .id(post), .question: question.map { .id($0) }])
     }
 }

@@ -33,7 +33,7 @@ package struct PreviewCard: Equatable, Sendable {
     }
 
     /// The card with texts that fit into a line each, whatever a page says.
-    func plain() -> PreviewCard {
+    package func plain() -> PreviewCard {
         var card = self
         card.title = Self.plain(title, upTo: Self.titleLength)
         card.description = Self.plain(description, upTo: Self.descriptionLength)
@@ -63,17 +63,17 @@ package struct PreviewCard: Equatable, Sendable {
     // MARK: - The tuple
 
     /// The owner of the pictures.
-    static let owner = AccountName(BlogSpaces.server)
+    package static let owner = AccountName(BlogSpaces.server)
 
     /// Finds the card of a link.
-    static func template(of link: String) -> Template {
+    package static func template(of link: String) -> Template {
         PictureRecord.layout.template([.owner: .name(owner), .description: .string(link)])
     }
 
     /// Finds all cards.
-    static let all = PictureRecord.layout.template([.owner: .name(owner)])
+    package static let all = PictureRecord.layout.template([.owner: .name(owner)])
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = PictureRecord.layout.row(fields), row[.owner].name == Self.owner,
             let link = row[.description].text, let entries = row[.content].entries?["preview"]?.entries
         else { return nil }
@@ -89,7 +89,7 @@ package struct PreviewCard: Equatable, Sendable {
     }
 
     /// - Parameter picture: nil if there is none.
-    func fields(_ picture: PictureRecord?) -> [Value] {
+    package func fields(_ picture: PictureRecord?) -> [Value] {
         func entry(_ text: String) -> Value? { text.isEmpty ? nil : .string(text) }
         let preview = Value.map([
             "page": page == link ? nil : .string(page), "title": entry(title), "description": entry(description),
@@ -103,5 +103,5 @@ package struct PreviewCard: Equatable, Sendable {
     }
 
     /// After this time, a page is fetched again if somebody posts the link again.
-    static let refreshInterval = TimeSpan.days(14)
+    package static let refreshInterval = TimeSpan.days(14)
 }

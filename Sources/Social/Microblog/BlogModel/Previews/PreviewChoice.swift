@@ -11,9 +11,9 @@ package enum PreviewChoice: String, Sendable {
     static let layout = RecordLayout<ChoiceColumn>(
         "link previews", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
-    static let template = layout.template(last: .string)
+    package static let template = layout.template(last: .string)
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let choice = row[.choice].text.flatMap(Self.init) else {
             return nil
         }
@@ -21,7 +21,7 @@ package enum PreviewChoice: String, Sendable {
     }
 
     /// The steps that replace the former choice.
-    var steps: [Transaction.Step] {
+    package var steps: [Transaction.Step] {
         [
             .takeIfAny(space: BlogSpaces.settings, .init(Self.template)),
             .write(Self.layout.fields(choice: .string(rawValue)), to: BlogSpaces.settings),
@@ -31,7 +31,7 @@ package enum PreviewChoice: String, Sendable {
 
 extension PreviewChoice {
     /// - Parameter addresses: the site's public addresses.
-    static func makesPreviews(_ choice: PreviewChoice?, at addresses: some Sequence<String>) -> Bool {
+    package static func makesPreviews(_ choice: PreviewChoice?, at addresses: some Sequence<String>) -> Bool {
         choice == .on || choice == .usual && addresses.contains { $0.hasPrefix("https://") }
     }
 }

@@ -22,7 +22,7 @@ package struct PreviewedLink: Hashable, Sendable {
     }
 
     /// The host of a page's address; nil for IP addresses, user names and unusual ports.
-    static func host(of address: String) -> String? {
+    package static func host(of address: String) -> String? {
         let parts = address.split(separator: "://", maxSplits: 1, omittingEmptySubsequences: false)
         guard parts.count == 2, let port = ["http": "80", "https": "443"][parts[0].lowercased()] else { return nil }
         let authority = parts[1].prefix { $0 != "/" && $0 != "?" }.split(

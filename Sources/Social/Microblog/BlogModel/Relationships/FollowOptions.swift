@@ -30,7 +30,7 @@ package struct FollowOptions: Equatable, Sendable {
 
     package static let languageLimit = 50
 
-    func check() throws(BlogError) {
+    package func check() throws(BlogError) {
         guard languages.count <= Self.languageLimit else {
             throw BlogError(.invalid, "You can choose up to \(Self.languageLimit) languages.")
         }
@@ -38,7 +38,7 @@ package struct FollowOptions: Equatable, Sendable {
     }
 
     /// Nil if this is another kind of record.
-    init?(_ record: PersonalRecord) {
+    package init?(_ record: PersonalRecord) {
         guard record.kind == .followOptions, record.isWellFormed, let entries = record[.map].entries else {
             return nil
         }
@@ -54,13 +54,13 @@ package struct FollowOptions: Equatable, Sendable {
 
     /// The id after which the owner wants notifications of posts; nil if the owner wants none.
     /// - Parameter id: the id of the record's tuple, which is the result unless the wish is older.
-    static func notifiesSince(_ record: PersonalRecord, _ id: TupleID) -> TupleID? {
+    package static func notifiesSince(_ record: PersonalRecord, _ id: TupleID) -> TupleID? {
         guard let followOptions = FollowOptions(record), followOptions.wantsNotifications else { return nil }
         return record[.map].entries?["notify-since"]?.tupleID ?? id
     }
 
     /// - Parameter notifiesSince: the id after which the owner has wanted notifications of posts; nil: from now on.
-    func record(of other: AccountName, by name: AccountName, notifiesSince: TupleID?) -> PersonalRecord {
+    package func record(of other: AccountName, by name: AccountName, notifiesSince: TupleID?) -> PersonalRecord {
         func flag(_ isSet: Bool) -> Value? { isSet ? .bool(true) : nil }
         let map = Value.map([
             "notify": flag(wantsNotifications),
@@ -74,7 +74,7 @@ package struct FollowOptions: Equatable, Sendable {
     }
 
     /// Whether the owner wants posts in a language. Nil stands for posts without one.
-    func wants(language: String?) -> Bool {
+    package func wants(language: String?) -> Bool {
         guard !languages.isEmpty, let language else { return true }
         // `en-GB` counts as `en`.
         func code(_ language: String) -> Substring { language.prefix { $0 != "-" } }

@@ -20,7 +20,7 @@ package struct PeopleCollection: Equatable, Sendable, Identifiable {
 
     package init(name: String) { self.name = name }
 
-    func check() throws(BlogError) {
+    package func check() throws(BlogError) {
         guard !name.unicodeScalars.allSatisfy(\.isBlank), name.count <= Self.nameLength,
             description.count <= Self.descriptionLength, max(name.utf8.count, description.utf8.count) <= 1_000
         else {
@@ -37,7 +37,7 @@ package struct PeopleCollection: Equatable, Sendable, Identifiable {
 }
 
 extension PeopleCollection {
-    init?(_ record: PersonalRecord, id: TupleID) {
+    package init?(_ record: PersonalRecord, id: TupleID) {
         guard record.kind == .collection, record.isWellFormed, let name = record[.name].text,
             let entries = record[.map].entries
         else { return nil }
@@ -51,7 +51,7 @@ extension PeopleCollection {
         mark = entries["mark"]?.id ?? 0
     }
 
-    func record(by owner: AccountName) -> PersonalRecord {
+    package func record(by owner: AccountName) -> PersonalRecord {
         let map = Value.map([
             "description": description.isEmpty ? nil : .string(description), "language": language.map { .string($0) },
             "topic": topic.map { .string($0) }, "sensitive": isSensitive ? .bool(true) : nil,
@@ -67,4 +67,10 @@ package struct ShownCollection: Sendable {
     package var owner: Account
     /// The people in the order in which they were added, each with the id of the tuple that adds them.
     package var people: [(id: TupleID, account: Account)]
+
+    package init(collection: PeopleCollection, owner: Account, people: [(id: TupleID, account: Account)]) {
+        self.collection = collection
+        self.owner = owner
+        self.people = people
+    }
 }

@@ -25,7 +25,7 @@ package struct UserList: Equatable, Sendable, Identifiable {
 
     package init(title: String) { self.title = title }
 
-    func check() throws(BlogError) {
+    package func check() throws(BlogError) {
         guard !title.unicodeScalars.allSatisfy(\.isBlank) else {
             throw BlogError(.invalid, "Validation failed: Title can't be blank")
         }
@@ -37,7 +37,7 @@ package struct UserList: Equatable, Sendable, Identifiable {
 }
 
 extension UserList {
-    init?(_ record: PersonalRecord, id: TupleID) {
+    package init?(_ record: PersonalRecord, id: TupleID) {
         guard record.kind == .list, record.isWellFormed, let title = record[.title].text,
             let entries = record[.map].entries
         else { return nil }
@@ -48,7 +48,7 @@ extension UserList {
         mark = entries["mark"]?.id ?? 0
     }
 
-    func record(by name: AccountName) -> PersonalRecord {
+    package func record(by name: AccountName) -> PersonalRecord {
         let map = Value.map([
             "replies": .string(replies.rawValue), "exclusive": isExclusive ? .bool(true) : nil, "mark": .id(mark),
         ])
@@ -58,7 +58,7 @@ extension UserList {
 
 extension PersonalRecord {
     /// The record that a user is on a list.
-    static func member(_ name: AccountName, of list: TupleID, by owner: AccountName) -> PersonalRecord {
+    package static func member(_ name: AccountName, of list: TupleID, by owner: AccountName) -> PersonalRecord {
         PersonalRecord.listMember(by: owner, list: .id(list), user: .name(name))
     }
 }

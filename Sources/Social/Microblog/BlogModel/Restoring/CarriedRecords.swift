@@ -4,23 +4,25 @@ import TupleSpace
 ///
 /// Members' programs write many of them, and up to release 0.3.0 in any size and number. So this keeps only what has an effect: the newest of
 /// the tuples that replace each other, and of an oversized one the part that the site reads. The rest restricts nobody.
-struct CarriedRecords: Equatable, Sendable {
-    typealias Record = CarriedRights.Record
+package struct CarriedRecords: Equatable, Sendable {
+    package typealias Record = CarriedRights.Record
 
-    private(set) var all: [Record] = []
+    package private(set) var all: [Record] = []
     /// The kinds and owners of the tuples that were cut or dropped because of their size.
-    private(set) var leftOut: Set<LeftOutRecords.Entry> = []
+    package private(set) var leftOut: Set<LeftOutRecords.Entry> = []
     /// Positions in `all`, by `Record.subject`.
     private var positions: [Record: Int] = [:]
 
-    static func == (one: Self, other: Self) -> Bool { one.all == other.all }
+    package init() {}
+
+    package static func == (one: Self, other: Self) -> Bool { one.all == other.all }
 
     /// The record that counts for a subject.
-    subscript(subject: Record) -> Record? { positions[subject].map { all[$0] } }
+    package subscript(subject: Record) -> Record? { positions[subject].map { all[$0] } }
 
     /// - Returns: the record's subject; nil if it has no effect.
     @discardableResult
-    mutating func add(_ stored: Record) -> Record? {
+    package mutating func add(_ stored: Record) -> Record? {
         var record = stored
         if record.isOwned {
             if record.isOversized {
@@ -43,7 +45,7 @@ struct CarriedRecords: Equatable, Sendable {
 
 extension CarriedRights.Record {
     /// Whether it belongs to a member, and not to the site or to a program's policy.
-    var isOwned: Bool { space == BlogSpaces.own || space == BlogSpaces.relations }
+    package var isOwned: Bool { space == BlogSpaces.own || space == BlogSpaces.relations }
 
     fileprivate var isOversized: Bool { isOwned && Records.isOversized(fields, in: space) }
     private var isChoice: Bool {
@@ -58,10 +60,10 @@ extension CarriedRights.Record {
     }
 
     /// Of the records with one subject, only the newest counts. For a member's choice, these are all fields but the last.
-    var subject: Self { isChoice ? Self(space: space, fields: fields.dropLast()) : self }
+    package var subject: Self { isChoice ? Self(space: space, fields: fields.dropLast()) : self }
 
     /// Enough to tell admins whose record it is.
-    var heading: Self { isOversized ? Self(space: space, fields: Array(fields.prefix(2))) : self }
+    package var heading: Self { isOversized ? Self(space: space, fields: Array(fields.prefix(2))) : self }
 }
 
 extension PersonalRecord {

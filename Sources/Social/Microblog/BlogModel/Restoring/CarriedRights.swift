@@ -3,34 +3,41 @@ import TupleSpace
 
 /// The part of the `LatestState` that follows from the records' `RestoreRule`s, and the policies. A restore takes from it everything that has
 /// withdrawn access since the backup.
-struct CarriedRights: Equatable, Sendable {
-    struct Record: Hashable, Sendable {
-        var space: String
-        var fields: [Value]
+package struct CarriedRights: Equatable, Sendable {
+    package struct Record: Hashable, Sendable {
+        package var space: String
+        package var fields: [Value]
+
+        package init(space: String, fields: [Value]) {
+            self.space = space
+            self.fields = fields
+        }
     }
 
     /// The ids of the tuples that grant something, ascending. A follow that was removed and asked for again has another id, so it does not pass
     /// for the old one.
-    var grants: [TupleID] = []
+    package var grants: [TupleID] = []
     /// The tuples that are added or replaced.
-    var records = CarriedRecords()
+    package var records = CarriedRecords()
     /// By space. The default policy has the empty name.
-    var policies: [String: Policy] = [:]
-    var federation: FederationSetting?
+    package var policies: [String: Policy] = [:]
+    package var federation: FederationSetting?
     /// The names of accounts that differ from their keys.
-    var names: Set<AccountName> = []
+    package var names: Set<AccountName> = []
     /// By local post, the id of its last edit.
-    var edits: [TupleID: TupleID] = [:]
+    package var edits: [TupleID: TupleID] = [:]
     /// Whether `records` has only the quote policies in `LocalPosts.lateQuotePolicies`. Some people have one for each post.
-    var hasOnlyLateQuotePolicies = false
+    package var hasOnlyLateQuotePolicies = false
     /// For each member with more late policies than `records` lists, the id of the newest one that is missing.
-    var unlistedQuotePolicies: [AccountName: TupleID] = [:]
+    package var unlistedQuotePolicies: [AccountName: TupleID] = [:]
+
+    package init() {}
 
     /// They are encoded as records of a space without a name, which release 0.3.0 can read and ignores.
     private static let unlisted = ["record", "", "unlisted quote policies"].map { Value.string($0) }
 
     /// The tuples of the encoded state. The first one says that the state has this part at all.
-    var tuples: [[Value]] {
+    package var tuples: [[Value]] {
         var tuples: [[Value]] = [[.string("rights")]]
         tuples += PackedIDs(grants).values.map { [.string("grants"), $0] }
         tuples += records.all.map { [.string("record"), .string($0.space)] + $0.fields }
@@ -48,7 +55,7 @@ struct CarriedRights: Equatable, Sendable {
     }
 
     /// - Returns: false if the tuple is none of `tuples`.
-    mutating func read(_ fields: [Value]) -> Bool {
+    package mutating func read(_ fields: [Value]) -> Bool {
         switch (fields[0].text, fields.count) {
         case ("grants", 2): return PackedIDs.unpack(fields[1], into: &grants)
         case ("record", 5) where fields.starts(with: Self.unlisted):

@@ -2,14 +2,14 @@ import ByteCoding
 import TupleSpace
 
 /// A set of ids in the form in which the `LatestState` stores them. Ids grow with time, so their distances take few bytes.
-struct PackedIDs: Equatable, Sendable {
+package struct PackedIDs: Equatable, Sendable {
     private static let idsPerValue = 4_096
 
     /// Each value has the distances of some ids, as varints. Its first distance is from the last id of the value before it, or from 0.
-    let values: [Value]
+    package let values: [Value]
 
     /// - Parameter ids: in ascending order.
-    init(_ ids: [TupleID] = []) {
+    package init(_ ids: [TupleID] = []) {
         var last: TupleID = .zero
         values = stride(from: 0, to: ids.count, by: Self.idsPerValue).map { start in
             var writer = ByteWriter()
@@ -22,11 +22,11 @@ struct PackedIDs: Equatable, Sendable {
     }
 
     /// In ascending order.
-    var ids: [TupleID] { values.reduce(into: []) { _ = Self.unpack($1, into: &$0) } }
+    package var ids: [TupleID] { values.reduce(into: []) { _ = Self.unpack($1, into: &$0) } }
 
     /// Adds the ids of one of the `values`.
     /// - Returns: false if the value is damaged.
-    static func unpack(_ value: Value, into ids: inout [TupleID]) -> Bool {
+    package static func unpack(_ value: Value, into ids: inout [TupleID]) -> Bool {
         (value.bytes ?? []).withUnsafeBytes { bytes -> Bool in
             var reader = ByteReader(bytes)
             while !reader.isAtEnd {

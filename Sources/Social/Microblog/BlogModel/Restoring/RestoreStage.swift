@@ -9,12 +9,12 @@ package enum RestoreStage: String, Sendable {
     /// There was no latest state, or the cluster refused a part of it. So only an admin can know what has returned.
     case awaitsAdmin = "awaits admin"
 
-    static let layout = RecordLayout<ChoiceColumn>(
+    package static let layout = RecordLayout<ChoiceColumn>(
         "restoring", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .custom("replaced"))
 
     /// The steps that begin a stage, or open the site.
-    static func steps(to stage: RestoreStage?) -> [Transaction.Step] {
+    package static func steps(to stage: RestoreStage?) -> [Transaction.Step] {
         let removal = Transaction.Step.takeIfAny(space: BlogSpaces.settings, .init(layout.template()))
         return [removal] + (stage.map { [.write(layout.fields(choice: .string($0.rawValue)), to: BlogSpaces.settings)] } ?? [])
     }

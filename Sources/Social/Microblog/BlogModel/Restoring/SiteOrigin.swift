@@ -18,30 +18,30 @@ package struct RestoredData: Sendable {
 }
 
 /// The cluster in which a restored site began. Kept as `("origin", map)` in the settings; other sites have no such tuple.
-struct SiteOrigin: Equatable, Sendable {
+package struct SiteOrigin: Equatable, Sendable {
     static let layout = RecordLayout<MapColumn>(
         "origin", in: BlogSpaces.settings, limits: .servers(.large, .one), onAccountDeletion: .unaffected,
         afterRestore: .custom("replaced, with the same cluster"))
 
-    var cluster: String
+    package var cluster: String
     /// When the last restore was finished: the `RestoredData.time`.
-    var restored: WallTime
+    package var restored: WallTime
 
-    static let template = layout.template(last: .map)
+    package static let template = layout.template(last: .map)
 
-    init(cluster: String, restored: WallTime) {
+    package init(cluster: String, restored: WallTime) {
         self.cluster = cluster
         self.restored = restored
     }
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let entries = Self.layout.row(fields)?[.map].entries,
             let cluster = entries["cluster"]?.text
         else { return nil }
         self.init(cluster: cluster, restored: entries["restored"]?.time ?? .epoch)
     }
 
-    var fields: [Value] {
+    package var fields: [Value] {
         Self.layout.fields(map: .map(["cluster": .string(cluster), "restored": .time(restored)]))
     }
 }

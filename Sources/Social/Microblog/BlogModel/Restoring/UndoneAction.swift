@@ -57,30 +57,30 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
     /// The ids of the deleted posts.
     package var posts: [TupleID] = []
     /// The session of the device, or the token.
-    var session: TokenDigest?
+    package var session: TokenDigest?
     /// The tuple with the hash of the newer password.
-    var password: [Value] = []
+    package var password: [Value] = []
 
-    init(_ kind: Kind, _ name: AccountName, detail: String = "") {
+    package init(_ kind: Kind, _ name: AccountName, detail: String = "") {
         self.kind = kind
         self.name = name
         self.detail = detail
     }
 
     /// The excerpt of a deleted post is added only when the action is stored, so it does not count.
-    func isSame(as other: UndoneAction) -> Bool {
+    package func isSame(as other: UndoneAction) -> Bool {
         (kind, name, session, posts) == (other.kind, other.name, other.session, other.posts)
             && (kind == .deletedPosts || Self.shortened(detail) == Self.shortened(other.detail))
     }
 
     /// Cuts a text that is longer than any that people write here.
-    static func shortened(_ detail: String) -> String {
+    package static func shortened(_ detail: String) -> String {
         detail.utf8.count <= 4_000 ? detail : String(detail.unicodeScalars.prefix(200))
     }
 
-    static let template = layout.template(last: .map)
+    package static let template = layout.template(last: .map)
 
-    var fields: [Value] {
+    package var fields: [Value] {
         let ids: Value? = posts.isEmpty ? nil : .list(posts.map { .id($0) })
         let entries: KeyValuePairs<String, Value?> = [
             "what": .string(kind.rawValue), "name": .name(name), "detail": .string(Self.shortened(detail)),
@@ -90,7 +90,7 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
         return Self.layout.fields(map: .map(entries))
     }
 
-    init?(_ stored: StoredTuple) {
+    package init?(_ stored: StoredTuple) {
         guard let entries = Self.layout.row(stored)?[.map].entries, let name = entries["name"]?.name,
             let kind = entries["what"]?.text.flatMap(Kind.init)
         else { return nil }

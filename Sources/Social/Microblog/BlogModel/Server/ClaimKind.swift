@@ -2,7 +2,7 @@ import Federation
 import TupleSpace
 
 /// The kinds of work for which a server writes a `Claim`.
-enum ClaimKind: String, CaseIterable, Sendable {
+package enum ClaimKind: String, CaseIterable, Sendable {
     case autoDeletion = "auto-deletion"
     case backup, mailing, portraits, push, sender
     case blocklistRefresh = "blocklist refresh"
@@ -12,7 +12,7 @@ enum ClaimKind: String, CaseIterable, Sendable {
     case conversion = "conversion "
 
     /// Only servers may write in these spaces.
-    var space: String { [.sender, .blocklistRefresh].contains(self) ? FederationSpaces.hosts : BlogSpaces.settings }
+    package var space: String { [.sender, .blocklistRefresh].contains(self) ? FederationSpaces.hosts : BlogSpaces.settings }
 
     /// The fields that tell one piece of such work from another.
     fileprivate var columns: [String] {
@@ -36,26 +36,26 @@ enum ClaimKind: String, CaseIterable, Sendable {
 }
 
 /// One piece of work that a server can claim.
-struct ClaimKey: Sendable {
-    let kind: ClaimKind
+package struct ClaimKey: Sendable {
+    package let kind: ClaimKind
     /// The fields of the claim's tuple before its state.
-    let fields: [Value]
+    package let fields: [Value]
 
-    static let autoDeletion = Self(.autoDeletion)
-    static let backup = Self(.backup)
-    static let blocklistRefresh = Self(.blocklistRefresh)
-    static let portraits = Self(.portraits)
-    static let sender = Self(.sender)
+    package static let autoDeletion = Self(.autoDeletion)
+    package static let backup = Self(.backup)
+    package static let blocklistRefresh = Self(.blocklistRefresh)
+    package static let portraits = Self(.portraits)
+    package static let sender = Self(.sender)
 
-    static func certificate(host: Value) -> Self { Self(.certificate, ["host": host]) }
-    static func linkPreview(digest: Value) -> Self { Self(.linkPreview, ["digest": digest]) }
-    static func mailing(mail: Value) -> Self { Self(.mailing, ["mail": mail]) }
+    package static func certificate(host: Value) -> Self { Self(.certificate, ["host": host]) }
+    package static func linkPreview(digest: Value) -> Self { Self(.linkPreview, ["digest": digest]) }
+    package static func mailing(mail: Value) -> Self { Self(.mailing, ["mail": mail]) }
 
-    static func push(subscription: Value, notification: Value) -> Self {
+    package static func push(subscription: Value, notification: Value) -> Self {
         Self(.push, ["subscription": subscription, "notification": notification])
     }
 
-    static func conversion(video: TupleID) -> Self {
+    package static func conversion(video: TupleID) -> Self {
         Self(kind: .conversion, fields: [.string("\(ClaimKind.conversion.rawValue)\(video)")])
     }
 }

@@ -5,7 +5,7 @@ import TupleSpace
 
 /// Logs the errors that no caller learns of, such as those of background work. Each task logs each kind of error at most
 /// once in ten minutes, so a failure that repeats does not flood the log.
-package final class FailureLog: Sendable {
+@usableFromInline package final class FailureLog: Sendable {
     private struct Entry {
         var logged: ContinuousClock.Instant
         var suppressed = 0
@@ -18,7 +18,7 @@ package final class FailureLog: Sendable {
     private let entries = Mutex<[String: Entry]>([:])
     package let leftOut: LeftOutRecords
 
-    init(_ write: @escaping @Sendable (String) -> Void = { _ in }) {
+    package init(_ write: @escaping @Sendable (String) -> Void = { _ in }) {
         self.write = write
         leftOut = LeftOutRecords(write)
     }

@@ -15,7 +15,7 @@ package enum Feature: Sendable {
     case chargedWrites, droppingHiddenTuples
     case logIndexInLatestState
 
-    var level: UInt32 {
+    package var level: UInt32 {
         switch self {
         case .limitedPosts: 6
         case .notificationNumbers: 7
@@ -33,7 +33,7 @@ package enum Feature: Sendable {
         }
     }
 
-    var refusal: BlogError {
+    package var refusal: BlogError {
         switch self {
         case .limitedPosts:
             BlogError(

@@ -19,7 +19,7 @@ package final class LeftOutRecords: Sendable {
         package var owner: String
         package var place: Place
 
-        init(_ kind: String, of owner: AccountName?, from place: Place) {
+        package init(_ kind: String, of owner: AccountName?, from place: Place) {
             (self.kind, self.owner, self.place) = (printable(kind), printable(owner?.text ?? ""), place)
         }
 
@@ -89,7 +89,7 @@ package final class LeftOutRecords: Sendable {
         }
     }
 
-    static func describe(_ fields: [Value], in space: String) -> (kind: String, owner: AccountName?) {
+    package static func describe(_ fields: [Value], in space: String) -> (kind: String, owner: AccountName?) {
         switch space {
         case BlogSpaces.posts, BlogSpaces.limited: ("post", fields.first?.name)
         case BlogSpaces.own, BlogSpaces.relations: (fields.first?.text ?? space, fields.dropFirst().first?.name)
@@ -105,7 +105,7 @@ package final class LeftOutRecords: Sendable {
 
 extension Failure {
     /// Whether the cause is the request's content, so that an immediate retry would fail in the same way.
-    var isRefusal: Bool {
+    package var isRefusal: Bool {
         switch code {
         case .malformed, .tupleTooLarge, .invalidTuple, .invalidTemplate, .invalidSpace, .templateTooBroad, .notAllowed,
             .statementFailed, .limitReached, .tooManySpaces:

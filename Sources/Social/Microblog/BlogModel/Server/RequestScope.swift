@@ -4,17 +4,17 @@ import TupleSpace
 
 /// Remembers what one request has done, because the index may advance or fall behind while the request runs.
 package final class RequestScope: Sendable {
-    struct Facts {
+    package struct Facts {
         /// The session by which the index has identified the caller.
-        var session: TokenDigest?
+        package var session: TokenDigest?
         /// After a write, a refusal would wrongly tell the caller that nothing was done.
-        var hasWritten = false
+        package var hasWritten = false
         /// The user or address as which the request takes turns.
-        var caller = ""
+        package var caller = ""
         /// The estimated size of the posts that it has read.
-        var readBytes = 0
+        package var readBytes = 0
         /// Its turn to make a large response. See `ReadingTurns`.
-        var turn: FairSemaphore.Permit?
+        package var turn: FairSemaphore.Permit?
     }
 
     @TaskLocal private static var scope: RequestScope?
@@ -23,7 +23,7 @@ package final class RequestScope: Sendable {
     private let facts = Mutex<Facts?>(Facts())
 
     /// Nil in background work.
-    static var current: Facts? { scope?.facts.withLock { $0 } }
+    package static var current: Facts? { scope?.facts.withLock { $0 } }
 
     package static func run<Result>(_ request: () async throws -> Result) async rethrows -> Result {
         let new = RequestScope()
@@ -33,10 +33,10 @@ package final class RequestScope: Sendable {
 
     package static func note(caller: String) { scope?.facts.withLock { $0?.caller = caller } }
 
-    static func noteRead(bytes: Int) { scope?.facts.withLock { $0?.readBytes += bytes } }
+    package static func noteRead(bytes: Int) { scope?.facts.withLock { $0?.readBytes += bytes } }
 
     /// Waits for a turn, and keeps it until the request ends. Does nothing in background work, or if the request has a turn.
-    static func awaitTurn(at semaphore: FairSemaphore) async throws {
+    package static func awaitTurn(at semaphore: FairSemaphore) async throws {
         guard let request = current, request.turn == nil else { return }
         let turn = try await semaphore.permit(for: request.caller)
         let isKept = scope?.facts.withLock { facts in
@@ -47,9 +47,9 @@ package final class RequestScope: Sendable {
         if isKept != true { turn.release() }
     }
 
-    static func noteWrite() { scope?.facts.withLock { $0?.hasWritten = true } }
+    package static func noteWrite() { scope?.facts.withLock { $0?.hasWritten = true } }
 
-    static func note(session: TokenDigest) {
+    package static func note(session: TokenDigest) {
         scope?.facts.withLock { if $0?.session == nil { $0?.session = session } }
     }
 }

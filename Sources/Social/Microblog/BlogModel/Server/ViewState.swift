@@ -2,7 +2,7 @@ import Localization
 
 /// Whether this server may show its view of the site, and decide by it. In every state but `serving`, the view may lack deletions and blocks that
 /// people have already seen.
-package enum ViewState: Equatable, Sendable {
+@usableFromInline package enum ViewState: Equatable, Sendable {
     /// The index has everything that the cluster had when this process started, and follows the log. This needs no leader any more.
     case serving
     /// This process does not know yet how far the cluster is.
@@ -21,7 +21,7 @@ package enum ViewState: Equatable, Sendable {
     package var isSuperseded: Bool { if case .superseded = self { true } else { false } }
 
     /// Whether the state ends without an operator's help.
-    var isPassing: Bool { self == .starting || self == .loading }
+    package var isPassing: Bool { self == .starting || self == .loading }
 
     /// The reason for readers; nil while the server serves.
     package var refusal: BlogError? {

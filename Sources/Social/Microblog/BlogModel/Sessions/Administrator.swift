@@ -3,14 +3,14 @@ package enum Administrator: Sendable {
     case user(SignedInUser)
     case `operator`(AccountName)
 
-    var name: AccountName {
+    package var name: AccountName {
         switch self {
         case .user(let user): user.name
         case .operator(let name): name
         }
     }
 
-    func require(_ role: Account.Role) throws(BlogError) {
+    package func require(_ role: Account.Role) throws(BlogError) {
         if case .user(let user) = self, user.role < role { throw BlogError.needs(role) }
     }
 }

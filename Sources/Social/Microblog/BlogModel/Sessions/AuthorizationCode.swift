@@ -5,21 +5,21 @@ import Sodium
 import TupleSpace
 
 /// A code that an application exchanges for a token (RFC 6749, section 4.1).
-struct AuthorizationCode {
-    enum Column: Int, CaseIterable { case digest, user, client, application, redirect, scopes, challenge }
-    static let layout = RecordLayout<Column>(
+package struct AuthorizationCode {
+    package enum Column: Int, CaseIterable { case digest, user, client, application, redirect, scopes, challenge }
+    package static let layout = RecordLayout<Column>(
         "code", in: BlogSpaces.sessions, limits: .servers(.large, .atMost(BlogLimits.openCodes, per: "account")),
         onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .dropped)
 
-    let user: AccountName
-    let grant: ApplicationGrant
+    package let user: AccountName
+    package let grant: ApplicationGrant
 
-    init(for grant: ApplicationGrant, by user: AccountName) {
+    package init(for grant: ApplicationGrant, by user: AccountName) {
         self.user = user
         self.grant = grant
     }
 
-    init?(_ stored: StoredTuple?) {
+    package init?(_ stored: StoredTuple?) {
         guard let row = Self.layout.row(stored), let user = row[.user].name, let client = row[.client].text,
             let application = row[.application].text, let redirect = row[.redirect].text,
             let scopes = row[.scopes].text, let challenge = row[.challenge].text
@@ -29,7 +29,7 @@ struct AuthorizationCode {
             client: client, application: application, redirect: redirect, scopes: Scopes(scopes), challenge: challenge)
     }
 
-    func fields(digest: TokenDigest) -> [Value] {
+    package func fields(digest: TokenDigest) -> [Value] {
         Self.layout.fields {
             switch $0 {
             case .digest: .string(digest.text)

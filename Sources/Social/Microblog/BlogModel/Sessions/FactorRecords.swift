@@ -2,13 +2,13 @@ import RecordCoding
 import TupleSpace
 
 /// Keeps a `Ticket` from being used twice.
-enum UsedTicket {
+package enum UsedTicket {
     enum Column: Int, CaseIterable { case digest }
     static let layout = RecordLayout<Column>(
         "used ticket", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
 
-    static func fields(digest: Value) -> [Value] {
+    package static func fields(digest: Value) -> [Value] {
         layout.fields {
             switch $0 {
             case .digest: digest
@@ -18,14 +18,14 @@ enum UsedTicket {
 }
 
 /// One attempt to enter an app's code. `password` is the id of the password's tuple.
-enum CodeAttempt {
-    enum Column: Int, CaseIterable { case key, password, number }
-    static let layout = RecordLayout<Column>(
+package enum CodeAttempt {
+    package enum Column: Int, CaseIterable { case key, password, number }
+    package static let layout = RecordLayout<Column>(
         "code attempt", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing),
         onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup
     )
 
-    static func fields(key: Value, password: Value, number: Value) -> [Value] {
+    package static func fields(key: Value, password: Value, number: Value) -> [Value] {
         layout.fields {
             switch $0 {
             case .key: key
@@ -37,13 +37,13 @@ enum CodeAttempt {
 }
 
 /// Stops sign-ins until a restore has replaced the second factors, also at servers that join meanwhile.
-enum FactorRestoreMark {
-    enum Column: Int, CaseIterable { case time, isDone }
-    static let layout = RecordLayout<Column>(
+package enum FactorRestoreMark {
+    package enum Column: Int, CaseIterable { case time, isDone }
+    package static let layout = RecordLayout<Column>(
         "restored factors", in: BlogSpaces.credentials, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .custom("replaced"))
 
-    static func fields(time: Value, isDone: Value) -> [Value] {
+    package static func fields(time: Value, isDone: Value) -> [Value] {
         layout.fields {
             switch $0 {
             case .time: time

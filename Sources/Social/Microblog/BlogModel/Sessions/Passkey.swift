@@ -20,14 +20,23 @@ package struct Passkey: Equatable, Sendable {
     /// A SubjectPublicKeyInfo in DER.
     var publicKey: [UInt8]
     /// The last signature counter. Passkeys that sync between devices always report 0.
-    var counter: UInt64
+    package var counter: UInt64
+
+    package init(id: String, label: String, host: String, added: WallTime, publicKey: [UInt8], counter: UInt64) {
+        self.id = id
+        self.label = label
+        self.host = host
+        self.added = added
+        self.publicKey = publicKey
+        self.counter = counter
+    }
 
     var value: Value {
         .list([.string(id), .string(label), .string(host), .time(added), .bytes(publicKey), .id(counter)])
     }
 
     /// The function that checks a signature; nil if the key's algorithm is not supported.
-    var verifier: ((_ signature: [UInt8], _ message: [UInt8]) -> Bool)? {
+    package var verifier: ((_ signature: [UInt8], _ message: [UInt8]) -> Bool)? {
         // A key that one algorithm cannot read belongs to another.
         if let key = try? P256PublicKey(der: publicKey) { return key.isValid }
         if let key = try? RSAPublicKey(der: publicKey) { return key.isValid }

@@ -4,16 +4,16 @@
 package struct Reader: Hashable, Sendable {
     package let name: AccountName
     /// Moderators and admins read suspended users, and users who block them.
-    let isStaff: Bool
+    package let isStaff: Bool
     /// Apps of staff get notifications of reports without the scope `admin`, as on Mastodon.
-    let hearsOfReports: Bool
+    package let hearsOfReports: Bool
 
     package static func member(_ name: AccountName) -> Reader {
         Reader(name: name, isStaff: false, hearsOfReports: false)
     }
 
     /// Finds the notifications that streams and push services may get. Push messages about reports also need `hearsOfReports(_:)`.
-    static func addressee(_ name: AccountName) -> Reader { Reader(name: name, isStaff: false, hearsOfReports: true) }
+    package static func addressee(_ name: AccountName) -> Reader { Reader(name: name, isStaff: false, hearsOfReports: true) }
 
     fileprivate init(name: AccountName, isStaff: Bool, hearsOfReports: Bool) {
         self.name = name
@@ -30,7 +30,7 @@ extension SignedInUser {
 
 extension Reader? {
     /// Nil for a visitor.
-    var name: AccountName? { self?.name }
+    package var name: AccountName? { self?.name }
 }
 
 extension Reader: ExpressibleByStringLiteral {

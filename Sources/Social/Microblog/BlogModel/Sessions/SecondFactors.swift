@@ -13,18 +13,18 @@ package struct SecondFactors: Equatable, Sendable {
         onAccountDeletion: .removeByKey(in: .key),
         afterRestore: .fromLatestState)
 
-    let key: String
+    package let key: String
     /// The time of the last change, which grows even if the clock does not; 0 if there is no tuple.
-    var version: UInt64 = 0
-    package internal(set) var passkeys: [Passkey] = []
+    package var version: UInt64 = 0
+    package var passkeys: [Passkey] = []
     /// The encrypted `AuthenticatorKey`.
-    var sealedKey: [UInt8]?
+    package var sealedKey: [UInt8]?
     /// The time step of the app's last accepted code.
-    var usedStep: UInt64 = 0
+    package var usedStep: UInt64 = 0
     /// The digests of the unused recovery codes.
-    var recoveryCodes: [String] = []
+    package var recoveryCodes: [String] = []
     /// Whether a restore dropped the passkeys and recovery codes. The password alone must not be enough then.
-    package internal(set) var wereDropped = false
+    package var wereDropped = false
 
     package var hasApp: Bool { sealedKey != nil }
     package var hasDevice: Bool { hasApp || !passkeys.isEmpty }
@@ -32,9 +32,9 @@ package struct SecondFactors: Equatable, Sendable {
     /// Whether a sign-in needs more than the password.
     package var areOn: Bool { hasDevice || wereDropped }
 
-    init(key: String) { self.key = key }
+    package init(key: String) { self.key = key }
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let key = row[.key].text, let version = row[.version].id,
             let entries = row[.map].entries, case .list(let keys)? = entries["passkeys"],
             case .list(let codes)? = entries["recovery"]
@@ -49,7 +49,7 @@ package struct SecondFactors: Equatable, Sendable {
         guard passkeys.count == keys.count else { return nil }
     }
 
-    var fields: [Value] {
+    package var fields: [Value] {
         let entries: KeyValuePairs<String, Value?> = [
             "passkeys": .list(passkeys.map(\.value)), "recovery": .list(recoveryCodes.map { .string($0) }),
             "app": sealedKey.map { .bytes($0) }, "step": .id(usedStep), "dropped": wereDropped ? .bool(true) : nil,
@@ -63,26 +63,26 @@ package struct SecondFactors: Equatable, Sendable {
         }
     }
 
-    static func template(key: String? = nil) -> Template { layout.template([.key: key.map { .string($0) }]) }
+    package static func template(key: String? = nil) -> Template { layout.template([.key: key.map { .string($0) }]) }
 
     private var sameVersion: Template { Self.layout.template([.key: .string(key), .version: .id(version)]) }
 
     /// Fails if the factors have changed since they were read. A transaction finds each tuple only once, so one that changes them uses only
     /// `steps(at:)`.
-    var unchanged: Transaction.Step {
+    package var unchanged: Transaction.Step {
         guard version > 0 else { return .absent(space: BlogSpaces.credentials, .init(Self.template(key: key))) }
         return .read(space: BlogSpaces.credentials, .init(sameVersion))
     }
 
     /// The steps that store these factors as a new version. They fail if the stored ones have changed since they were read.
-    func steps(at now: WallTime) -> [Transaction.Step] {
+    package func steps(at now: WallTime) -> [Transaction.Step] {
         var next = self
         next.version = max(now.milliseconds, version + 1)
         return [version > 0 ? .take(space: BlogSpaces.credentials, .init(sameVersion)) : unchanged] + next.replacement
     }
 
     /// The steps that store these factors in place of any others.
-    var replacement: [Transaction.Step] {
+    package var replacement: [Transaction.Step] {
         let marker = StaffFactorRule.marker(of: key)
         return [
             .takeIfAny(space: BlogSpaces.credentials, .init(Self.template(key: key))),
@@ -93,7 +93,7 @@ package struct SecondFactors: Equatable, Sendable {
 }
 
 /// Whether staff need a second factor, and who has one. The index reads both from the settings, because it does not follow the credentials.
-struct StaffFactorRule: Sendable {
+package struct StaffFactorRule: Sendable {
     static let layout = RecordLayout<ChoiceColumn>(
         "second factor required", in: BlogSpaces.settings, limits: .servers(.tiny, .one),
         onAccountDeletion: .unaffected,
@@ -103,13 +103,15 @@ struct StaffFactorRule: Sendable {
         "has second factor", in: BlogSpaces.settings, limits: .servers(.tiny, .onePer("account")),
         onAccountDeletion: .removeByKey(in: .key),
         afterRestore: .custom("follows `second factors`"))
-    static let requirement = layout.fields(choice: .string("staff"))
+    package static let requirement = layout.fields(choice: .string("staff"))
 
-    private(set) var isRequired = false
+    package private(set) var isRequired = false
     /// The keys of the accounts that have a second factor.
-    private(set) var protected: Set<String> = []
+    package private(set) var protected: Set<String> = []
 
-    static func marker(of key: String) -> [Value] {
+    package init() {}
+
+    package static func marker(of key: String) -> [Value] {
         markerLayout.fields {
             switch $0 {
             case .key: .string(key)
@@ -117,11 +119,11 @@ struct StaffFactorRule: Sendable {
         }
     }
 
-    func isUnmet(by account: Account) -> Bool {
+    package func isUnmet(by account: Account) -> Bool {
         isRequired && account.role > .user && !protected.contains(account.name.key)
     }
 
-    mutating func change(_ fields: [Value], isPresent: Bool) {
+    package mutating func change(_ fields: [Value], isPresent: Bool) {
         if fields == Self.requirement { isRequired = isPresent }
         guard let key = Self.markerLayout.row(fields)?[.key].text else { return }
         if isPresent { protected.insert(key) } else { protected.remove(key) }
@@ -136,5 +138,5 @@ extension BlogError {
     package static let expiredTicket = BlogError(.conflict, "This form has expired or was already sent. Start again.")
     package static let wrongPasskey = BlogError(
         .notAllowed, "This passkey was not accepted. Try again, or choose another way.")
-    static let wrongCode = BlogError(.notAllowed, "This code is wrong or was already used. Try the next one.")
+    package static let wrongCode = BlogError(.notAllowed, "This code is wrong or was already used. Try the next one.")
 }

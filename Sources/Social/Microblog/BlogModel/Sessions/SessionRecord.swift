@@ -3,14 +3,14 @@ import RecordCoding
 import TupleSpace
 
 /// A session of a browser, of an application that acts for a user, or of a program with a key. Its id is the tuple's.
-package struct SessionRecord: Equatable, Sendable, Identifiable {
-    enum Column: Int, CaseIterable { case digest, user, kind, application, scopes, origin }
-    static let layout = RecordLayout<Column>(
+@usableFromInline package struct SessionRecord: Equatable, Sendable, Identifiable {
+    package enum Column: Int, CaseIterable { case digest, user, kind, application, scopes, origin }
+    package static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.sessions,
         limits: .servers(.large, .atMost(BlogLimits.sessionsPerKind, per: "account and kind")),
         onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromLatestState)
 
-    package enum Kind: String, Sendable {
+    @usableFromInline package enum Kind: String, Sendable {
         /// A browser's cookie.
         case browser
         /// OAuth.
@@ -19,7 +19,7 @@ package struct SessionRecord: Equatable, Sendable, Identifiable {
         case key
     }
 
-    package var id: TupleID
+    @usableFromInline package var id: TupleID
     package var digest: TokenDigest
     package var name: AccountName
     package var kind: Kind
@@ -31,7 +31,7 @@ package struct SessionRecord: Equatable, Sendable, Identifiable {
 
     package static let browserLifetime = TimeSpan.days(30)
 
-    init(
+    package init(
         id: TupleID = TupleID.zero, digest: TokenDigest, name: AccountName, kind: Kind, application: String,
         scopes: Scopes = .all, origin: String = ""
     ) {
@@ -44,7 +44,7 @@ package struct SessionRecord: Equatable, Sendable, Identifiable {
         self.origin = origin
     }
 
-    init?(_ stored: StoredTuple) {
+    package init?(_ stored: StoredTuple) {
         guard let row = Self.layout.row(stored), let digest = row[.digest].text.flatMap({ TokenDigest($0) }),
             let name = row[.user].name, let kind = row[.kind].text.flatMap(Kind.init),
             let application = row[.application].text, let scopes = row[.scopes].text, let origin = row[.origin].text
@@ -54,7 +54,7 @@ package struct SessionRecord: Equatable, Sendable, Identifiable {
             scopes: Scopes(scopes), origin: origin)
     }
 
-    var fields: [Value] {
+    package var fields: [Value] {
         Self.layout.fields {
             switch $0 {
             case .digest: .string(digest.text)
@@ -67,7 +67,7 @@ package struct SessionRecord: Equatable, Sendable, Identifiable {
         }
     }
 
-    static func template(digest: TokenDigest? = nil, of name: AccountName? = nil, kind: Kind? = nil) -> Template {
+    package static func template(digest: TokenDigest? = nil, of name: AccountName? = nil, kind: Kind? = nil) -> Template {
         layout.template([
             .digest: digest.map { .string($0.text) }, .user: name.map { .name($0) },
             .kind: kind.map { .string($0.rawValue) },
@@ -75,7 +75,7 @@ package struct SessionRecord: Equatable, Sendable, Identifiable {
     }
 
     /// The beginning of the name that a browser or program gives itself: at most 200 characters, and `BlogLimits.applicationNameBytes`.
-    static func shortened(application name: String) -> String {
+    package static func shortened(application name: String) -> String {
         var bytes = 0
         let scalars = name.unicodeScalars.prefix { scalar in
             bytes += UTF8.width(scalar)
@@ -84,7 +84,7 @@ package struct SessionRecord: Equatable, Sendable, Identifiable {
         return String(String(scalars).prefix(200))
     }
 
-    var lease: Timeout { kind == .browser ? .lasting(Self.browserLifetime) : .forever }
+    package var lease: Timeout { kind == .browser ? .lasting(Self.browserLifetime) : .forever }
 }
 
 /// The rights of an application, by Mastodon's names: `read`, `write:statuses` and so on.
@@ -135,7 +135,7 @@ package struct Scopes: Hashable, Sendable {
     }
 
     /// Call this before storing scopes: apps may invent any number of them.
-    func checkSize() throws(BlogError) {
+    package func checkSize() throws(BlogError) {
         guard text.utf8.count <= BlogLimits.scopeBytes else {
             throw BlogError(.invalid, "An app’s scopes have at most \(BlogLimits.scopeBytes) bytes.")
         }
@@ -152,7 +152,7 @@ package struct SignedInUser: Equatable, Sendable {
     /// Whether the request is one for moderators, and the application has the scope for it.
     package private(set) var isModerating = false
     /// Whether this is the browser of a moderator or admin who must add a second factor. It has only a user's rights until then.
-    package internal(set) var lacksSecondFactor = false
+    package var lacksSecondFactor = false
     package var name: AccountName { account.name }
     /// The user's role in this request. Otherwise, an application without the scope `admin` has only the rights of an ordinary user.
     package var role: Account.Role {
@@ -160,7 +160,7 @@ package struct SignedInUser: Equatable, Sendable {
     }
 
     /// Other modules get a user only by showing a session's secret, so no route can make one with more rights.
-    init(account: Account, session: SessionRecord) {
+    package init(account: Account, session: SessionRecord) {
         self.account = account
         self.session = session
     }
@@ -178,14 +178,14 @@ package struct SignedInUser: Equatable, Sendable {
 
 extension SignedInUser {
     /// Refuses changes to one's own account, so that an admin is left who can let others in again.
-    func checkIsNot(_ name: AccountName) throws(BlogError) {
+    package func checkIsNot(_ name: AccountName) throws(BlogError) {
         guard name.key != self.name.key else {
             throw BlogError(.notAllowed, "You can’t do this to your own account. Ask another admin.")
         }
     }
 
     /// Moderators manage users. Admins manage everybody.
-    func checkMayModerate(_ account: Account) throws(BlogError) {
+    package func checkMayModerate(_ account: Account) throws(BlogError) {
         guard account.role < role || role == .admin else {
             throw account.role == .admin
                 ? BlogError(.notAllowed, "Only admins can do that to an admin.")

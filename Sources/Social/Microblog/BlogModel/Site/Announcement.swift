@@ -10,22 +10,29 @@ package struct Announcement: Equatable, Sendable {
     package var updated: WallTime
     package var end: WallTime?
 
+    package init(id: TupleID = TupleID.zero, text: String, updated: WallTime, end: WallTime? = nil) {
+        self.id = id
+        self.text = text
+        self.updated = updated
+        self.end = end
+    }
+
     static let layout = RecordLayout<MapColumn>(
         "announcement", in: BlogSpaces.settings,
         limits: .servers(.large, .atMost(BlogLimits.announcements, per: "site")), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
-    static let template = layout.template(last: .map)
+    package static let template = layout.template(last: .map)
 
-    var fields: [Value] {
+    package var fields: [Value] {
         Self.layout.fields(map: .map(["text": .string(text), "updated": .time(updated), "end": end.map { .time($0) }]))
     }
 
     /// The lease alone is not enough, because it stands still while the site is down.
-    func isCurrent(at now: WallTime) -> Bool { end.map { now < $0 } ?? true }
+    package func isCurrent(at now: WallTime) -> Bool { end.map { now < $0 } ?? true }
 }
 
 extension Announcement {
-    init?(_ stored: StoredTuple) {
+    package init?(_ stored: StoredTuple) {
         guard let row = Self.layout.row(stored.tuple.fields), let entries = row[.map].entries,
             let text = entries["text"]?.text
         else { return nil }
@@ -42,15 +49,28 @@ package struct ShownAnnouncement: Sendable {
         package var isOwn: Bool
         /// The path of a custom emoji's picture.
         package var picture: String?
+
+        package init(name: String, count: Int, isOwn: Bool, picture: String? = nil) {
+            self.name = name
+            self.count = count
+            self.isOwn = isOwn
+            self.picture = picture
+        }
     }
 
     package var announcement: Announcement
     package var isRead: Bool
     package var reactions: [Reaction]
+
+    package init(announcement: Announcement, isRead: Bool, reactions: [Reaction]) {
+        self.announcement = announcement
+        self.isRead = isRead
+        self.reactions = reactions
+    }
 }
 
 extension PersonalRecord {
-    var announcementReaction: (announcement: TupleID, name: String)? {
+    package var announcementReaction: (announcement: TupleID, name: String)? {
         guard kind == .announcementReaction, isWellFormed, let id = self[.announcement].tupleID,
             let name = self[.emoji].text,
             name.utf8.count <= 64

@@ -2,13 +2,13 @@ import RecordCoding
 import TupleSpace
 
 /// The response to a certificate authority's challenge, which all servers can give.
-enum ChallengeResponse {
-    enum Column: Int, CaseIterable { case token, response }
-    static let layout = RecordLayout<Column>(
+package enum ChallengeResponse {
+    package enum Column: Int, CaseIterable { case token, response }
+    package static let layout = RecordLayout<Column>(
         nil, in: "acme-challenges", limits: .servers(.small, .passing), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
 
-    static func fields(token: Value, response: Value) -> [Value] {
+    package static func fields(token: Value, response: Value) -> [Value] {
         layout.fields {
             switch $0 {
             case .token: token

@@ -4,9 +4,9 @@ import Localization
 /// An sRGB colour. It holds only numbers, so its text is safe in a stylesheet.
 package struct Colour: Equatable, Sendable {
     /// `0xRRGGBB`.
-    let number: Int
+    package let number: Int
 
-    init(_ number: Int) { self.number = number & 0xff_ffff }
+    package init(_ number: Int) { self.number = number & 0xff_ffff }
 
     /// Reads `#rrggbb` or `#rgb`. The `#` is optional, because it begins a comment in shells.
     package init(parsing text: String) throws(BlogError) {

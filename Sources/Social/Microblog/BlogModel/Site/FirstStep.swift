@@ -5,7 +5,7 @@ import TupleSpace
 package enum FirstStep: String, CaseIterable, Sendable {
     case name, rules, about, previews, look, access, announcement, security, mail, people, servers, backup
 
-    static let layout = RecordLayout<ChoiceColumn>(
+    package static let layout = RecordLayout<ChoiceColumn>(
         "first step", in: BlogSpaces.settings, limits: .servers(.tiny, .onePer("step")), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
 }

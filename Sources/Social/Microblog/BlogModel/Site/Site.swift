@@ -23,8 +23,8 @@ package struct Site: Equatable, Sendable {
     /// The rules as the admins typed them. Use `plainRules` to cite one.
     package var rules: [String] = []
     /// Texts from earlier releases stay plain until an admin changes them.
-    package internal(set) var isAboutMarkdown = false
-    package internal(set) var areRulesMarkdown = false
+    package var isAboutMarkdown = false
+    package var areRulesMarkdown = false
     /// The contact for visitors: an e-mail address, the address of a page, or `@name`.
     package var contact = ""
     /// The maximum number of characters in a post.
@@ -65,7 +65,7 @@ package struct Site: Equatable, Sendable {
 
     package init() {}
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let entries = row[.map].entries else { return nil }
         name = entries["name"]?.text ?? Self.defaultName
         description = entries["description"]?.text ?? ""
@@ -81,12 +81,12 @@ package struct Site: Equatable, Sendable {
     static let layout = RecordLayout<MapColumn>(
         "site", in: BlogSpaces.settings, limits: .servers(.full, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
-    enum PrivacyColumn: Int, CaseIterable { case text }
-    static let privacyLayout = RecordLayout<PrivacyColumn>(
+    package enum PrivacyColumn: Int, CaseIterable { case text }
+    package static let privacyLayout = RecordLayout<PrivacyColumn>(
         "privacy", in: BlogSpaces.settings, limits: .servers(.full, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
 
-    static func privacyFields(text: Value) -> [Value] {
+    package static func privacyFields(text: Value) -> [Value] {
         privacyLayout.fields {
             switch $0 {
             case .text: text
@@ -94,9 +94,9 @@ package struct Site: Equatable, Sendable {
         }
     }
 
-    static let template = layout.template(last: .map)
+    package static let template = layout.template(last: .map)
 
-    var fields: [Value] {
+    package var fields: [Value] {
         func text(_ text: String) -> Value? { text.isEmpty ? nil : .string(text) }
         return Self.layout.fields(map: .map([
                 "name": name == Self.defaultName ? nil : text(name), "description": text(description),
@@ -109,7 +109,7 @@ package struct Site: Equatable, Sendable {
     }
 
     /// The description without invisible characters and without empty rules.
-    func plain() -> Site {
+    package func plain() -> Site {
         var site = self
         site.name = PostRules.plain(title: name)
         if site.name.isEmpty { site.name = Self.defaultName }
@@ -120,7 +120,7 @@ package struct Site: Equatable, Sendable {
         return site
     }
 
-    func check(privacy: String) throws(BlogError) {
+    package func check(privacy: String) throws(BlogError) {
         func check(_ text: String, _ what: Phrase, _ limit: Int) throws(BlogError) {
             guard text.count <= limit, text.utf8.count <= limit * 20 else {
                 throw BlogError(.invalid, "\(what) has at most \(limit) characters; this one has \(text.count).")

@@ -4,7 +4,7 @@ import TupleSpace
 /// How much of the site visitors see: `("access", choice)` in the settings. A site without this tuple is open.
 ///
 /// The space of accounts has a copy, because clients that write posts as tuples cannot read the settings.
-package enum SiteAccess: String, Sendable, CaseIterable {
+@usableFromInline package enum SiteAccess: String, Sendable, CaseIterable {
     /// Authors choose which posts are for members only.
     case open
     /// Posts are for members only, unless their authors choose otherwise.
@@ -20,16 +20,16 @@ package enum SiteAccess: String, Sendable, CaseIterable {
         afterRestore: .custom("follows `access` in the settings"))
     static let template = layout.template(last: .string)
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let choice = row[.choice].text else { return nil }
         // A choice of a later release must not open the site.
         self = Self(rawValue: choice) ?? .closed
     }
 
-    var fields: [Value] { Self.layout.fields(choice: .string(rawValue)) }
+    package var fields: [Value] { Self.layout.fields(choice: .string(rawValue)) }
 
     /// The steps that replace the former choice.
-    var steps: [Transaction.Step] {
+    package var steps: [Transaction.Step] {
         [BlogSpaces.settings, BlogSpaces.accounts].flatMap { space -> [Transaction.Step] in
             let removal = Transaction.Step.takeIfAny(space: space, .init(Self.template))
             return self == .open ? [removal] : [removal, .write(fields, to: space)]

@@ -7,16 +7,21 @@ package struct SiteLook: Sendable {
     package var theme: Theme?
     package var pictures: [SitePicture.Kind: SitePicture]
 
+    package init(theme: Theme? = nil, pictures: [SitePicture.Kind: SitePicture]) {
+        self.theme = theme
+        self.pictures = pictures
+    }
+
     /// The picture for apps and for previews of links.
     package var thumbnail: SitePicture? { pictures[.cover] ?? pictures[.icon] ?? pictures[.logo] }
 
     /// The first field of `("accent", 0xRRGGBB)` in the settings.
-    enum AccentColumn: Int, CaseIterable { case colour }
-    static let accentLayout = RecordLayout<AccentColumn>(
+    package enum AccentColumn: Int, CaseIterable { case colour }
+    package static let accentLayout = RecordLayout<AccentColumn>(
         "accent", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
 
-    static func accentFields(colour: Value) -> [Value] {
+    package static func accentFields(colour: Value) -> [Value] {
         accentLayout.fields {
             switch $0 {
             case .colour: colour
@@ -39,7 +44,7 @@ package struct SitePicture: Sendable {
             }
         }
 
-        var removal: Transaction.Step {
+        package var removal: Transaction.Step {
             .takeIfAny(
                 space: BlogSpaces.media,
                 .init(
@@ -47,13 +52,13 @@ package struct SitePicture: Sendable {
         }
     }
 
-    static let owner = AccountName(":site:")
+    package static let owner = AccountName(":site:")
 
     package let id: TupleID
     package let kind: Kind
     package let record: PictureRecord
 
-    init?(_ record: PictureRecord, id: TupleID) {
+    package init?(_ record: PictureRecord, id: TupleID) {
         guard record.owner == Self.owner, let kind = Kind(rawValue: record.description) else { return nil }
         self.id = id
         self.kind = kind

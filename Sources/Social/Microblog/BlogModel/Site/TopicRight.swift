@@ -2,11 +2,11 @@ import RecordCoding
 import TupleSpace
 
 /// The tags of the tuples in `BlogSpaces.topics`. Two limit a topic, and two give a user a right there.
-enum TopicRight {
-    static let restricted = "restricted"
-    static let isPrivate = "private"
-    static let poster = "poster"
-    static let reader = "reader"
+package enum TopicRight {
+    package static let restricted = "restricted"
+    package static let isPrivate = "private"
+    package static let poster = "poster"
+    package static let reader = "reader"
 
     static let shapes =
         [restricted, isPrivate].map {
@@ -28,16 +28,16 @@ enum TopicRight {
     private static let limit = RecordFormat<LimitColumn>(nil)
     private static let grant = RecordFormat<GrantColumn>(nil)
     /// The same in both formats.
-    static let topicPosition = limit.position(of: .topic)
+    package static let topicPosition = limit.position(of: .topic)
 
     /// One of these tuples.
-    struct Row: Equatable, Sendable {
-        let tag: String
-        let topic: String
+    package struct Row: Equatable, Sendable {
+        package let tag: String
+        package let topic: String
         /// Nil in a tuple that limits the topic.
-        let user: String?
+        package let user: String?
 
-        init?(_ fields: [String]) {
+        package init?(_ fields: [String]) {
             guard (2...3).contains(fields.count) else { return nil }
             tag = fields[grant.position(of: .tag)]
             topic = fields[topicPosition]
@@ -46,7 +46,7 @@ enum TopicRight {
     }
 
     /// - Parameter user: nil for a tuple that limits the topic.
-    static func fields(_ tag: String, topic: String, user: AccountName?) -> [Value] {
+    package static func fields(_ tag: String, topic: String, user: AccountName?) -> [Value] {
         guard let user else {
             return limit.fields {
                 switch $0 {
@@ -65,15 +65,15 @@ enum TopicRight {
     }
 
     /// Finds the tuples that limit topics. Nil matches anything.
-    static func limits(_ tag: String? = nil, of topic: String? = nil) -> Template {
+    package static func limits(_ tag: String? = nil, of topic: String? = nil) -> Template {
         limit.template([.tag: tag.map { .string($0) }, .topic: topic.map { .string($0) }])
     }
 
     /// Finds the tuples that give users a right.
-    static func grants(_ tag: String, in topic: String, to user: AccountName? = nil) -> Template {
+    package static func grants(_ tag: String, in topic: String, to user: AccountName? = nil) -> Template {
         grant.template([.tag: .string(tag), .topic: .string(topic), .user: user.map { .name($0) }])
     }
 
-    static func topic(of stored: StoredTuple) -> String? { stored.tuple.fields[topicPosition].text }
-    static func user(of stored: StoredTuple) -> AccountName? { stored.tuple.fields[grant.position(of: .user)].name }
+    package static func topic(of stored: StoredTuple) -> String? { stored.tuple.fields[topicPosition].text }
+    package static func user(of stored: StoredTuple) -> AccountName? { stored.tuple.fields[grant.position(of: .user)].name }
 }

@@ -6,11 +6,11 @@ import TupleSpace
 /// The state of a new remote account: `("held", key)` or `("released", key)` in `FederationSpaces.rules`.
 ///
 /// The activities of a held account are stored as usual, and `SuspensionTable` hides them. So a release loses nothing.
-enum AccountReview: String, CaseIterable, Sendable {
+@usableFromInline package enum AccountReview: String, CaseIterable, Sendable {
     case held, released
 
-    enum Column: Int, CaseIterable { case actor }
-    var layout: RecordLayout<Column> {
+    package enum Column: Int, CaseIterable { case actor }
+    package var layout: RecordLayout<Column> {
         RecordLayout(
             rawValue, in: FederationSpaces.rules, limits: .servers(.small, .onePer("remote actor")),
             onAccountDeletion: .unaffected,
@@ -19,7 +19,7 @@ enum AccountReview: String, CaseIterable, Sendable {
 
     private static let formats = allCases.map { ($0, $0.layout.format) }
 
-    func fields(of name: AccountName) -> [Value] {
+    package func fields(of name: AccountName) -> [Value] {
         layout.fields {
             switch $0 {
             case .actor: .name(name)
@@ -28,7 +28,7 @@ enum AccountReview: String, CaseIterable, Sendable {
     }
 
     /// Nil for a tuple of another kind.
-    static func read(_ fields: [Value]) -> (review: AccountReview, name: AccountName)? {
+    package static func read(_ fields: [Value]) -> (review: AccountReview, name: AccountName)? {
         for (review, format) in formats {
             if let name = format.row(fields)?[.actor].name { return (review, name) }
         }
@@ -36,7 +36,7 @@ enum AccountReview: String, CaseIterable, Sendable {
     }
 
     /// The steps fail unless the account is held.
-    static func steps(toRelease name: AccountName) -> [Transaction.Step] {
+    package static func steps(toRelease name: AccountName) -> [Transaction.Step] {
         [
             .take(space: FederationSpaces.rules, .init(exactly: held.fields(of: name))),
             .write(released.fields(of: name), to: FederationSpaces.rules),

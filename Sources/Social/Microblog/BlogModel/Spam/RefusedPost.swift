@@ -19,9 +19,9 @@ package struct RefusedPost: Sendable {
         }
 
         /// The message for a local author.
-        var refusal: Phrase { Phrase("\(phrase) Change the post, or ask an admin.") }
+        package var refusal: Phrase { Phrase("\(phrase) Change the post, or ask an admin.") }
 
-        var stored: (name: String, detail: Value) {
+        package var stored: (name: String, detail: Value) {
             switch self {
             case .word(let word): ("word", .string(word))
             case .link(let link): ("link", .string(link))
@@ -36,18 +36,18 @@ package struct RefusedPost: Sendable {
     /// The beginning of the text; empty for a private post.
     package var excerpt: String
 
-    enum Column: Int, CaseIterable { case author, reason, detail, excerpt }
-    static let layout = RecordLayout<Column>(
+    package enum Column: Int, CaseIterable { case author, reason, detail, excerpt }
+    package static let layout = RecordLayout<Column>(
         "refused post", in: BlogSpaces.settings,
         limits: .servers(.large, .atMost(BlogLimits.refusedPosts, per: "site")),
         onAccountDeletion: .remove(whereNamedIn: [.author]),
         afterRestore: .fromBackup)
 
-    static func template(by author: AccountName? = nil) -> Template {
+    package static func template(by author: AccountName? = nil) -> Template {
         layout.template([.author: author.map { .name($0) }])
     }
 
-    init?(_ stored: StoredTuple) {
+    package init?(_ stored: StoredTuple) {
         guard let row = Self.layout.row(stored.tuple.fields), let author = row[.author].name, let excerpt = row[.excerpt].text else { return nil }
         id = stored.id
         self.author = author
@@ -62,5 +62,5 @@ package struct RefusedPost: Sendable {
 
 extension Post {
     /// The beginning of the text, for moderators.
-    var spamExcerpt: String { RemoteText.cut(SpamFilter.singleSpaced(String(message.prefix(1_000))), toBytes: 400) }
+    package var spamExcerpt: String { RemoteText.cut(SpamFilter.singleSpaced(String(message.prefix(1_000))), toBytes: 400) }
 }

@@ -3,18 +3,18 @@ import RichText
 import Synchronization
 
 /// Checks posts against `SpamRules`. The time depends on the length of a post, and not on the number of rules.
-final class SpamFilter: Sendable {
+package final class SpamFilter: Sendable {
     private struct Tables {
         var words: SoughtWords
         var links: Set<String>
         var hosts: Set<Substring>
     }
 
-    let rules: SpamRules
+    package let rules: SpamRules
     /// The first check builds the tables, because the index creates the filter under its lock.
     private let cache = Mutex<Tables?>(nil)
 
-    init(_ rules: SpamRules) { self.rules = rules }
+    package init(_ rules: SpamRules) { self.rules = rules }
 
     private var tables: Tables {
         cache.withLock { cache in
@@ -29,7 +29,7 @@ final class SpamFilter: Sendable {
     }
 
     /// The first rule that a post breaks.
-    func reason(toRefuse post: Post, _ details: PostDetails, countsMentions: Bool = true) -> RefusedPost.Reason? {
+    package func reason(toRefuse post: Post, _ details: PostDetails, countsMentions: Bool = true) -> RefusedPost.Reason? {
         if countsMentions, rules.mentions > 0, Self.mentions(in: post, details) > rules.mentions {
             return .mentions(rules.mentions)
         }
@@ -44,19 +44,19 @@ final class SpamFilter: Sendable {
     }
 
     /// All texts that readers of a post see. The message includes the options of a poll.
-    static func texts(of post: Post, _ details: PostDetails) -> [String] {
+    package static func texts(of post: Post, _ details: PostDetails) -> [String] {
         let topic = post.user.isRemote || post.topic == Post.noTopic ? "" : "#\(post.topic)"
         let texts = [post.message, details.warning, topic] + details.images.map(\.description)
         return (texts + details.furtherWords(of: post.message)).map(singleSpaced)
     }
 
     /// The addresses to which the links of a post lead, whatever their labels say.
-    static func targets(of post: Post, _ details: PostDetails) -> [String] {
+    package static func targets(of post: Post, _ details: PostDetails) -> [String] {
         details.body(of: post.message).links + [details.remote?.link].compactMap { $0 }
     }
 
     /// Replaces line ends and repeated spaces, which would otherwise hide a phrase.
-    static func singleSpaced(_ text: String) -> String {
+    package static func singleSpaced(_ text: String) -> String {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(text.utf8.count)
         for byte in text.utf8 where byte > 0x20 || bytes.last != 0x20 { bytes.append(max(byte, 0x20)) }

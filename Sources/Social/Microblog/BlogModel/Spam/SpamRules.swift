@@ -20,20 +20,20 @@ package struct SpamRules: Equatable, Sendable {
     package var mentions = 0
     package var hold = Hold.off
     /// Accounts that the site knew before this time are not held.
-    var holdsSince: WallTime = .epoch
+    package var holdsSince: WallTime = .epoch
     /// The number of changes. A form with an older number would overwrite another admin's change.
-    package internal(set) var version = 0
+    package var version = 0
 
     static let layout = RecordLayout<MapColumn>(
         "spam rules", in: BlogSpaces.settings, limits: .servers(.full, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromLatestState)
-    static let template = layout.template()
+    package static let template = layout.template()
 
-    init() {}
+    package init() {}
 
-    var refusesPosts: Bool { !words.isEmpty || !links.isEmpty || mentions > 0 }
+    package var refusesPosts: Bool { !words.isEmpty || !links.isEmpty || mentions > 0 }
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let map = row[.map].entries else { return nil }
         func lines(_ key: String) -> [String] { (map[key]?.text ?? "").split(separator: "\n").map(String.init) }
         (words, links, mentions) = (lines("words"), lines("links"), map["mentions"]?.int ?? 0)
@@ -41,7 +41,7 @@ package struct SpamRules: Equatable, Sendable {
         (holdsSince, version) = (map["since"]?.time ?? .epoch, map["version"]?.int ?? 0)
     }
 
-    var fields: [Value] {
+    package var fields: [Value] {
         let map = Value.map([
             "words": .string(words.joined(separator: "\n")), "links": .string(links.joined(separator: "\n")),
             "mentions": .int(Int64(mentions)), "hold": .string(hold.rawValue), "since": .time(holdsSince),
@@ -60,7 +60,7 @@ package struct SpamRules: Equatable, Sendable {
     }
 
     /// A copy without empty and repeated entries.
-    func checked() throws(BlogError) -> SpamRules {
+    package func checked() throws(BlogError) -> SpamRules {
         var rules = self
         rules.words = Self.distinct(words)
         rules.links = Self.distinct(

@@ -9,6 +9,13 @@ package struct Conversation: Sendable, Identifiable {
     package var last: Status
     /// Whether somebody else has posted since the reader last looked.
     package var isUnread: Bool
+
+    package init(id: UInt64, people: [Account], last: Status, isUnread: Bool) {
+        self.id = id
+        self.people = people
+        self.last = last
+        self.isUnread = isUnread
+    }
 }
 
 /// A conversation with a page of its posts.
@@ -21,17 +28,24 @@ package struct ConversationPage: Sendable {
     package var first: TupleID
     /// Whether there are older posts.
     package var hasEarlier: Bool
+
+    package init(conversation: Conversation, posts: [Status], first: TupleID, hasEarlier: Bool) {
+        self.conversation = conversation
+        self.posts = posts
+        self.first = first
+        self.hasEarlier = hasEarlier
+    }
 }
 
 /// The last posts that a user has read in a conversation, or removed with it: `("conversation", name, id, post, post)` in `BlogSpaces.own`.
-struct ConversationMark: Equatable, Sendable {
-    var conversation: UInt64
-    var readUpTo: TupleID = .zero
-    var removedUpTo: TupleID = .zero
+package struct ConversationMark: Equatable, Sendable {
+    package var conversation: UInt64
+    package var readUpTo: TupleID = .zero
+    package var removedUpTo: TupleID = .zero
 
-    init(of conversation: UInt64) { self.conversation = conversation }
+    package init(of conversation: UInt64) { self.conversation = conversation }
 
-    init?(_ record: PersonalRecord) {
+    package init?(_ record: PersonalRecord) {
         guard record.isWellFormed, let id = record[.number].id, let read = record[.lastRead].tupleID,
             let removed = record[.lastRemoved].tupleID
         else { return nil }
@@ -41,11 +55,11 @@ struct ConversationMark: Equatable, Sendable {
     }
 
     /// Whether a conversation with this last post is unread. After their own post, users can only mark it as unread themselves.
-    func isUnread(_ last: TupleID, isOwn: Bool) -> Bool {
+    package func isUnread(_ last: TupleID, isOwn: Bool) -> Bool {
         last > max(readUpTo, removedUpTo) && (!isOwn || last.rawValue == readUpTo.rawValue &+ 1)
     }
 
-    func record(by name: AccountName) -> PersonalRecord {
+    package func record(by name: AccountName) -> PersonalRecord {
         PersonalRecord.conversation(by: name, number: .id(conversation), lastRead: .id(readUpTo), lastRemoved: .id(removedUpTo))
     }
 }

@@ -65,7 +65,7 @@ package struct PostFilter: Equatable, Sendable, Identifiable {
     /// A new id for a word or post, unique among the user's filters. JavaScript clients read it as a number, which is exact up to 2^53.
     fileprivate static func newID() -> UInt64 { .random(in: 1..<1 << 53) }
 
-    func isOver(at now: WallTime) -> Bool { end.map { $0 <= now } ?? false }
+    package func isOver(at now: WallTime) -> Bool { end.map { $0 <= now } ?? false }
 
     // MARK: - Bounds
 
@@ -75,7 +75,7 @@ package struct PostFilter: Equatable, Sendable, Identifiable {
     package static let wordLimit = 200
     package static let postLimit = 200
 
-    func check() throws(BlogError) {
+    package func check() throws(BlogError) {
         guard !title.unicodeScalars.allSatisfy(\.isBlank) else {
             throw BlogError(.invalid, "Validation failed: Title can't be blank")
         }
@@ -103,7 +103,7 @@ package struct PostFilter: Equatable, Sendable, Identifiable {
 
 extension PostFilter {
     /// Reads a filter from a record. Any program may write such records, so everything beyond the limits is ignored.
-    init?(_ record: PersonalRecord, id: TupleID) {
+    package init?(_ record: PersonalRecord, id: TupleID) {
         guard record.kind == .filter, record.isWellFormed, let title = record[.title].text,
             let entries = record[.map].entries
         else { return nil }
@@ -128,7 +128,7 @@ extension PostFilter {
         mark = entries["mark"]?.id ?? 0
     }
 
-    func record(by name: AccountName) -> PersonalRecord {
+    package func record(by name: AccountName) -> PersonalRecord {
         let words = words.map { word in
             Value.map(["id": .id(word.id), "text": .string(word.text), "whole": word.isWhole ? .bool(true) : nil])
         }
@@ -152,11 +152,11 @@ package struct FilterMatch: Equatable, Sendable {
 }
 
 /// The filters of a reader, ready to be applied to many posts.
-struct FilterSet: Sendable {
-    let filters: [PostFilter]
+package struct FilterSet: Sendable {
+    package let filters: [PostFilter]
     private let words: SoughtWords
 
-    init(_ filters: [PostFilter]) {
+    package init(_ filters: [PostFilter]) {
         self.filters = filters
         words = SoughtWords(filters.flatMap(\.words).map { .init(word: $0.sought, isWhole: $0.isWhole) })
     }
@@ -193,7 +193,7 @@ extension Status {
     }
 
     /// The same post with those of the reader's filters that match it.
-    func filtered(by filters: FilterSet) -> Status {
+    package func filtered(by filters: FilterSet) -> Status {
         let (id, _, post) = original
         let topic = post.chosenTopic.map { "#\($0)" } ?? ""
         let further = (post.details.poll?.options ?? []) + post.details.furtherWords(of: post.ownText)

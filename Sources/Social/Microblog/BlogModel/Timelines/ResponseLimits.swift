@@ -8,17 +8,17 @@ package enum ResponseLimits {
     /// The long posts of one list. Further ones are shortened, so that they push out nobody else's posts.
     package static let longPostsBytes = 8 << 20
     /// A post is long beyond this size.
-    static let shortPostBytes = 8 << 10
+    package static let shortPostBytes = 8 << 10
     /// A whole thread for an app.
     package static let threadBytes = 16 << 20
     /// The earlier versions of a post.
     package static let historyBytes = 2 << 20
     /// The posts that are read at once.
-    static let batch = 50
+    package static let batch = 50
 
     // No page, app or remote instance can store longer texts than these.
     package static let messageBytes = 64 << 10
-    static let nameBytes = 1_000
+    package static let nameBytes = 1_000
     static let titleBytes = 8_000
     static let languageBytes = 64
     static let descriptionBytes = 40_000
@@ -26,7 +26,7 @@ package enum ResponseLimits {
     package static let excerptBytes = 500
 
     /// Estimates a text with its markup. Apps get it twice, and links three times.
-    static func renderedBytes(of text: String) -> Int {
+    package static func renderedBytes(of text: String) -> Int {
         var text = text
         let weights = weights
         return text.withUTF8 { $0.reduce(0) { $0 + weights[Int($1)] } }
@@ -46,7 +46,7 @@ package enum ResponseLimits {
 
 extension Status {
     /// An estimate of the post's size in a response, with its author and the post that it boosts or quotes.
-    var renderedBytes: Int {
+    package var renderedBytes: Int {
         switch content {
         case .post(let post): account.renderedBytes + post.renderedBytes + (post.quote?.status?.renderedBytes ?? 0)
         case .boost(let status): account.renderedBytes + 2 * status.renderedBytes
@@ -55,7 +55,7 @@ extension Status {
 }
 
 extension Account {
-    var renderedBytes: Int {
+    package var renderedBytes: Int {
         profile.fields.reduce(500 + profile.displayName.utf8.count + ResponseLimits.renderedBytes(of: profile.note)) {
             $0 + $1.name.utf8.count + ResponseLimits.renderedBytes(of: $1.value)
         }
@@ -76,7 +76,7 @@ extension PostContent {
 
 extension PostDetails {
     /// The memory of all texts.
-    var textBytes: Int {
+    package var textBytes: Int {
         var bytes = warning.utf8.count + (language?.utf8.count ?? 0) + (application?.utf8.count ?? 0)
         for image in images { bytes += 200 + image.description.utf8.count + (image.remote?.url.utf8.count ?? 0) }
         for option in poll?.options ?? [] { bytes += option.utf8.count }
@@ -84,7 +84,7 @@ extension PostDetails {
         return bytes
     }
 
-    func renderedBytes(with message: String) -> Int {
+    package func renderedBytes(with message: String) -> Int {
         1_000 + ResponseLimits.renderedBytes(of: message) + 3 * textBytes
     }
 }
@@ -95,7 +95,7 @@ extension String {
     /// Cuts a longer text between two characters, and ends it with `…`.
     /// - Returns: whether it was longer.
     @discardableResult
-    mutating func shorten(toBytes limit: Int) -> Bool {
+    package mutating func shorten(toBytes limit: Int) -> Bool {
         guard utf8.count > limit else { return false }
         self = FormattedText(self).shortened(toBytes: limit).text
         return true
@@ -104,14 +104,14 @@ extension String {
 
 extension PostDetails {
     /// Whether a program has stored a field that no post can have. Earlier releases did not check them all.
-    var hasOversizedField: Bool {
+    package var hasOversizedField: Bool {
         language?.utf8.count ?? 0 > ResponseLimits.languageBytes || warning.utf8.count > PostRules.messageBytes
             || images.count > FederationLimits.attachments
             || images.contains { $0.description.utf8.count > ResponseLimits.descriptionBytes }
     }
 
     /// Keeps the beginning of each text. A warning still hides the post, and all rules stay.
-    mutating func shorten() {
+    package mutating func shorten() {
         if language?.utf8.count ?? 0 > ResponseLimits.languageBytes { language = nil }
         warning.shorten(toBytes: ResponseLimits.excerptBytes)
         images = Array(images.prefix(FederationLimits.attachments))
@@ -120,7 +120,7 @@ extension PostDetails {
 }
 
 extension PostContent {
-    mutating func shortenDetails() {
+    package mutating func shortenDetails() {
         details.shorten()
         pictures = Array(pictures.prefix(details.images.count))
         for place in pictures.indices {
@@ -129,7 +129,7 @@ extension PostContent {
     }
 
     /// Keeps the beginning of each text, also of a quoted post.
-    mutating func shorten() {
+    package mutating func shorten() {
         shortenDetails()
         if message.shorten(toBytes: ResponseLimits.excerptBytes) {
             isShortened = true

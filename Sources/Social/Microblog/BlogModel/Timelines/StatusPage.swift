@@ -26,7 +26,7 @@ package struct StatusPage: Equatable, Sendable {
     }
 
     /// The exclusive bounds of a page of notifications.
-    var notificationBounds: (above: NotificationID, below: NotificationID) {
+    package var notificationBounds: (above: NotificationID, below: NotificationID) {
         (NotificationID(minID ?? sinceID ?? .zero), NotificationID(maxID ?? .max))
     }
 
@@ -43,12 +43,12 @@ package struct StatusPage: Equatable, Sendable {
     }
 
     /// The number of ids that the index checks in one go. Its lock is held meanwhile, so all other requests wait.
-    static let lookedAt = 2_000
+    package static let lookedAt = 2_000
 }
 
 /// Further conditions for the posts of a list.
-package struct PostConditions: Equatable, Sendable {
-    package enum Origin: Sendable {
+@usableFromInline package struct PostConditions: Equatable, Sendable {
+    @usableFromInline package enum Origin: Sendable {
         case local, remote, any
     }
 
@@ -61,9 +61,9 @@ package struct PostConditions: Equatable, Sendable {
     package var allTopics: [String] = []
     package var noTopics: [String] = []
     /// Whether the list of a topic has the replies that only inherit it, as the topic's page does.
-    var includesInherited = false
+    package var includesInherited = false
     /// The digests of links, if each post must show the preview of one.
-    var links: Set<UInt64>?
+    package var links: Set<UInt64>?
 
     package init(from origin: Origin = .local) { self.origin = origin }
 }

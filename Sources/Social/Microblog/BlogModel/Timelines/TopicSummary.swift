@@ -5,5 +5,5 @@ package struct TopicSummary: Equatable, Sendable {
     package var postsToday = 0
     package var peopleToday = 0
 
-    init(name: String) { self.name = name }
+    package init(name: String) { self.name = name }
 }

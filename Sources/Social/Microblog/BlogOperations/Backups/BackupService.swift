@@ -5,7 +5,7 @@ import TupleSpace
 
 /// Makes backups of the site: every night, or when an admin wants one. The backups may be on a network disk that hangs, so nothing else waits for it.
 package final class BackupService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     let site: SiteService
     /// Nil for commands, and in most tests.
     package let store: (any SiteBackups)?
@@ -43,7 +43,7 @@ package final class BackupService: BlogService {
     /// Longer than the time after which the page asks again.
     private static let restartDelay = Duration.seconds(4)
 
-    init(
+    package init(
         database: BlogDatabase, site: SiteService, store: (any SiteBackups)?, timeout: Duration = .seconds(15)
     ) {
         self.database = database
@@ -175,7 +175,7 @@ package final class BackupService: BlogService {
     }
 
     /// Makes the nightly backups, replaces a lost one, and warns if there are none, until the task is cancelled.
-    func run() async {
+    package func run() async {
         guard let store else { return }
         async let watching: Void = watchLastBackup(every: store.searchPause)
         // A backup may never end, and the warnings must come even then.

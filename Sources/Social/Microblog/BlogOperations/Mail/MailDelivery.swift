@@ -12,6 +12,8 @@ package struct MailTransport: Sendable {
     package var interval = Duration.seconds(1)
     /// The pauses after failed attempts. They add up to less than half of the day for which mailed links are valid.
     package var retrySeconds: [UInt64] = [10, 60, 300, 900, 3_600, 7_200, 14_400, 14_400]
+
+    package init() {}
 }
 
 /// Sends the queued mails. Every server looks at the queue, and the one that claims a mail sends it.

@@ -13,11 +13,18 @@ package struct MailService: BlogService {
         package var failed: [QueuedMail]
     }
 
-    let database: BlogDatabase
+    package let database: BlogDatabase
     let sessions: SessionService
     let transport: MailTransport
     /// The time of the restore with which this server began, if any.
     let restored: WallTime?
+
+    package init(database: BlogDatabase, sessions: SessionService, transport: MailTransport, restored: WallTime?) {
+        self.database = database
+        self.sessions = sessions
+        self.transport = transport
+        self.restored = restored
+    }
 
     package var addresses: MailboxService { MailboxService(database: database, sessions: sessions) }
     package var missed: MissedMails { MissedMails(database: database) }
@@ -103,7 +110,7 @@ package struct MailService: BlogService {
     }
 
     /// Queues and sends mails until the task is cancelled. While mail is off, it reads only the index.
-    func run() async {
+    package func run() async {
         let delivery = MailDelivery(database: database, transport: transport)
         var reports = ReportMails(database: database)
         var hasSent = false

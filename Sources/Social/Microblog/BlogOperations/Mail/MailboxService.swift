@@ -4,7 +4,7 @@ import TupleSpace
 
 /// People add, confirm and remove their e-mail address. Whoever reads that mailbox can choose a new password, so changes need the present one.
 package struct MailboxService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     let sessions: SessionService
 
     static let linkLifetime = TimeSpan.days(1)

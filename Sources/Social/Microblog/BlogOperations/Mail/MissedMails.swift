@@ -4,7 +4,7 @@ import TupleSpace
 
 /// Tells people who have asked for it of mentions and messages that they have not seen, at most once a day.
 package struct MissedMails: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
 
     /// The page that stops these mails. It needs no password, because its address has a code.
     package static let stopPath = "/stop-mail"

@@ -8,7 +8,7 @@ import TupleSpace
 /// A request is only stored, as `("password request", sealed text)`, and a server looks for the account later. So neither the response nor its
 /// duration tells whether the account or the address exists.
 package struct PasswordResets: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
 
     private static let requests = PasswordRequest.layout.template()
     private static let requestLifetime = TimeSpan.hours(1)

@@ -9,14 +9,14 @@ import TupleSpace
 /// An empty server that finds backups has probably lost its data. If it served, apps would discard their tokens, other instances would forget its
 /// users, and strangers could post under their names. The server that finds backups writes a tuple, so that all servers of its cluster wait.
 package final class RestoreChoice: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     private let site: SiteService
     private let restoring: RestoreService
     /// Nil until the first decision.
     private let latest = Mutex<Bool?>(nil)
     private let search = Mutex<(task: Task<Bool, Never>, began: ContinuousClock.Instant)?>(nil)
 
-    init(database: BlogDatabase, site: SiteService, restoring: RestoreService) {
+    package init(database: BlogDatabase, site: SiteService, restoring: RestoreService) {
         self.database = database
         self.site = site
         self.restoring = restoring
@@ -32,7 +32,7 @@ package final class RestoreChoice: BlogService {
     }
 
     /// Tells the server whether to refuse native clients, until the site has accounts and is open, or the task is cancelled.
-    func run() async {
+    package func run() async {
         guard let store = backups.store else { return }
         var told: Bool?
         repeat {

@@ -17,7 +17,7 @@ extension RestoreService {
     package static func latestStateFile(inData data: String) -> String { "\(data)/latest-state" }
 
     /// Saves the latest state whenever it has changed, until the task is cancelled.
-    func keepLatestState(_ runner: JobRunner) async {
+    package func keepLatestState(_ runner: JobRunner) async {
         guard data != nil else { return }
         var known: (revision: UInt64?, position: Position?) = (nil, nil)
         var (pause, lastTaken) = (Duration.seconds(2), Duration.zero)
@@ -51,7 +51,7 @@ extension RestoreService {
     /// Saving takes a hundredth of the time. But a restore loses the changes of one pause, so no member's records may make it long.
     static func pause(afterWork work: Duration) -> Duration { min(max(.seconds(2), work * 100), .seconds(15)) }
 
-    func saveBeforeStop(_ runner: JobRunner) async {
+    package func saveBeforeStop(_ runner: JobRunner) async {
         guard data != nil else { return }
         // The caller's task is cancelled already, and new tasks are not.
         await Task {

@@ -10,7 +10,7 @@ import TupleSpace
 /// If a `LatestState` from after the backup exists, it compares that with the restored site, repeats the changes that
 /// protect people, and lists the rest as `UndoneAction`s. After a failure it starts again from the top, so each step must be safe to repeat.
 package struct RestoreService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     let sessions: SessionService
     let posts: PostService
     let accounts: AccountService
@@ -23,10 +23,23 @@ package struct RestoreService: BlogService {
     /// See `stage()`.
     let isOver = Latch()
 
+    package init(
+        database: BlogDatabase, sessions: SessionService, posts: PostService, accounts: AccountService,
+        backups: BackupService, data: String?, restored: RestoredData?
+    ) {
+        self.database = database
+        self.sessions = sessions
+        self.posts = posts
+        self.accounts = accounts
+        self.backups = backups
+        self.data = data
+        self.restored = restored
+    }
+
     // MARK: - After a restore
 
     /// Finishes the restore with which this server began, if that was not done before.
-    func finishRestore() async {
+    package func finishRestore() async {
         guard let restored else { return }
         var pauses = BackOff(from: .milliseconds(200), upTo: .seconds(1))
         while !Task.isCancelled {

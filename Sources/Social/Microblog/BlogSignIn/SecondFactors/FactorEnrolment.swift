@@ -10,7 +10,7 @@ package struct FactorEnrolment: BlogService {
     }
 
     fileprivate let sessions: SessionService
-    var database: BlogDatabase { sessions.database }
+    package var database: BlogDatabase { sessions.database }
     private var service: SecondFactorService { sessions.secondFactors }
 
     /// Checks the password.

@@ -8,7 +8,7 @@ package struct AuthenticatorKey: Sendable {
     static let stepLength = TimeSpan.seconds(30)
 
     /// The number of the time step that contains `time` (RFC 6238, 4.2).
-    static func step(at time: WallTime) -> UInt64 { time.milliseconds / stepLength.milliseconds }
+    package static func step(at time: WallTime) -> UInt64 { time.milliseconds / stepLength.milliseconds }
     let bytes: [UInt8]
 
     /// The key as apps read it.

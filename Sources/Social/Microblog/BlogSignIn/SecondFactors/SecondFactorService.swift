@@ -12,9 +12,14 @@ package enum FactorResponse: Sendable {
 
 /// Stores and checks second factors. `SessionService` opens sessions with them.
 package struct SecondFactorService: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
     /// The time of the restore with which this server began, if any.
     let restoredAt: WallTime?
+
+    package init(database: BlogDatabase, restoredAt: WallTime?) {
+        self.database = database
+        self.restoredAt = restoredAt
+    }
 
     /// Whether any account has a second factor.
     package var areInUse: Bool { index.read { !$0.settings.factors.protected.isEmpty } }
@@ -28,7 +33,7 @@ package struct SecondFactorService: BlogService {
         return stored.flatMap { SecondFactors($0) } ?? SecondFactors(key: name.key)
     }
 
-    func credential(_ template: Template, _ consistency: Consistency = .linearizable) async throws -> [Value]? {
+    package func credential(_ template: Template, _ consistency: Consistency = .linearizable) async throws -> [Value]? {
         try await server.read(template, from: BlogSpaces.credentials, timeout: .none, consistency: consistency).tuple?
             .tuple.fields
     }
@@ -158,15 +163,15 @@ package struct SecondFactorService: BlogService {
 
 /// A backup may contain passkeys that were removed since, and recovery codes that were used. Nobody signs in until the restore has replaced them.
 extension SecondFactorService {
-    static let restoreMarker = FactorRestoreMark.layout.template()
+    package static let restoreMarker = FactorRestoreMark.layout.template()
 
-    enum RestoreProgress {
+    package enum RestoreProgress {
         case notBegun, running, done
 
         func allowsUse(ofFactors exist: Bool) -> Bool { self == .done || self == .notBegun && !exist }
     }
 
-    func restoreProgress(_ consistency: Consistency) async throws -> RestoreProgress {
+    package func restoreProgress(_ consistency: Consistency) async throws -> RestoreProgress {
         let marker = try await credential(Self.restoreMarker, consistency).flatMap { FactorRestoreMark.layout.row($0) }
         if marker?[.isDone] == .bool(false) { return .running }
         guard let restoredAt, marker?[.time].time != restoredAt else { return .done }

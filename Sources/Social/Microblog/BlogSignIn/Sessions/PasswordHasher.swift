@@ -5,21 +5,21 @@ import TupleSpace
 
 /// Hashes passwords on a thread of its own, one at a time. Each takes some tenths of a second and 128 MiB. The thread rests after each, so that many
 /// sign-ins do not slow down people who post.
-final class PasswordHasher: Sendable {
+package final class PasswordHasher: Sendable {
     let cost: PasswordHash.Cost
     /// Somebody waits for each hash. With the lowest priority, strangers who keep all cores busy would keep everybody from signing in.
     let thread = BackgroundThread(named: "passwords", limit: 32, niceness: 3, rest: 4)
     /// The hash to compare with if there is no such account. Otherwise the shorter time would reveal that.
     private let nobodys: PasswordHash
 
-    init(cost: PasswordHash.Cost) {
+    package init(cost: PasswordHash.Cost) {
         self.cost = cost
         var hash = PasswordHash(cost: cost)
         hash.salt = Array("starling-nobody!".utf8)
         nobodys = hash
     }
 
-    func hash(_ password: String) async throws -> PasswordHash {
+    package func hash(_ password: String) async throws -> PasswordHash {
         try await thread.run { [cost] in try PasswordHash(password, cost: cost) }
     }
 

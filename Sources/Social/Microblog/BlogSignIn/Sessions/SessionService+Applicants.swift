@@ -3,7 +3,7 @@ import RecordCoding
 import TupleSpace
 
 extension SessionService {
-    func password(ofApplicant name: AccountName) async throws -> PasswordHash? {
+    package func password(ofApplicant name: AccountName) async throws -> PasswordHash? {
         let found = try await server.read(
             Applicant.template(named: name), from: BlogSpaces.credentials, timeout: .none, consistency: .linearizable)
         guard case .list(let fields)? = Applicant.passwordLayout.row(found.tuple)?[.hash] else { return nil }

@@ -3,25 +3,25 @@ import RecordCoding
 import TupleSpace
 
 /// Proves that somebody knew an account's password. The check can take seconds if many people sign in.
-struct PasswordProof: Sendable {
-    var account: Account
+package struct PasswordProof: Sendable {
+    package var account: Account
     /// Finds the stored hash.
     fileprivate var credential: Template
     /// Differs for each password that the account has had.
     var salt: [UInt8]
 
     /// Fails if the password has changed since. Every transaction that relies on the proof must include this step.
-    var step: Transaction.Step { .read(space: BlogSpaces.credentials, .init(credential)) }
+    package var step: Transaction.Step { .read(space: BlogSpaces.credentials, .init(credential)) }
 }
 
 /// Checking and changing passwords. A check takes long, so the transactions after it verify that the password is still the same.
 extension SessionService {
-    static func credential(of name: AccountName) -> Template {
+    package static func credential(of name: AccountName) -> Template {
         PasswordRecord.layout.template([.key: .string(name.key)])
     }
 
     /// - Throws: `notAllowed`, with the same message whether the account exists or not.
-    func checkPassword(_ password: String, of name: AccountName, evenIfSuspended: Bool = false) async throws
+    package func checkPassword(_ password: String, of name: AccountName, evenIfSuspended: Bool = false) async throws
         -> PasswordProof
     {
         // A password that is too long is refused as slowly as any other. Otherwise its time would tell it apart from `refusePassword`.

@@ -17,6 +17,11 @@ package struct Revocation: Equatable, Sendable, CustomStringConvertible {
     /// Tokens without a session, such as those that operators make by `starling admin token create`.
     package var tokens = 0
 
+    package init(sessions: Int = 0, tokens: Int = 0) {
+        self.sessions = sessions
+        self.tokens = tokens
+    }
+
     package var isNothing: Bool { self == Revocation() }
     /// For example `2 sign-ins and 1 token`.
     package var description: String {
@@ -141,7 +146,7 @@ extension SessionService {
     package func signOut(_ user: SignedInUser) async throws { try await end(user.session) }
 
     /// Ends the session whose secret has this digest, or removes the token if there is no such session.
-    func endSession(_ digest: TokenDigest) async throws {
+    package func endSession(_ digest: TokenDigest) async throws {
         if let record = index.read({ $0.accounts.session(for: digest) }) { return try await end(record) }
         _ = try await admin.removeToken(digest)
     }
@@ -176,7 +181,7 @@ extension SessionService {
     /// Signs a user's apps out if the new role is higher. Their tokens were given to a person with fewer rights, perhaps for a stolen password.
     /// Call this before the role changes, in case the server crashes, and again afterwards.
     /// - Returns: the number of apps.
-    func endApplications(of account: Account, beforeRole role: Account.Role) async throws -> Int {
+    package func endApplications(of account: Account, beforeRole role: Account.Role) async throws -> Int {
         guard role > account.role else { return 0 }
         try await endCodes(of: account.name)
         return try await end(SessionRecord.template(of: account.name, kind: .application))
@@ -189,7 +194,7 @@ extension SessionService {
 
     /// Ends a user's keys and tokens, because their rights have changed.
     @discardableResult
-    func endKeys(of name: AccountName) async throws -> Revocation {
+    package func endKeys(of name: AccountName) async throws -> Revocation {
         let keys = SessionRecord.template(of: name, kind: .key)
         return Revocation(sessions: try await end(keys), tokens: try await endTokens(of: name))
     }

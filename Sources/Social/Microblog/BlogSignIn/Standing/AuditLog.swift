@@ -3,7 +3,9 @@ import TupleSpace
 
 /// The log of sign-ins, and of what moderators, admins and operators did. Entries are kept for a year.
 package struct AuditLog: BlogService {
-    let database: BlogDatabase
+    package let database: BlogDatabase
+
+    package init(database: BlogDatabase) { self.database = database }
 
     /// The newest first.
     package func entries(limit: Int, before: TupleID? = nil) async throws -> [AuditRecord] {
@@ -51,7 +53,7 @@ package struct AuditLog: BlogService {
     }
 
     /// The reasons that moderators gave for suspensions, by account key. Some of these accounts may be active again.
-    func suspensionReasons() async throws -> [String: String] {
+    package func suspensionReasons() async throws -> [String: String] {
         var newest: [String: AuditRecord] = [:]
         // An operator's change replaces the reason, as above.
         for what in ["suspend", "account"] {
@@ -66,5 +68,5 @@ package struct AuditLog: BlogService {
 }
 
 extension BlogService {
-    var auditLog: AuditLog { AuditLog(database: database) }
+    package var auditLog: AuditLog { AuditLog(database: database) }
 }

@@ -7,14 +7,14 @@ import TupleSpace
 extension BlogDatabase {
     /// The decisions as the cluster has them, newest first.
     /// - Parameter name: nil for all accounts.
-    func decisions(about name: AccountName?) async throws -> [Decision] {
+    package func decisions(about name: AccountName?) async throws -> [Decision] {
         try await server.readAllPages(
             Decision.template(about: name), from: BlogSpaces.reports, consistency: .linearizable
         )
         .compactMap(Decision.init).sorted { $0.id > $1.id }
     }
 
-    func decisionsInForce(_ kind: Decision.Kind, about name: AccountName) async throws -> [Decision] {
+    package func decisionsInForce(_ kind: Decision.Kind, about name: AccountName) async throws -> [Decision] {
         try await decisions(about: name).filter { $0.kind == kind && $0.isInForce }
     }
 
@@ -24,7 +24,7 @@ extension BlogDatabase {
     }
 
     /// The same from the tuplespace, for a program without an index.
-    func storedModerationContact() async throws -> String {
+    package func storedModerationContact() async throws -> String {
         let site = try await readAll(Site.template, from: BlogSpaces.settings).first.flatMap { Site($0.tuple.fields) }
         let admins = try await readAll(
             Account.layout.template([.role: .string(Account.Role.admin.rawValue)]), from: BlogSpaces.accounts)
@@ -57,7 +57,7 @@ extension BlogDatabase {
     }
 
     /// Joins sentences, and adds whom to ask.
-    func withContact(_ sentences: [Phrase], _ contact: String? = nil) -> Phrase {
+    package func withContact(_ sentences: [Phrase], _ contact: String? = nil) -> Phrase {
         let contact = contact ?? moderationContact
         let all = sentences + (contact.isEmpty ? [] : [Phrase("If you have questions, ask: \(contact)")])
         return all.dropFirst().reduce(all[0]) { (text: Phrase, next: Phrase) -> Phrase in "\(text) \(next)" }
@@ -66,7 +66,7 @@ extension BlogDatabase {
     // MARK: - Deleted posts
 
     /// The steps that tell a local author that a moderator deleted their post.
-    func steps(
+    package func steps(
         toTellOfDeleting post: Post, rules: [Int], by moderator: AccountName
     ) async throws -> [Transaction.Step] {
         guard offers(.decisions), index.read({ $0.accounts[post.user.key]?.name == post.user }) else { return [] }
@@ -79,12 +79,12 @@ extension BlogDatabase {
     }
 
     /// The steps that remove that notice when the post is restored.
-    func steps(toForgetDeleting post: TupleID, of author: AccountName) async throws -> [Transaction.Step] {
+    package func steps(toForgetDeleting post: TupleID, of author: AccountName) async throws -> [Transaction.Step] {
         try await decisions(about: author).filter { $0.post == post }.map(\.removal)
     }
 
     /// Gives a local author one notice for many deleted posts. The notice names no post.
-    func tellOfDeletingPosts(of author: AccountName, by user: SignedInUser) async throws {
+    package func tellOfDeletingPosts(of author: AccountName, by user: SignedInUser) async throws {
         guard offers(.decisions), !author.isRemote else { return }
         let notice = Decision(.deletedPost, about: author, by: user.name)
         try await commit(BlogTransaction(by: .user(user), atLeast: .moderator, [notice.written]))
@@ -93,7 +93,7 @@ extension BlogDatabase {
 
 extension BlogDatabase {
     /// Copies the site's rules with these numbers. Commands have no index, so this reads the tuple.
-    func cite(rules numbers: [Int]) async throws -> [CitedRule] {
+    package func cite(rules numbers: [Int]) async throws -> [CitedRule] {
         guard !numbers.isEmpty else { return [] }
         let found = try await server.read(
             Site.template, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable)
@@ -107,11 +107,11 @@ extension BlogDatabase {
 
 extension BlogTransaction {
     /// Saves a changed decision, without a new notification.
-    mutating func save(_ decision: Decision) {
+    package mutating func save(_ decision: Decision) {
         replace(Template(exactly: decision.stored), in: BlogSpaces.reports, with: decision.fields)
     }
 
-    mutating func end(_ decisions: [Decision], at time: WallTime) {
+    package mutating func end(_ decisions: [Decision], at time: WallTime) {
         for var decision in decisions {
             decision.ended = time
             save(decision)

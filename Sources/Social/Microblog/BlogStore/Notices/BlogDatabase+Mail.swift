@@ -7,7 +7,7 @@ extension BlogDatabase {
     /// - Parameters:
     ///   - subject: a phrase without arguments.
     ///   - path: the page of this site to which the mail links.
-    func mail(
+    package func mail(
         to name: AccountName, subject: Phrase, _ paragraphs: [Phrase] = [], quoting quote: String = "",
         path: String? = nil
     ) async {
@@ -30,7 +30,7 @@ extension BlogDatabase {
     }
 
     /// Tells moderators and admins that work waits on a page. Each gets at most one mail an hour with this subject.
-    func mailStaff(subject: Phrase, path: String) async {
+    package func mailStaff(subject: Phrase, path: String) async {
         let queue = MailQueue(database: self)
         await log.attempt(to: "queue a mail") {
             guard try await queue.storedSettings(.local) != nil else { return }
@@ -42,5 +42,5 @@ extension BlogDatabase {
         }
     }
 
-    func mailSeal() async throws -> MailSeal { MailSeal(secrets: try await allSecrets()) }
+    package func mailSeal() async throws -> MailSeal { MailSeal(secrets: try await allSecrets()) }
 }

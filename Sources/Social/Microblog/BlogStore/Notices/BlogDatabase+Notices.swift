@@ -3,7 +3,7 @@ import TupleSpace
 
 extension BlogDatabase {
     /// Notifies a user, once for each rule, post or month.
-    func tell(_ name: AccountName, _ notice: AccountNotice) async throws {
+    package func tell(_ name: AccountName, _ notice: AccountNotice) async throws {
         let record = notice.record(for: name)
         let (space, same) = (record.kind.space, record.template(ignoring: .counts, .detail))
         guard try await readAll(same, from: space).isEmpty else { return }
@@ -14,7 +14,7 @@ extension BlogDatabase {
     }
 
     /// Tells a member of something that is done already. So an error is only logged.
-    func tell(_ name: AccountName, of event: AccountEvent, key: UInt64? = nil, _ detail: Phrase? = nil) async {
+    package func tell(_ name: AccountName, of event: AccountEvent, key: UInt64? = nil, _ detail: Phrase? = nil) async {
         await log.attempt(to: "notify a member") {
             let record = AccountNotice.event(event, key: key ?? clock.now.milliseconds, detail: detail).record(for: name)
             let isNew = Transaction.Step.absent(space: record.kind.space, .init(record.template(ignoring: .detail)))
@@ -23,7 +23,7 @@ extension BlogDatabase {
     }
 
     /// The steps by which a transaction tells a member of its own change, so that neither happens without the other.
-    func steps(toTell name: AccountName, of event: AccountEvent) async -> [Transaction.Step] {
+    package func steps(toTell name: AccountName, of event: AccountEvent) async -> [Transaction.Step] {
         await steps(toTell: name, AccountNotice.event(event, key: clock.now.milliseconds, detail: nil).record(for: name), event)
     }
 

@@ -2,7 +2,7 @@ import TupleSpace
 
 extension BlogDatabase {
     /// Ends the push subscription of a session.
-    func endPush(of session: TokenDigest, by name: AccountName) async throws {
+    package func endPush(of session: TokenDigest, by name: AccountName) async throws {
         let former = try await formerPush(of: session, by: name)
         try await takeAll(PushSubscription.template(of: session, by: name), BlogSpaces.own)
         for id in former { _ = try await server.take(id, from: BlogSpaces.own) }

@@ -2,7 +2,7 @@ import Localization
 import RichText
 
 /// The content of a mail, before it is translated for its recipient.
-struct Letter: Sendable {
+package struct Letter: Sendable {
     /// The subject must have no arguments, so that nobody's text becomes a header.
     var subject: Phrase
     var paragraphs: [Phrase] = []
@@ -14,6 +14,18 @@ struct Letter: Sendable {
     var placeholder: String?
     /// The page that stops such mails.
     var stopPath: String?
+
+    package init(
+        subject: Phrase, paragraphs: [Phrase] = [], quote: String = "", path: String? = nil, placeholder: String? = nil,
+        stopPath: String? = nil
+    ) {
+        self.subject = subject
+        self.paragraphs = paragraphs
+        self.quote = quote
+        self.path = path
+        self.placeholder = placeholder
+        self.stopPath = stopPath
+    }
 
     /// - Parameter site: the site's public address.
     func written(for mailbox: Mailbox, at site: String) -> (subject: String, body: String) {

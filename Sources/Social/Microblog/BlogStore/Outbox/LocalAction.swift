@@ -1,8 +1,8 @@
 import TupleSpace
 
 /// The public effect of a transaction. `OutboxSteps` turns it into outbox entries.
-indirect enum LocalAction: Equatable, Sendable {
-    typealias Step = BlogTransaction.StepReference
+package indirect enum LocalAction: Equatable, Sendable {
+    package typealias Step = BlogTransaction.StepReference
 
     /// The transaction changes public data, but other instances need not learn of it.
     case nothing

@@ -4,11 +4,13 @@ import TupleSpace
 
 /// Makes the steps that write outbox entries. They belong in the transaction of their action, so that no crash can
 /// separate the two.
-struct OutboxSteps {
+package struct OutboxSteps {
     let state: BlogIndex.State
 
+    package init(state: BlogIndex.State) { self.state = state }
+
     /// See `OutboxEntry.seal`.
-    var seal: UInt64? {
+    package var seal: UInt64? {
         state.seal("outbox")
     }
 
@@ -81,7 +83,7 @@ struct OutboxSteps {
 
     /// The steps that send a local post again, because its totals or approvals have changed.
     /// - Parameter isNew: whether the author's followers get the post for the first time.
-    func steps(toRefresh post: TupleID, asNew isNew: Bool = false) -> [Transaction.Step] {
+    package func steps(toRefresh post: TupleID, asNew isNew: Bool = false) -> [Transaction.Step] {
         guard state.federatedPosts.isSent(post), let author = state.author(ofPost: post) else { return [] }
         return [OutboxEntry(isNew ? .post : .refresh, by: author.text, isByServer: true, object: post).step()]
     }
@@ -147,7 +149,7 @@ extension BlogDatabase {
     }
 
     /// The setting as the cluster has it.
-    func federationSetting(
+    package func federationSetting(
         _ consistency: Consistency
     ) async throws(Failure) -> (id: TupleID, setting: FederationSetting)? {
         let found = try await server.read(
@@ -157,7 +159,7 @@ extension BlogDatabase {
 
     /// Federates an action again that was finished after its transaction. Other instances may have received the earlier
     /// state.
-    func federateAgain(_ action: LocalAction, as user: SignedInUser) async throws {
+    package func federateAgain(_ action: LocalAction, as user: SignedInUser) async throws {
         let steps = try await outboxSteps(for: BlogTransaction(for: user, federating: action))
         if !steps.isEmpty { try await submit(BlogTransaction(steps)) }
     }

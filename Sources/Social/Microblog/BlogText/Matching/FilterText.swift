@@ -1,7 +1,7 @@
 import Foundation
 
 /// The texts of a post in the form in which filters look for words.
-struct FilterText: Equatable, Sendable {
+package struct FilterText: Equatable, Sendable {
     /// The letters of a text, with all accents, and without those that people often leave out.
     struct Letters: Equatable, Sendable {
         private(set) var accented: [Unicode.Scalar]
@@ -23,7 +23,7 @@ struct FilterText: Equatable, Sendable {
     /// The texts with links and names, for filters that name these.
     private(set) var whole = Letters("")
 
-    init(_ texts: [String]) {
+    package init(_ texts: [String]) {
         for text in texts where !text.isEmpty {
             let all = Letters(text + "\n")
             whole += all

@@ -3,15 +3,15 @@ import Localization
 import TupleSpace
 
 /// Brings texts and searches into the form of the index of posts. SQLite itself ignores case and accents.
-enum SearchWords {
+package enum SearchWords {
     /// The version of this form. An index file with another version is rebuilt.
-    static let version = 7
+    package static let version = 7
 
     /// A text in the form of the index. In scripts without spaces, each letter becomes a word, so that 花見 is found in 東京で花見をした. Wide and joined
     /// letters become plain ones, ß becomes ss, and ı becomes i. Invisible characters are removed, and signs that most people leave out.
     ///
     /// SQLite's trigrams would miss words of two letters, which most Chinese words are.
-    static func indexed(_ text: String) -> String {
+    package static func indexed(_ text: String) -> String {
         if text.utf8.allSatisfy({ $0 < 0x80 }) { return text }
         var words = String.UnicodeScalarView()
         var wasAlone = false
@@ -28,24 +28,24 @@ enum SearchWords {
     }
 
     /// A name in the form of the index, with a space before each word. So one line contains another if the other name begins at one of its words.
-    static func line(_ name: String) -> String {
+    package static func line(_ name: String) -> String {
         " " + indexed(Spelling.key(name)).split(separator: " ").joined(separator: " ")
     }
 
     /// The first words of a text in the form of the index. In scripts without spaces, a word is several letters with spaces between them.
-    static func words(of text: String) -> [String] {
+    package static func words(of text: String) -> [String] {
         text.precomposedStringWithCompatibilityMapping.split { !$0.isLetter && !$0.isNumber }.prefix(limit)
             .map { indexed(String($0.prefix(64))) }.filter { !$0.isEmpty }
     }
 
     /// The words in quotes, so that they must stand together and none is read as an operator. Nil if there are none.
-    static func phrase(_ text: String) -> String? {
+    package static func phrase(_ text: String) -> String? {
         let words = words(of: text)
         return words.isEmpty ? nil : "\"\(words.joined(separator: " "))\""
     }
 
     /// The number of words that a search looks for, and also of those that it excludes. Any others are ignored.
-    static let limit = 16
+    package static let limit = 16
 
     // MARK: - Signs
 
@@ -53,16 +53,16 @@ enum SearchWords {
     private static func sign(_ word: String) -> String { "\u{E000}\(word)" }
 
     /// Separates the words of a message from the address of a quoted post: see `SQLiteDatabase.searchTables`.
-    static let end = String(endSign)
+    package static let end = String(endSign)
     static let endSign: Unicode.Scalar = "\u{E001}"
 
     /// Every post has this sign, because FTS5 can exclude words only from something.
-    static let everyPost = sign("post")
+    package static let everyPost = sign("post")
 
-    static func sign(of trait: PostTrait) -> String { sign(trait.rawValue) }
+    package static func sign(of trait: PostTrait) -> String { sign(trait.rawValue) }
 
     /// - Parameter code: `pt-BR` has the same sign as `pt`.
-    static func sign(ofLanguage code: String) -> String {
+    package static func sign(ofLanguage code: String) -> String {
         sign("lang\(code.lowercased().prefix { $0 != "-" && $0 != "_" })")
     }
 }
@@ -78,11 +78,11 @@ extension Unicode.Scalar {
 }
 
 /// A property of a post that people can search for.
-package enum PostTrait: String, CaseIterable, Sendable {
+@usableFromInline package enum PostTrait: String, CaseIterable, Sendable {
     case media, video, audio, poll, link, reply, quote, sensitive
 
     /// By the names that Mastodon and X have for them. Both write some of them after `has:`, and some after `is:` or `filter:`.
-    static let named: [String: PostTrait] = [
+    package static let named: [String: PostTrait] = [
         "media": .media, "image": .media, "images": .media, "poll": .poll, "polls": .poll, "link": .link,
         "links": .link, "embed": .link, "reply": .reply, "replies": .reply, "quote": .quote, "quotes": .quote,
         "sensitive": .sensitive, "video": .video, "videos": .video, "audio": .audio,

@@ -1,7 +1,7 @@
 /// A word or phrase that is looked for in many texts: see `SoughtWords`.
 ///
 /// A whole word is not part of another one. The hard cases are short words: *AI* is neither in *j'ai* nor in *ai-je*, but in *AI's* and *AI-made*.
-struct SoughtWord: Equatable, Sendable {
+package struct SoughtWord: Equatable, Sendable {
     /// How a text must be read to find a word in it.
     struct Form: Hashable, Sendable {
         /// The letter that the capital I stands for: an i, unless the word has an ı.
@@ -19,12 +19,12 @@ struct SoughtWord: Equatable, Sendable {
         func letter(_ sign: Unicode.Scalar) -> Unicode.Scalar { sign == "I" ? capitalI : sign.withoutEnd }
     }
 
-    let letters: [Unicode.Scalar]
+    package let letters: [Unicode.Scalar]
     let form: Form
     /// Whether an apostrophe or a hyphen makes the word a part of another one. Short words are often such parts, and acronyms look like them.
     private let isBrief: Bool
 
-    init(_ text: String) {
+    package init(_ text: String) {
         let all = FilterText.Letters(text)
         let length = all.plain.count { $0.isWord }
         isBrief = length < (Capitals(text.unicodeScalars).isAcronym ? 4 : 3)

@@ -2,17 +2,22 @@
 /// and every list applies them to all its posts.
 ///
 /// After Aho and Corasick, *Efficient String Matching: An Aid to Bibliographic Search* (1975).
-struct SoughtWords: Sendable {
-    struct Entry: Sendable {
+package struct SoughtWords: Sendable {
+    package struct Entry: Sendable {
         var word: SoughtWord
         /// Whether the word must not be part of a longer one.
         var isWhole: Bool
+
+        package init(word: SoughtWord, isWhole: Bool) {
+            self.word = word
+            self.isWhole = isWhole
+        }
     }
 
     private let entries: [Entry]
     private var trees: [SoughtWord.Form: Tree] = [:]
 
-    init(_ entries: [Entry]) {
+    package init(_ entries: [Entry]) {
         self.entries = entries
         for (number, entry) in entries.enumerated() where !entry.word.letters.isEmpty {
             trees[entry.word.form, default: Tree()].add(entry.word.letters, number)
@@ -21,7 +26,7 @@ struct SoughtWords: Sendable {
     }
 
     /// The numbers of the words that are in the text, in ascending order.
-    func found(in text: FilterText) -> [Int] {
+    package func found(in text: FilterText) -> [Int] {
         var found: Set<Int> = []
         for (form, tree) in trees { search(tree, form, form.letters(of: text), &found) }
         return found.sorted()

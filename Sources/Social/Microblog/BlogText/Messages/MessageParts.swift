@@ -67,7 +67,7 @@ extension MessagePart {
         }
     }
 
-    var isMention: Bool {
+    package var isMention: Bool {
         switch self {
         case .mention, .handle: true
         case .text, .hashtag, .link: false
@@ -75,7 +75,7 @@ extension MessagePart {
     }
 
     /// Whether this names a person or a topic.
-    var isName: Bool { if case .hashtag = self { true } else { isMention } }
+    package var isName: Bool { if case .hashtag = self { true } else { isMention } }
 
     /// The number of characters that do not count towards the length of a post, as clients know it: most of a long address, and a handle's host.
     package var uncounted: Int {
@@ -93,7 +93,7 @@ extension MessagePart {
     }
 
     /// - Parameter message: UTF-8.
-    static func mayHaveMore(_ message: UnsafeRawBufferPointer) -> Bool {
+    package static func mayHaveMore(_ message: UnsafeRawBufferPointer) -> Bool {
         guard let start = message.baseAddress else { return false }
         // `memchr` looks at many bytes at a time, so four searches are faster than a loop.
         let signs = (Int32(UInt8(ascii: "#")), Int32(UInt8(ascii: "@")), Int32(UInt8(ascii: ":")), Int32(0xEF))

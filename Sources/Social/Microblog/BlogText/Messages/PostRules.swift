@@ -66,7 +66,7 @@ package enum PostRules {
         return problem(lengthOfTopic: topic)
     }
 
-    static func problem(lengthOfTopic topic: String) -> PostError? {
+    package static func problem(lengthOfTopic topic: String) -> PostError? {
         guard topic.count <= topicLength.upperBound else {
             return PostError(
                 .topic, "a topic has at most \(topicLength.upperBound) characters; this one has \(topic.count)")
@@ -88,7 +88,7 @@ package enum PostRules {
         return problem(lengthOf: message, limit: limit)
     }
 
-    static func problem(lengthOf message: String, limit: Int) -> PostError? {
+    package static func problem(lengthOf message: String, limit: Int) -> PostError? {
         let count = length(of: message)
         guard count <= limit else {
             return PostError(.message, "a message has at most \(limit) characters; this one has \(count)")
@@ -131,7 +131,7 @@ package enum PostRules {
     }
 
     /// Whether the character is in Unicode's general category Cc, which never changes.
-    static func isControl(_ scalar: Unicode.Scalar) -> Bool {
+    package static func isControl(_ scalar: Unicode.Scalar) -> Bool {
         scalar.value < 0x20 || (0x7F...0x9F).contains(scalar.value)
     }
 

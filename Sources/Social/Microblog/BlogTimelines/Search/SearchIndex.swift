@@ -26,7 +26,7 @@ package final class SearchIndex: Sendable {
     package static var memory: Int { SQLiteDatabase.memory }
 
     /// See `SearchFile.init` for the parameters. By default only the owner can read the file, because it has the words of private posts.
-    init(
+    package init(
         directory: String?, restored: WallTime? = nil, in files: (any FileSystem)? = nil,
         log: FailureLog = FailureLog()
     ) {
@@ -43,7 +43,7 @@ package final class SearchIndex: Sendable {
 
     /// Keeps the search index up to date until the task is cancelled.
     /// - Parameter index: tells which posts exist, and which have changed.
-    func follow(_ store: any SharedTupleStore, _ index: BlogIndex) async {
+    package func follow(_ store: any SharedTupleStore, _ index: BlogIndex) async {
         while !Task.isCancelled {
             do {
                 try await followUntilFailure(store, index)

@@ -2,12 +2,12 @@ import Semaphores
 
 /// Bounds the memory of the posts that all requests have read and not yet sent. Only a few requests make large responses at a time. The others
 /// wait without their posts, and callers take turns. Ordinary pages do not wait for large ones.
-struct ReadingTurns: Sendable {
+package struct ReadingTurns: Sendable {
     /// The size of posts is unknown until they are read, so the reading has a limit, too. The number of connections bounds both queues.
     private let batches = FairSemaphore(permits: 16, queueLimit: nil)
     let large: FairSemaphore
 
-    init(large permits: Int) {
+    package init(large permits: Int) {
         // A request that waits for something else, such as another instance, must not keep its turn for ever.
         large = FairSemaphore(permits: permits, queueLimit: nil, longestHold: .seconds(30))
     }

@@ -17,7 +17,7 @@ package enum Timeline: Hashable, Sendable {
     }
 
     /// For a topic that is given as `#tea`: finds posts whose topic is literally `#tea`, as raw tuples and old posts may have it.
-    var literalTemplate: Template? {
+    package var literalTemplate: Template? {
         guard case .topic(let topic) = self, !PostRules.plain(topic: topic).utf8.elementsEqual(topic.utf8) else {
             return nil
         }

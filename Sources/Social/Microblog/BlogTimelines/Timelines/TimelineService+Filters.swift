@@ -86,9 +86,9 @@ final class KnownFilters: Sendable {
 }
 
 extension PostFilter: ChangeableRecord {
-    static let kind = PersonalRecord.Kind.filter
+    package static let kind = PersonalRecord.Kind.filter
 
-    func check(by name: AccountName, in index: BlogIndex) throws(BlogError) {
+    package func check(by name: AccountName, in index: BlogIndex) throws(BlogError) {
         try check()
         let others = index.read { $0.personal.filters(of: name) }.values.filter { $0.id != id }
         guard others.reduce(words.count, { $0 + $1.words.count }) <= BlogLimits.filterWords else {

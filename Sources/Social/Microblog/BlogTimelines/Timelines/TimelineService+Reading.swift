@@ -99,7 +99,7 @@ extension TimelineService {
     }
 
     /// Adds the quoted posts that the reader may see. Their own quotes are not followed, so a chain or circle of quotes costs nothing.
-    func withQuotes(_ statuses: [Status], for reader: Reader?) async throws -> [Status] {
+    package func withQuotes(_ statuses: [Status], for reader: Reader?) async throws -> [Status] {
         let quotes = statuses.compactMap(\.quote)
         guard !quotes.isEmpty else { return statuses }
         let readable = Set(quotes.filter(\.isReadable).map(\.post))
@@ -184,7 +184,7 @@ extension TimelineService {
     ///   - isShown: whether to show somebody. It is called only until the page is full and one more is found, because a user may have very
     ///     many followers.
     ///   - names: the people, each with the id by which pages are sorted.
-    func accounts(
+    package func accounts(
         _ page: StatusPage?,
         where isShown: (BlogIndex.State) -> (AccountName) -> Bool = { _ in { _ in true } },
         _ names: (BlogIndex.State) -> [AccountName: TupleID]?
@@ -270,7 +270,7 @@ extension TimelineService {
     // MARK: - Messages
 
     /// The posts with these ids; nil for those that are gone or that the reader may not see.
-    func posts(_ ids: [TupleID], for reader: Reader?, attempts: Int = 3) async throws -> [Post?] {
+    package func posts(_ ids: [TupleID], for reader: Reader?, attempts: Int = 3) async throws -> [Post?] {
         // Without the index, this server does not know who may read a post.
         if let refusal = await index.awaitView().refusal { throw refusal }
         guard !ids.isEmpty else { return [] }

@@ -9,19 +9,19 @@ import TupleSpace
 ///
 /// Until federation is turned on, anybody may write to these spaces. So nothing here counts without `setting`, and the
 /// tables are bounded.
-final class FederationIndex: IndexTable {
+package final class FederationIndex: IndexTable {
     /// Nil until federation is first turned on.
-    @exclusivity(unchecked) private(set) var setting: FederationSetting?
+    @exclusivity(unchecked) package private(set) var setting: FederationSetting?
     /// The id of the setting's tuple, which tells since when it holds.
-    @exclusivity(unchecked) private(set) var settingID: TupleID?
+    @exclusivity(unchecked) package private(set) var settingID: TupleID?
     /// The cluster's key as it is stored.
-    @exclusivity(unchecked) private(set) var sealedKey = Latest<[UInt8]>()
-    let actors = RemoteActorTable()
-    let follows = RemoteFollowTable()
-    let suspensions = SuspensionTable()
-    @exclusivity(unchecked) private(set) var rules = HostRules()
-    let posts = RemotePostTable()
-    let timeline = RemoteTimeline()
+    @exclusivity(unchecked) package private(set) var sealedKey = Latest<[UInt8]>()
+    package let actors = RemoteActorTable()
+    package let follows = RemoteFollowTable()
+    package let suspensions = SuspensionTable()
+    @exclusivity(unchecked) package private(set) var rules = HostRules()
+    package let posts = RemotePostTable()
+    package let timeline = RemoteTimeline()
     @exclusivity(unchecked) private var approvals: [Approval.Key: String] = [:]
     /// The authors of these approvals, by id.
     @exclusivity(unchecked) private var approvers: [String: AccountName] = [:]
@@ -35,28 +35,28 @@ final class FederationIndex: IndexTable {
     /// there were policies.
     private static let room = 2
 
-    var isOn: Bool { setting?.state == .on }
-    var site: SiteAddress? { setting?.site }
-    var relays: [String: Relay].Values { relaysByInbox.values }
+    package var isOn: Bool { setting?.state == .on }
+    package var site: SiteAddress? { setting?.site }
+    package var relays: [String: Relay].Values { relaysByInbox.values }
 
     // MARK: - Accounts
 
     /// The account with this key, or else with this handle, in upper or lower case. Use it for stored names.
-    func account(named name: AccountName) -> Account? {
+    package func account(named name: AccountName) -> Account? {
         guard setting != nil, !actors.isEmpty else { return nil }
         return shown((actors.entry(key: name) ?? actors.entry(handle: name))?.account)
     }
 
     /// The account with this handle, or else the one that had it first. Use it for names that people wrote.
-    func account(handle: AccountName) -> Account? {
+    package func account(handle: AccountName) -> Account? {
         guard setting != nil, !actors.isEmpty else { return nil }
         return shown((actors.entry(handle: handle) ?? actors.entry(key: handle))?.account)
     }
 
     /// The account with exactly this key.
-    func account(of name: AccountName) -> Account? { setting == nil ? nil : shown(actors.account(of: name)) }
+    package func account(of name: AccountName) -> Account? { setting == nil ? nil : shown(actors.account(of: name)) }
 
-    func account(id: TupleID) -> Account? { setting == nil ? nil : actors.name(ofAccount: id).flatMap(account(of:)) }
+    package func account(id: TupleID) -> Account? { setting == nil ? nil : actors.name(ofAccount: id).flatMap(account(of:)) }
 
     /// The preferences of a remote actor. Local users cannot put remote actors into collections or suggestions.
     func preferences(of name: AccountName) -> Preferences {
@@ -69,11 +69,11 @@ final class FederationIndex: IndexTable {
 
     // MARK: - Rules
 
-    var rulesInForce: HostRules { setting == nil ? HostRules() : rules }
+    package var rulesInForce: HostRules { setting == nil ? HostRules() : rules }
 
     /// Whether nothing may pass between this instance and another one, or one of its actors.
     /// - Parameter host: a host, which may have a port, or a full name.
-    func isBlocked(_ host: some StringProtocol) -> Bool {
+    package func isBlocked(_ host: some StringProtocol) -> Bool {
         guard let setting, setting.isOnlyForAllowed || !rules.isEmpty else { return false }
         let name = host.lowercased()
         if rules.blocks(name) { return true }
@@ -82,13 +82,13 @@ final class FederationIndex: IndexTable {
         return domain.contains(".") && site?.owns(domain) != true
     }
 
-    func isBlocked(_ person: RemotePerson) -> Bool { isBlocked(person.host) || isBlocked(person.handle) }
+    package func isBlocked(_ person: RemotePerson) -> Bool { isBlocked(person.host) || isBlocked(person.handle) }
 
     /// Whether the actor is blocked, held, or suspended by its own instance. Then all that it did is hidden.
-    func isSuspended(_ name: AccountName) -> Bool { suspensions.isHidden(name) && setting != nil }
+    package func isSuspended(_ name: AccountName) -> Bool { suspensions.isHidden(name) && setting != nil }
 
     /// The same without held actors, whom local users can still follow and write to.
-    func isCutOff(_ name: AccountName) -> Bool { isSuspended(name) && !suspensions.isHeld(name) }
+    package func isCutOff(_ name: AccountName) -> Bool { isSuspended(name) && !suspensions.isHeld(name) }
 
     /// Whether any rule limits somebody.
     var hasLimits: Bool { rules.limitsAnybody && setting != nil }
@@ -96,13 +96,13 @@ final class FederationIndex: IndexTable {
     /// Whether only followers see the posts of this remote user.
     func isLimited(_ name: AccountName) -> Bool { hasLimits && rules(for: name).contains { $0.kind == .limit } }
 
-    func refusesPictures(of name: AccountName) -> Bool {
+    package func refusesPictures(of name: AccountName) -> Bool {
         rules.refusesAnyPictures && setting != nil && rules(for: name).contains(where: \.refusesPictures)
     }
 
     /// Whether no picture may be fetched from a host. It may only store the pictures of other instances, so it need not
     /// be on the allowlist.
-    func refusesPictures(from host: String) -> Bool {
+    package func refusesPictures(from host: String) -> Bool {
         guard setting != nil, let rule = rules.rule(for: host.lowercased()) else { return false }
         return rule.kind == .block || rule.refusesPictures
     }
@@ -143,7 +143,7 @@ final class FederationIndex: IndexTable {
         return true
     }
 
-    static func sealedKey(in fields: [Value]) -> [UInt8]? { FederationKey.layout.row(fields)?[.sealed].bytes }
+    package static func sealedKey(in fields: [Value]) -> [UInt8]? { FederationKey.layout.row(fields)?[.sealed].bytes }
 
     /// - Parameter secret: signs the addresses of pictures.
     func change(_ space: String, _ stored: StoredTuple, isPresent: Bool, _ secret: [UInt8]?) {
@@ -213,13 +213,13 @@ final class FederationIndex: IndexTable {
     // MARK: - Posts
 
     /// The id by which a post's author has approved an interaction.
-    func approval(for key: Approval.Key) -> String? { approvals[key] }
-    func author(ofApproval id: String) -> AccountName? { approvers[id] }
+    package func approval(for key: Approval.Key) -> String? { approvals[key] }
+    package func author(ofApproval id: String) -> AccountName? { approvers[id] }
 
     func isClosedBoost(of post: TupleID, by name: AccountName) -> Bool { closedBoosts[post]?.contains(name) ?? false }
     func closedBoostCount(of post: TupleID) -> Int { closedBoosts[post]?.count ?? 0 }
 
-    func handles(mentionedIn post: TupleID) -> [AccountName] { mentions[post] ?? [] }
+    package func handles(mentionedIn post: TupleID) -> [AccountName] { mentions[post] ?? [] }
 
     /// Notes a full name such as `@bea@b.example` in a local post.
     func addMention(of name: AccountName, in post: TupleID) {

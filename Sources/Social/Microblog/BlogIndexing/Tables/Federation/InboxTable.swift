@@ -1,14 +1,16 @@
 import Federation
 
 /// Remote actors by instance and inbox. A delivery needs only one actor of each inbox, however many share it.
-struct InboxTable: Sendable {
+package struct InboxTable: Sendable {
     private var actors: [String: [String: Set<AccountName>]] = [:]
 
+    package init() {}
+
     var isEmpty: Bool { actors.isEmpty }
-    var hosts: some Collection<String> { actors.keys }
+    package var hosts: some Collection<String> { actors.keys }
 
     /// The actors of an instance, in one group for each inbox.
-    func groups(at host: String) -> some Collection<Set<AccountName>> { (actors[host] ?? [:]).values }
+    package func groups(at host: String) -> some Collection<Set<AccountName>> { (actors[host] ?? [:]).values }
 
     mutating func set(_ person: RemotePerson, isPresent: Bool) {
         let host = person.host

@@ -5,11 +5,11 @@ import TupleSpace
 ///
 /// Each actor has a key that never changes, so that follows and posts survive a renaming. The handle may change, and
 /// may pass to another actor. All other dictionaries lead to a key in `entries`.
-final class RemoteActorTable: IndexTable {
-    struct Entry: Sendable {
-        var tuple: TupleID
+package final class RemoteActorTable: IndexTable {
+    package struct Entry: Sendable {
+        package internal(set) var tuple: TupleID
         /// The person as pages and apps show them. `remote` is never nil.
-        var account: Account
+        package internal(set) var account: Account
     }
 
     @exclusivity(unchecked) private var entries: [AccountName: Entry] = [:]
@@ -20,29 +20,29 @@ final class RemoteActorTable: IndexTable {
     @exclusivity(unchecked) private var namesByID: [String: AccountName] = [:]
     @exclusivity(unchecked) private var namesByKeyID: [String: AccountName] = [:]
     @exclusivity(unchecked) private var namesByAccount: [TupleID: AccountName] = [:]
-    @exclusivity(unchecked) private(set) var inboxes = InboxTable()
+    @exclusivity(unchecked) package private(set) var inboxes = InboxTable()
 
     var isEmpty: Bool { entries.isEmpty }
     var count: Int { entries.count }
-    var names: [AccountName: Entry].Keys { entries.keys }
-    var all: [AccountName: Entry].Values { entries.values }
+    package var names: [AccountName: Entry].Keys { entries.keys }
+    package var all: [AccountName: Entry].Values { entries.values }
 
-    subscript(name: AccountName) -> RemotePerson? { entries[name]?.account.remote }
-    func contains(_ name: AccountName) -> Bool { entries[name] != nil }
-    func tuple(of name: AccountName) -> TupleID? { entries[name]?.tuple }
+    package subscript(name: AccountName) -> RemotePerson? { entries[name]?.account.remote }
+    package func contains(_ name: AccountName) -> Bool { entries[name] != nil }
+    package func tuple(of name: AccountName) -> TupleID? { entries[name]?.tuple }
     func account(of name: AccountName) -> Account? { entries[name]?.account }
 
-    func person(id: String) -> RemotePerson? { namesByID[id].flatMap { self[$0] } }
-    func person(keyID: String) -> RemotePerson? { namesByKeyID[keyID].flatMap { self[$0] } }
+    package func person(id: String) -> RemotePerson? { namesByID[id].flatMap { self[$0] } }
+    package func person(keyID: String) -> RemotePerson? { namesByKeyID[keyID].flatMap { self[$0] } }
     func name(ofActor id: String) -> AccountName? { namesByID[id] }
     func name(ofAccount id: TupleID) -> AccountName? { namesByAccount[id] }
     func names(withHandle handle: String) -> Set<AccountName> { handles[handle.lowercased()] ?? [] }
 
     /// The handle of the account with this key; any other name as it is.
-    func handle(of name: AccountName) -> AccountName { entries[name]?.account.handle ?? name }
+    package func handle(of name: AccountName) -> AccountName { entries[name]?.account.handle ?? name }
 
     /// Whether several accounts have this handle, so that a rule for it applies to all of them.
-    func isShared(handle: String) -> Bool { names(withHandle: handle).count > 1 }
+    package func isShared(handle: String) -> Bool { names(withHandle: handle).count > 1 }
 
     /// The actor with this key, ignoring case.
     func entry(key: AccountName) -> Entry? { entries[key] ?? spellings[key.text.lowercased()].flatMap { entries[$0] } }

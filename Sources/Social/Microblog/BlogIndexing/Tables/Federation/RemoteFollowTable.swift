@@ -5,16 +5,16 @@ import TupleSpace
 ///
 /// `followers` and `followed` hold the same follows, and have no empty entries. A follow may arrive before its actor,
 /// or outlast it. `inboxes` and `links` count only the actors who are in the `RemoteActorTable`.
-final class RemoteFollowTable: IndexTable {
+package final class RemoteFollowTable: IndexTable {
     /// A remote actor's follow of a local user.
-    struct Follow: Sendable {
+    package struct Follow: Sendable {
         /// The id of the tuple, which tells when the follow began.
-        var tuple: TupleID
+        package internal(set) var tuple: TupleID
         /// The id of the `Follow` activity.
-        var id: String
+        package internal(set) var id: String
     }
 
-    typealias Incoming = (followed: AccountName, follower: AccountName, follow: Follow)
+    package typealias Incoming = (followed: AccountName, follower: AccountName, follow: Follow)
 
     /// The remote followers of each local user, and their inboxes.
     @exclusivity(unchecked) private var followers: [AccountName: [AccountName: Follow]] = [:]
@@ -27,17 +27,17 @@ final class RemoteFollowTable: IndexTable {
     @exclusivity(unchecked) private var links: [String: Int] = [:]
 
     var followerCount: Int { followed.count }
-    var followedUsers: [AccountName: [AccountName: Follow]].Keys { followers.keys }
+    package var followedUsers: [AccountName: [AccountName: Follow]].Keys { followers.keys }
 
-    func follow(of user: AccountName, by actor: AccountName) -> Follow? { followers[user]?[actor] }
+    package func follow(of user: AccountName, by actor: AccountName) -> Follow? { followers[user]?[actor] }
     func followers(of user: AccountName) -> [AccountName: Follow].Keys { (followers[user] ?? [:]).keys }
-    func inboxes(ofFollowersOf user: AccountName) -> InboxTable? { inboxes[user] }
-    func users(followedBy actor: AccountName) -> Set<AccountName> { followed[actor] ?? [] }
-    func isLinked(_ actor: AccountName) -> Bool { followed[actor] != nil || wanted.contains(actor) }
-    func isLinked(host: String) -> Bool { links[host] != nil }
+    package func inboxes(ofFollowersOf user: AccountName) -> InboxTable? { inboxes[user] }
+    package func users(followedBy actor: AccountName) -> Set<AccountName> { followed[actor] ?? [] }
+    package func isLinked(_ actor: AccountName) -> Bool { followed[actor] != nil || wanted.contains(actor) }
+    package func isLinked(host: String) -> Bool { links[host] != nil }
 
     /// The follows of local users, in any order.
-    func incoming(upTo limit: Int = .max) -> [Incoming] {
+    package func incoming(upTo limit: Int = .max) -> [Incoming] {
         var found: [Incoming] = []
         for (user, follows) in followers where found.count < limit {
             for (actor, follow) in follows.prefix(limit - found.count) { found.append((user, actor, follow)) }

@@ -6,9 +6,9 @@ import TupleSpace
 /// There may be millions, so this table has only hashes of the addresses. The addresses themselves are in the tuples.
 /// Each index has hashes of its own: otherwise, another instance could choose addresses by which its posts hide those
 /// of others.
-struct RemotePostTable {
+package struct RemotePostTable {
     /// The hashes of a post's addresses.
-    struct Row: BitwiseCopyable, Sendable {
+    package struct Row: BitwiseCopyable, Sendable {
         fileprivate var uri: UInt64
         /// 0 if the post's page has no other address.
         fileprivate var page: UInt64
@@ -46,17 +46,17 @@ struct RemotePostTable {
     private static let overhead = 830
 
     /// The estimated memory of all posts, in bytes.
-    var memory: Int { totalMemory.value }
+    package var memory: Int { totalMemory.value }
 
     var isEmpty: Bool { rows.isEmpty }
-    var count: Int { rows.count }
+    package var count: Int { rows.count }
 
-    subscript(post: TupleID) -> Row? { rows[post] }
+    package subscript(post: TupleID) -> Row? { rows[post] }
 
-    func post(uri: String) -> TupleID? { posts[digest(uri)]?.wrappedValue }
+    package func post(uri: String) -> TupleID? { posts[digest(uri)]?.wrappedValue }
 
     /// - Parameter address: that of the post itself, or of its page.
-    func post(at address: String) -> TupleID? {
+    package func post(at address: String) -> TupleID? {
         let hash = digest(address)
         return (posts[hash] ?? pages[hash])?.wrappedValue
     }
@@ -76,7 +76,7 @@ struct RemotePostTable {
     }
 
     /// The ids of the oldest posts above an id.
-    func oldest(_ limit: Int, above id: TupleID) -> [TupleID] { rows.oldest(limit, above: id) }
+    package func oldest(_ limit: Int, above id: TupleID) -> [TupleID] { rows.oldest(limit, above: id) }
 
     /// The ids of the newest posts below an id, the newest first.
     func newest(_ limit: Int, below id: TupleID) -> [TupleID] { rows.newest(limit, above: nil, below: id).map(\.id) }

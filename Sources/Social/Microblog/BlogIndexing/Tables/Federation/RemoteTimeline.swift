@@ -1,11 +1,11 @@
 import TupleSpace
 
 /// The public remote posts, and their hashtags. Only signed-in users get them, so they are apart from the local topics.
-struct RemoteTimeline {
+package struct RemoteTimeline {
     private let ids = StoredLists()
     let hashtags = TopicTable()
 
-    var posts: StoredList { ids.list() }
+    package var posts: StoredList { ids.list() }
 
     func insert(_ post: TupleID, under words: some Sequence<String>) {
         ids.set(post, isPresent: true)

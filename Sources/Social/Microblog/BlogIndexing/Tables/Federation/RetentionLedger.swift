@@ -10,7 +10,7 @@ protocol RetentionSource {
 
 /// Remembers why each remote post stays, so that a `RetentionSweep` looks only at the posts that have changed or are due. It is a part of the index,
 /// and survives a restart with it. Each function is quick, and leaves the ledger consistent.
-struct RetentionLedger {
+package struct RetentionLedger {
     struct Entry: BitwiseCopyable, Equatable, Sendable {
         @FlatID var tuple: TupleID
         /// The last activity of the post, or of any reply below it.
@@ -83,7 +83,7 @@ struct RetentionLedger {
     var bytes: Int { progress.value.bytes }
     var count: Int { entries.count }
 
-    func fingerprint(of post: RetentionPlan.Post) -> UInt64 {
+    package func fingerprint(of post: RetentionPlan.Post) -> UInt64 {
         let numbers = [
             post.tuple.rawValue, UInt64(post.bytes), post.active.milliseconds, post.parent?.rawValue ?? 0, UInt64(post.lifetime.rawValue),
             claims.number(of: post.claim),

@@ -2,11 +2,11 @@ import Federation
 import TupleSpace
 
 /// The result of a sweep: which remote posts must go, and how full the quotas are. `RetentionSweep` makes it.
-struct RetentionPlan: Equatable, Sendable {
+package struct RetentionPlan: Equatable, Sendable {
     /// The facts that decide whether a post stays, apart from its replies.
-    struct Post: Hashable, Sendable {
+    package struct Post: Hashable, Sendable {
         /// The id of the post's tuple, which tells when it arrived.
-        var tuple: TupleID
+        package internal(set) var tuple: TupleID
         var bytes: Int
         /// When the post arrived, or was last boosted or quoted.
         var active: WallTime
@@ -46,32 +46,38 @@ struct RetentionPlan: Equatable, Sendable {
         }
     }
 
-    struct Limits: Sendable {
+    package struct Limits: Sendable {
         /// The bytes of each of the two quotas.
         var quota: Int
         /// The number and the bytes of all other posts.
-        var count: Int
-        var bytes: Int
+        package internal(set) var count: Int
+        package internal(set) var bytes: Int
+
+        package init(quota: Int, count: Int, bytes: Int) {
+            self.quota = quota
+            self.count = count
+            self.bytes = bytes
+        }
     }
 
     /// The sums over all posts that want a place in a quota.
-    struct Totals: Equatable, Sendable {
+    package struct Totals: Equatable, Sendable {
         /// The number and the bytes of the posts that are within a quota.
-        var count = 0
-        var bytes = 0
+        package internal(set) var count = 0
+        package internal(set) var bytes = 0
         /// By instance or `@user`, the bytes that stay for good.
-        var held: [String: Int] = [:]
+        package internal(set) var held: [String: Int] = [:]
         /// By the same holders, the number of posts that will expire because the quota is full.
-        var overQuota: [String: Int] = [:]
+        package internal(set) var overQuota: [String: Int] = [:]
         /// The number of these posts that each user chose.
-        var usersOverQuota: [AccountName: Int] = [:]
+        package internal(set) var usersOverQuota: [AccountName: Int] = [:]
     }
 
     /// The posts to delete, each with the `RetentionLedger.fingerprint` of the `Post` that the decision rests on.
-    var doomed: [TupleID: UInt64] = [:]
+    package internal(set) var doomed: [TupleID: UInt64] = [:]
     /// Whether a kept post has outlived its time since the earlier sweep, so that this sweep must be recorded.
-    var keepsMore = false
-    var totals = Totals()
+    package internal(set) var keepsMore = false
+    package internal(set) var totals = Totals()
 }
 
 extension RetentionPlan.Claim: StorableValue {

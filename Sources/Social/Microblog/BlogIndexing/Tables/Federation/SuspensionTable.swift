@@ -2,7 +2,7 @@ import Federation
 
 /// The remote actors who are hidden, because they are blocked, held, or suspended by their own instance. Each post on
 /// a timeline is checked, so the rules are evaluated when they or the actors change. `held` is a subset of `hidden`.
-final class SuspensionTable: IndexTable {
+package final class SuspensionTable: IndexTable {
     /// The blocked actors whose instances still get deliveries. Their follows must be rejected.
     @exclusivity(unchecked) private var blockedAlone: Set<AccountName> = []
     @exclusivity(unchecked) private var hidden: Set<AccountName> = []
@@ -18,19 +18,19 @@ final class SuspensionTable: IndexTable {
 
     var hiddenCount: Int { hidden.count }
     func isHidden(_ name: AccountName) -> Bool { hidden.contains(name) }
-    func isHeld(_ name: AccountName) -> Bool { held.contains(name) }
-    func isUnsettled(_ name: AccountName) -> Bool { unsettled.contains(name) }
-    func hasReview(of name: AccountName) -> Bool { reviews[name] != nil }
-    func actors(inDomain domain: String) -> Set<AccountName> { byDomain[domain] ?? [] }
+    package func isHeld(_ name: AccountName) -> Bool { held.contains(name) }
+    package func isUnsettled(_ name: AccountName) -> Bool { unsettled.contains(name) }
+    package func hasReview(of name: AccountName) -> Bool { reviews[name] != nil }
+    package func actors(inDomain domain: String) -> Set<AccountName> { byDomain[domain] ?? [] }
 
     // Jobs go through these snapshots after they have released the index's lock.
-    var hiddenActors: Set<AccountName> { hidden }
-    var heldActors: Set<AccountName> { held }
-    var unsettledActors: Set<AccountName> { unsettled }
-    var allReviews: [AccountName: AccountReview] { reviews }
+    package var hiddenActors: Set<AccountName> { hidden }
+    package var heldActors: Set<AccountName> { held }
+    package var unsettledActors: Set<AccountName> { unsettled }
+    package var allReviews: [AccountName: AccountReview] { reviews }
 
     /// The actors who are blocked without their instances, and are either settled or among `names`.
-    func blockedAlone(settling names: [AccountName]) -> Set<AccountName> {
+    package func blockedAlone(settling names: [AccountName]) -> Set<AccountName> {
         blockedAlone.subtracting(unsettled.subtracting(names))
     }
 
@@ -55,7 +55,7 @@ final class SuspensionTable: IndexTable {
     }
 
     /// No instance may have more held actors than there is room left for all others.
-    func hasRoom(toHoldFrom host: String) -> Bool {
+    package func hasRoom(toHoldFrom host: String) -> Bool {
         let own = byDomain[host] ?? []
         return held.count + held.count { own.contains($0) } < BlogLimits.heldAccounts
     }

@@ -4,7 +4,7 @@ import TupleSpace
 ///
 /// An account is found by its key, `AccountName.key`, which ignores case. A deleted account keeps its name taken, but
 /// only `key(forID:)` and the members that say "deleted" know of it.
-final class AccountTable: IndexTable {
+package final class AccountTable: IndexTable {
     /// By account key, without deleted accounts.
     @exclusivity(unchecked) private var byKey: [String: Account] = [:]
     /// By account key.
@@ -16,30 +16,30 @@ final class AccountTable: IndexTable {
 
     @exclusivity(unchecked) private var suspended: Set<AccountName> = []
 
-    subscript(key: String) -> Account? { byKey[key] }
-    var all: Dictionary<String, Account>.Values { byKey.values }
-    var count: Int { byKey.count }
-    var isEmpty: Bool { byKey.isEmpty }
+    package subscript(key: String) -> Account? { byKey[key] }
+    package var all: Dictionary<String, Account>.Values { byKey.values }
+    package var count: Int { byKey.count }
+    package var isEmpty: Bool { byKey.isEmpty }
 
-    func key(forID id: TupleID) -> String? { keysByID[id] }
-    func isActive(_ name: AccountName) -> Bool { byKey[name.key]?.standing == .active }
+    package func key(forID id: TupleID) -> String? { keysByID[id] }
+    package func isActive(_ name: AccountName) -> Bool { byKey[name.key]?.standing == .active }
 
-    func hasActiveAdmin(besides name: AccountName) -> Bool {
+    package func hasActiveAdmin(besides name: AccountName) -> Bool {
         all.contains { $0.role == .admin && $0.standing == .active && $0.name != name }
     }
 
     /// - Parameter name: in the account's own spelling.
-    func isSuspended(_ name: AccountName) -> Bool { suspended.contains(name) }
+    package func isSuspended(_ name: AccountName) -> Bool { suspended.contains(name) }
     var suspendedCount: Int { suspended.count }
 
-    func isDeleted(key: String) -> Bool { deleted[key] != nil }
-    var allDeleted: Dictionary<String, Account>.Values { deleted.values }
-    var byKeyWithDeleted: [String: Account] { byKey.merging(deleted) { existing, _ in existing } }
+    package func isDeleted(key: String) -> Bool { deleted[key] != nil }
+    package var allDeleted: Dictionary<String, Account>.Values { deleted.values }
+    package var byKeyWithDeleted: [String: Account] { byKey.merging(deleted) { existing, _ in existing } }
 
-    func session(for digest: TokenDigest) -> SessionRecord? { sessions[digest] }
-    var allSessions: Dictionary<TokenDigest, SessionRecord>.Values { sessions.values }
+    package func session(for digest: TokenDigest) -> SessionRecord? { sessions[digest] }
+    package var allSessions: Dictionary<TokenDigest, SessionRecord>.Values { sessions.values }
 
-    func mapSessions(_ transform: (SessionRecord) -> SessionRecord) -> [TokenDigest: SessionRecord] {
+    package func mapSessions(_ transform: (SessionRecord) -> SessionRecord) -> [TokenDigest: SessionRecord] {
         sessions.mapValues(transform)
     }
 

@@ -2,17 +2,17 @@ import TupleSpace
 
 extension BlogIndex {
     /// A user's read markers and notification settings, in a form for quick look-ups.
-    struct Attention: Sendable {
-        private(set) var markers: [Marker.Timeline: Marker] = [:]
-        private(set) var policies = PolicyHistory()
+    package struct Attention: Sendable {
+        package private(set) var markers: [Marker.Timeline: Marker] = [:]
+        package private(set) var policies = PolicyHistory()
         /// Users whose notifications are shown whatever the policy says, each with the id of the tuple.
         private var accepted: [AccountName: TupleID] = [:]
         /// Users whose filtered notifications were refused, each with the last refused notification.
         private var refused: [AccountName: NotificationID] = [:]
         /// The stored numbers of notifications: see `NotificationNumbers`.
-        private(set) var numbers: [NotificationID: UInt64] = [:]
+        package private(set) var numbers: [NotificationID: UInt64] = [:]
         /// The newest notification that was withdrawn since this server started.
-        private(set) var lastWithdrawn: NotificationID = .zero
+        package private(set) var lastWithdrawn: NotificationID = .zero
 
         func accepts(_ sender: AccountName) -> Bool { accepted[sender] != nil }
         func lastRefused(from sender: AccountName) -> NotificationID { refused[sender] ?? .zero }

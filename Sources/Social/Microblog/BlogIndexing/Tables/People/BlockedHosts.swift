@@ -1,17 +1,17 @@
 import TupleSpace
 
 /// The instances whose people a user does not want to see.
-struct BlockedHosts: Sendable {
+package struct BlockedHosts: Sendable {
     /// By host in lower case, the ids of the records.
     private var records: [String: SortedIDs] = [:]
 
     var isEmpty: Bool { records.isEmpty }
 
     /// The latest first.
-    var hosts: [String] { records.sorted { $0.value.newest ?? .zero > $1.value.newest ?? .zero }.map(\.key) }
+    package var hosts: [String] { records.sorted { $0.value.newest ?? .zero > $1.value.newest ?? .zero }.map(\.key) }
 
     /// Whether the person has their account at one of these instances.
-    func contain(_ name: AccountName, _ federation: FederationIndex) -> Bool {
+    package func contain(_ name: AccountName, _ federation: FederationIndex) -> Bool {
         // Nearly nobody blocks instances, and each post on a timeline is checked.
         guard !records.isEmpty, let host = name.host else { return false }
         return records[host.lowercased()] != nil

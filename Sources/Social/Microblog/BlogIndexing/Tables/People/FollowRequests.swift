@@ -7,7 +7,7 @@ import TupleSpace
 /// A follow is one tuple, and any program may write it for its user. So posts for followers are protected only by this rule: the follow counts if the
 /// other person accepts everybody, or has agreed later. Ids ascend in the order of the log, so all servers decide the same, in whatever order the
 /// tuples arrive.
-final class FollowRequests: IndexTable {
+package final class FollowRequests: IndexTable {
     struct Pair: Hashable, Sendable {
         var follower: AccountName
         var followed: AccountName
@@ -43,21 +43,21 @@ final class FollowRequests: IndexTable {
     var isEmpty: Bool { waiting.isEmpty && asked.isEmpty }
 
     /// The people who wait for somebody's approval, each with the id of the follow.
-    func waiting(for name: AccountName) -> [AccountName: TupleID] { waiting[name] ?? [:] }
+    package func waiting(for name: AccountName) -> [AccountName: TupleID] { waiting[name] ?? [:] }
 
     /// The people for whose approval somebody waits.
-    func asked(by name: AccountName) -> Set<AccountName> { asked[name] ?? [] }
+    package func asked(by name: AccountName) -> Set<AccountName> { asked[name] ?? [] }
 
     func request(to other: AccountName, by name: AccountName) -> TupleID? { waiting[other]?[name] }
-    func hasAsked(_ name: AccountName, toFollow other: AccountName) -> Bool { request(to: other, by: name) != nil }
+    package func hasAsked(_ name: AccountName, toFollow other: AccountName) -> Bool { request(to: other, by: name) != nil }
 
     /// For each person who no longer approves followers, the records that say so, each under the id of its tuple.
-    var acceptingByOwner: [[(key: TupleID, value: PersonalRecord)]] {
+    package var acceptingByOwner: [[(key: TupleID, value: PersonalRecord)]] {
         Array(Dictionary(grouping: accepting, by: \.value.by).values)
     }
 
     /// Whether the person approves each new follower.
-    func approves(_ name: AccountName) -> Bool { !approving.isEmpty && approving[name] != nil }
+    package func approves(_ name: AccountName) -> Bool { !approving.isEmpty && approving[name] != nil }
 
     /// The people for whose follows, or follows of whom, `limit` may be below its maximum. Remote people who are followed are not listed.
     var peopleWithRules: Set<AccountName> { Set(approving.keys).union(limited.keys).union(held.keys.map(\.followed)) }
@@ -95,7 +95,7 @@ final class FollowRequests: IndexTable {
     // MARK: - Moves
 
     var hasSuccessors: Bool { !successors.isEmpty }
-    var peopleWithSuccessors: [AccountName] { Array(successors.keys) }
+    package var peopleWithSuccessors: [AccountName] { Array(successors.keys) }
 
     /// The actor id of the account to which somebody says they have moved.
     func claimedSuccessor(of name: AccountName) -> String? { successors[name]?.id }
@@ -112,7 +112,7 @@ final class FollowRequests: IndexTable {
     // MARK: - Old tuples
 
     /// The follows for which `mustRenew` was true, oldest first.
-    var followsToRenew: [TupleID] { inOldTuples.sorted() }
+    package var followsToRenew: [TupleID] { inOldTuples.sorted() }
 
     /// Whether a follow must be written anew, because the id of its tuple does not tell since when there is the follow.
     ///

@@ -3,7 +3,7 @@ import TupleSpace
 /// The followers of each user. Follows that do not count yet are in `FollowRequests`.
 ///
 /// `PeopleTable` has the other direction, and its `setFollow` changes both. No inner dictionary is empty.
-final class FollowerTable: IndexTable {
+package final class FollowerTable: IndexTable {
     @exclusivity(unchecked) private var followers: [AccountName: [AccountName: TupleID]] = [:]
     /// By author.
     @exclusivity(unchecked) private var watchers: [AccountName: [AccountName: TupleID]] = [:]
@@ -15,14 +15,14 @@ final class FollowerTable: IndexTable {
     @exclusivity(unchecked) private var hiddenCounts: [AccountName: (followers: Int, following: Int)] = [:]
 
     /// The followers of a user, each with the id of the tuple; nil if there are none. The followed user need not exist.
-    subscript(followed: AccountName) -> [AccountName: TupleID]? { followers[followed] }
+    package subscript(followed: AccountName) -> [AccountName: TupleID]? { followers[followed] }
 
-    func names(of followed: AccountName) -> Dictionary<AccountName, TupleID>.Keys { (followers[followed] ?? [:]).keys }
+    package func names(of followed: AccountName) -> Dictionary<AccountName, TupleID>.Keys { (followers[followed] ?? [:]).keys }
     func follow(of followed: AccountName, by follower: AccountName) -> TupleID? { followers[followed]?[follower] }
-    func contains(_ follower: AccountName, of followed: AccountName) -> Bool { followers[followed]?[follower] != nil }
+    package func contains(_ follower: AccountName, of followed: AccountName) -> Bool { followers[followed]?[follower] != nil }
 
     /// The users who want a notification of each new post, each with the id after which they want it.
-    func watchers(of author: AccountName) -> [AccountName: TupleID] { watchers[author] ?? [:] }
+    package func watchers(of author: AccountName) -> [AccountName: TupleID] { watchers[author] ?? [:] }
 
     func isHidden(_ name: AccountName) -> Bool { hidden.contains(name) }
     func hiddenCounts(of name: AccountName) -> (followers: Int, following: Int) { hiddenCounts[name] ?? (0, 0) }

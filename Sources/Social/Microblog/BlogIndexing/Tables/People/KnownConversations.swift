@@ -2,9 +2,9 @@ import Synchronization
 import TupleSpace
 
 /// The unread state of a user's conversations.
-struct UnreadConversations: Sendable {
+package struct UnreadConversations: Sendable {
     /// The number of conversations with unread posts.
-    var unread = 0
+    package internal(set) var unread = 0
     /// Recent direct posts that the user has read in their conversation.
     var read: Set<TupleID> = []
 

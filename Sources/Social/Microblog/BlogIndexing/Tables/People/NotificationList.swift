@@ -4,13 +4,13 @@ import TupleSpace
 ///
 /// One post can cause several notifications: the user wants to hear of each post by its author, and the post quotes and names the user. The mention
 /// comes first, then the quote, and only the first is shown.
-struct NotificationList: RandomAccessCollection, Sendable {
-    typealias Kind = NotificationKind
+package struct NotificationList: RandomAccessCollection, Sendable {
+    package typealias Kind = NotificationKind
 
     /// `BlogNotification` with a number instead of the name.
-    struct Item: Sendable {
-        var id: NotificationID
-        var kind: Kind
+    package struct Item: Sendable {
+        package internal(set) var id: NotificationID
+        package internal(set) var kind: Kind
         /// The person who caused the notification.
         var from: PersonID
         var post: TupleID?
@@ -42,10 +42,12 @@ struct NotificationList: RandomAccessCollection, Sendable {
     /// The index file lacks the changes from this id on; nil if it has all. It is `max` if only old notifications were dropped.
     private(set) var unsavedFrom: NotificationID?
 
-    var startIndex: Int { 0 }
-    var endIndex: Int { rows.count }
+    package init() {}
 
-    subscript(position: Int) -> Item {
+    package var startIndex: Int { 0 }
+    package var endIndex: Int { rows.count }
+
+    package subscript(position: Int) -> Item {
         let row = rows[position]
         let id = row.notification
         let post = row.post.id
@@ -58,7 +60,7 @@ struct NotificationList: RandomAccessCollection, Sendable {
     func row(at position: Int) -> Row { rows[position] }
 
     /// The index of the first notification with this id or a higher one.
-    func position(of id: NotificationID) -> Int {
+    package func position(of id: NotificationID) -> Int {
         // Most notifications are newer than nearly all others, so the search begins at the end.
         var (high, step) = (rows.count, 1)
         while high - step >= 0, rows[high - step].notification >= id { (high, step) = (high - step, step * 4) }

@@ -10,7 +10,7 @@ import TupleSpace
 ///
 /// A person is large, so a question about one field has a method that copies nothing else. For an unknown name, these
 /// methods answer as for somebody who has done nothing.
-final class PeopleTable: IndexTable {
+package final class PeopleTable: IndexTable {
     /// By number. A free number has a blank person.
     @exclusivity(unchecked) private var rows: [BlogIndex.Person] = []
     @exclusivity(unchecked) private var numbers: [AccountName: PersonID] = [:]
@@ -32,19 +32,19 @@ final class PeopleTable: IndexTable {
     subscript(person: PersonID) -> BlogIndex.Person { @inline(__always) get { rows[person.index] } }
 
     /// In the order of their numbers. Like `count` and `ids`, this includes the free numbers.
-    var all: [BlogIndex.Person] { rows }
+    package var all: [BlogIndex.Person] { rows }
     var count: Int { rows.count }
     var ids: some Sequence<PersonID> { rows.indices.lazy.map(PersonID.init(index:)) }
 
-    func number(of name: AccountName) -> PersonID? { numbers[name] }
-    func name(of person: PersonID) -> AccountName { rows[person.index].name }
+    package func number(of name: AccountName) -> PersonID? { numbers[name] }
+    package func name(of person: PersonID) -> AccountName { rows[person.index].name }
 
-    func posts(by name: AccountName) -> StoredList { numbers[name].map { self[$0].posts } ?? .empty }
-    func hasPosts(by name: AccountName) -> Bool { numbers[name].map { !self[$0].posts.isEmpty } ?? false }
-    func directs(of name: AccountName) -> StoredList { numbers[name].map { self[$0].directs } ?? .empty }
+    package func posts(by name: AccountName) -> StoredList { numbers[name].map { self[$0].posts } ?? .empty }
+    package func hasPosts(by name: AccountName) -> Bool { numbers[name].map { !self[$0].posts.isEmpty } ?? false }
+    package func directs(of name: AccountName) -> StoredList { numbers[name].map { self[$0].directs } ?? .empty }
 
     /// Whether somebody has liked or boosted a post.
-    func hasReacted(_ name: AccountName) -> Bool {
+    package func hasReacted(_ name: AccountName) -> Bool {
         numbers[name].map { !self[$0].favourites.isEmpty || !self[$0].boosts.isEmpty } ?? false
     }
 
@@ -52,19 +52,19 @@ final class PeopleTable: IndexTable {
     func mutes(_ person: PersonID, _ other: AccountName) -> Bool { self[person].muted[other] != nil }
     func blocks(_ person: PersonID, _ other: AccountName) -> Bool { self[person].blocked[other] != nil }
 
-    func follows(_ name: AccountName, _ other: AccountName) -> Bool { numbers[name].map { follows($0, other) } ?? false }
-    func mutes(_ name: AccountName, _ other: AccountName) -> Bool { numbers[name].map { mutes($0, other) } ?? false }
-    func blocks(_ name: AccountName, _ other: AccountName) -> Bool { numbers[name].map { blocks($0, other) } ?? false }
-    func blocksAnybody(_ name: AccountName) -> Bool { numbers[name].map { !self[$0].blocked.isEmpty } ?? false }
+    package func follows(_ name: AccountName, _ other: AccountName) -> Bool { numbers[name].map { follows($0, other) } ?? false }
+    package func mutes(_ name: AccountName, _ other: AccountName) -> Bool { numbers[name].map { mutes($0, other) } ?? false }
+    package func blocks(_ name: AccountName, _ other: AccountName) -> Bool { numbers[name].map { blocks($0, other) } ?? false }
+    package func blocksAnybody(_ name: AccountName) -> Bool { numbers[name].map { !self[$0].blocked.isEmpty } ?? false }
 
     /// The people whom somebody follows, each with the id of the follow.
-    func followed(by name: AccountName) -> [AccountName: TupleID] { numbers[name].map { self[$0].following } ?? [:] }
+    package func followed(by name: AccountName) -> [AccountName: TupleID] { numbers[name].map { self[$0].following } ?? [:] }
 
     /// The keys of the topics that somebody follows, each with the id of the tuple.
-    func topics(followedBy name: AccountName) -> [String: TupleID] { numbers[name].map { self[$0].topics } ?? [:] }
+    package func topics(followedBy name: AccountName) -> [String: TupleID] { numbers[name].map { self[$0].topics } ?? [:] }
 
     /// By tuple id.
-    func records(_ kind: PersonalRecord.Kind, of name: AccountName) -> [TupleID: PersonalRecord] {
+    package func records(_ kind: PersonalRecord.Kind, of name: AccountName) -> [TupleID: PersonalRecord] {
         numbers[name].flatMap { self[$0].records[kind] } ?? [:]
     }
 

@@ -4,23 +4,23 @@ extension BlogIndex {
     /// A user's own records (`PersonalRecord`), in a form for quick look-ups. A row of `PersonalTable`.
     ///
     /// Users may write any number of such tuples in their own name. Those beyond the limits are ignored.
-    struct Personal: Sendable {
+    package struct Personal: Sendable {
         /// Each pinned post with the id of its tuple. The dictionaries below do the same for threads, topics and users.
-        private(set) var pins: [TupleID: TupleID] = [:]
+        package private(set) var pins: [TupleID: TupleID] = [:]
         /// By the first post of the thread.
         private(set) var mutedThreads: [TupleID: TupleID] = [:]
         private(set) var featuredTopics: [String: TupleID] = [:]
-        private(set) var endorsed: [AccountName: TupleID] = [:]
-        private(set) var notes: [AccountName: TupleID] = [:]
+        package private(set) var endorsed: [AccountName: TupleID] = [:]
+        package private(set) var notes: [AccountName: TupleID] = [:]
         /// By list id.
-        private(set) var lists: [TupleID: UserList] = [:]
+        package private(set) var lists: [TupleID: UserList] = [:]
         /// The members of each list, by list id.
-        private(set) var members: [TupleID: [AccountName: TupleID]] = [:]
+        package private(set) var members: [TupleID: [AccountName: TupleID]] = [:]
         private(set) var collections: [TupleID: PeopleCollection] = [:]
         /// The people in each collection, by its id.
         private(set) var collected: [TupleID: [AccountName: TupleID]] = [:]
         private(set) var filters: [TupleID: PostFilter] = [:]
-        private(set) var followOptions: [AccountName: (id: TupleID, followOptions: FollowOptions)] = [:]
+        package private(set) var followOptions: [AccountName: (id: TupleID, followOptions: FollowOptions)] = [:]
         /// With the ids of the two records.
         private(set) var preferences: (id: TupleID, furtherID: TupleID, preferences: Preferences)?
 

@@ -1,7 +1,7 @@
 import TupleSpace
 
 /// The people who have bookmarked each post.
-struct BookmarkTable {
+package struct BookmarkTable {
     private struct Row: FlatRow, FlatKey {
         var post: Halves
         var person: PersonID
@@ -25,7 +25,7 @@ struct BookmarkTable {
 
     func contains(_ post: TupleID, by person: PersonID) -> Bool { rows[Row(post: Halves(post), person: person)] != nil }
 
-    func readers(of post: TupleID) -> [PersonID] {
+    package func readers(of post: TupleID) -> [PersonID] {
         var people: [PersonID] = []
         rows.forEach(from: Row(post: Halves(post), person: .zero), to: Row(post: Halves(post), person: .max)) { row in
             people.append(row.person)

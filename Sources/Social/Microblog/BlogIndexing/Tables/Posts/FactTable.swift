@@ -5,12 +5,12 @@ import TupleSpace
 /// Facts about posts are in the index file, and each common kind has a table of small rows. A row names people by their numbers in
 /// `PeopleTable`. A tuple may name somebody who has no number: then the row says `stranger`, and `strangers` has the name. Rare kinds
 /// are stored whole. Follows and other facts about people stay in memory. The subscript assembles the `Fact` again.
-final class FactTable: IndexTable {
+package final class FactTable: IndexTable {
     /// A favourite, boost or bookmark.
-    struct Mark: BitwiseCopyable, Sendable {
-        @FlatID var post: TupleID
+    package struct Mark: BitwiseCopyable, Sendable {
+        @FlatID package internal(set) var post: TupleID
         /// The number of the person who marked the post.
-        var by: PersonID
+        package internal(set) var by: PersonID
         /// The number of the post's author, as the tuple claims, or `stranger`.
         fileprivate var author: PersonID
     }
@@ -57,7 +57,7 @@ final class FactTable: IndexTable {
 
     // MARK: - Reading
 
-    subscript(id: TupleID) -> Fact? {
+    package subscript(id: TupleID) -> Fact? {
         if let fact = others[id] { return fact }
         if let row = follows[id] { return .follow(by: names[row.by], names[row.other]) }
         if let row = favourites[id] {
@@ -78,10 +78,10 @@ final class FactTable: IndexTable {
         number == Self.stranger ? strangers[id] ?? "" : names[number]
     }
 
-    func boost(_ id: TupleID) -> Mark? { boosts[id] }
+    package func boost(_ id: TupleID) -> Mark? { boosts[id] }
 
     /// The boosted post if this is the id of a boost; any other id as it is.
-    func original(of id: TupleID) -> TupleID { boosts[id]?.post ?? id }
+    package func original(of id: TupleID) -> TupleID { boosts[id]?.post ?? id }
 
     /// The newest boosts between the bounds, which are excluded. The newest comes first.
     func newestBoosts(_ limit: Int, above: TupleID?, below: TupleID?) -> [(id: TupleID, value: Mark)] {
@@ -104,10 +104,10 @@ final class FactTable: IndexTable {
     func details(in id: TupleID) -> PostDetails? { details[id].flatMap { allDetails[$0.details, id] } }
 
     /// The post that a favourite or bookmark marks.
-    func post(marked id: TupleID) -> TupleID? { (favourites[id] ?? bookmarks[id])?.post }
+    package func post(marked id: TupleID) -> TupleID? { (favourites[id] ?? bookmarks[id])?.post }
 
     /// The earlier versions of all posts by a person.
-    func edits(by person: PersonID) -> [(post: TupleID, message: String)] {
+    package func edits(by person: PersonID) -> [(post: TupleID, message: String)] {
         var found: [(post: TupleID, message: String)] = []
         var bytes = 0
         edits[person]?.forEach(newestFirst: false) { id in
@@ -234,7 +234,7 @@ extension Fact: StorableValue {
 
 extension Fact {
     /// The user who states the fact.
-    var by: AccountName {
+    package var by: AccountName {
         switch self {
         case .boost(let name, _, _), .favourite(let name, _, _), .follow(let name, _), .reply(let name, _, _, _),
             .details(let name, _, _), .edit(let name, _, _, _), .quote(let name, _, _), .quotePolicy(let name, _, _),

@@ -4,15 +4,15 @@ import TupleSpace
 ///
 /// Each post has one small row, which answers the frequent questions. Posts share their topics and details, which are
 /// counted by reference. The subscript assembles the whole entry from several containers, so it is slower.
-struct LimitedTable {
-    struct Entry: Sendable {
-        var tuple: TupleID
-        var visibility: Visibility
-        var audience: Set<AccountName>
+package struct LimitedTable {
+    package struct Entry: Sendable {
+        package internal(set) var tuple: TupleID
+        package internal(set) var visibility: Visibility
+        package internal(set) var audience: Set<AccountName>
         /// The key of the post's topic.
-        var topic: String
-        var details: PostDetails
-        var isBackfilled: Bool
+        package internal(set) var topic: String
+        package internal(set) var details: PostDetails
+        package internal(set) var isBackfilled: Bool
     }
 
     private struct Row: BitwiseCopyable, Sendable {
@@ -36,9 +36,9 @@ struct LimitedTable {
     var isEmpty: Bool { rows.isEmpty }
 
     /// The users whom any audience names.
-    var addressees: [AccountName] { named.all }
+    package var addressees: [AccountName] { named.all }
 
-    subscript(id: TupleID) -> Entry? {
+    package subscript(id: TupleID) -> Entry? {
         get {
             guard let row = rows[id] else { return nil }
             return .init(
@@ -68,14 +68,14 @@ struct LimitedTable {
     private static func visibility(_ row: Row) -> Visibility { visibilities[Int(row.visibility)] }
 
     /// The same as `self[id]?.visibility`, but faster.
-    func visibility(of id: TupleID) -> Visibility? { rows[id].map(Self.visibility) }
+    package func visibility(of id: TupleID) -> Visibility? { rows[id].map(Self.visibility) }
 
     /// The same as `self[id]?.tuple`, but faster.
-    func tuple(of id: TupleID) -> TupleID? { rows[id]?.tuple }
+    package func tuple(of id: TupleID) -> TupleID? { rows[id]?.tuple }
 
-    func isMembersOnly(_ id: TupleID) -> Bool { rows[id]?.isMembersOnly ?? false }
+    package func isMembersOnly(_ id: TupleID) -> Bool { rows[id]?.isMembersOnly ?? false }
 
-    func audience(of id: TupleID) -> Set<AccountName> { audiences[id] ?? [] }
+    package func audience(of id: TupleID) -> Set<AccountName> { audiences[id] ?? [] }
 
     func remove(_ id: TupleID) -> Entry? {
         defer { self[id] = nil }

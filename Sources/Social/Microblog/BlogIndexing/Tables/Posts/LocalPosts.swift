@@ -3,7 +3,7 @@ import TupleSpace
 /// The local posts with their edits and removals. The `LatestState` lists them, so that a restore can repeat deletions.
 ///
 /// Posts from other instances are left out. They expire by themselves, and a restore must not take that for deletions.
-struct LocalPosts {
+package struct LocalPosts {
     /// The removals that are remembered. Beyond that, the oldest quarter is forgotten.
     static let removalLimit = 200_000
 
@@ -17,24 +17,24 @@ struct LocalPosts {
     /// By their ids, the quote policies that were written later than their posts. Any other policy is in each backup that has its post.
     private let lateQuotePolicies = StoredValues<TupleID, CarriedRights.Record>()
 
-    var count: Int { ids.count }
-    var knowsRemovalsSince: WallTime { WallTime(milliseconds: removalsSince.value) }
+    package var count: Int { ids.count }
+    package var knowsRemovalsSince: WallTime { WallTime(milliseconds: removalsSince.value) }
 
-    func newest(_ limit: Int, upTo last: TupleID = .max) -> [TupleID] { ids.highest(limit, upTo: last) }
+    package func newest(_ limit: Int, upTo last: TupleID = .max) -> [TupleID] { ids.highest(limit, upTo: last) }
 
-    func newestRemoved(_ limit: Int, below post: TupleID?) -> [TupleID] {
+    package func newestRemoved(_ limit: Int, below post: TupleID?) -> [TupleID] {
         removals.newest(limit, above: nil, below: post).map(\.id)
     }
 
-    func newestEdits(_ limit: Int, below edit: TupleID?) -> [(id: TupleID, post: TupleID)] {
+    package func newestEdits(_ limit: Int, below edit: TupleID?) -> [(id: TupleID, post: TupleID)] {
         edits.newest(limit, above: nil, below: edit).map { ($0.id, $0.value.wrappedValue) }
     }
 
-    func lateQuotePolicy(_ id: TupleID) -> CarriedRights.Record? { lateQuotePolicies[id] }
-    func hasLateQuotePolicy(_ id: TupleID) -> Bool { lateQuotePolicies.contains(id) }
+    package func lateQuotePolicy(_ id: TupleID) -> CarriedRights.Record? { lateQuotePolicies[id] }
+    package func hasLateQuotePolicy(_ id: TupleID) -> Bool { lateQuotePolicies.contains(id) }
 
     /// In ascending order.
-    func lateQuotePolicies(_ limit: Int, from first: TupleID) -> [(id: TupleID, owner: AccountName)] {
+    package func lateQuotePolicies(_ limit: Int, from first: TupleID) -> [(id: TupleID, owner: AccountName)] {
         var found: [(id: TupleID, owner: AccountName)] = []
         lateQuotePolicies.forEach(from: first) { id, record in
             if let owner = Fact(record.fields)?.by { found.append((id, owner)) }

@@ -5,9 +5,9 @@ import TupleSpace
 ///
 /// Any program may write several tuples that say the same, or claims that contradict each other. The latest one counts. If it is removed, the one
 /// before it counts again, so that all servers agree, however long each has run.
-struct MarkTable {
+@usableFromInline package struct MarkTable {
     /// The facts that anybody may state about a post.
-    enum Kind: UInt32 {
+    @usableFromInline package enum Kind: UInt32 {
         case favourite, boost
         /// The post names this user, who was notified.
         case mention
@@ -157,14 +157,14 @@ struct MarkTable {
         change(Row(post, Self.tag(kind, by: person), id), isPresent: isPresent)
     }
 
-    func count(_ kind: Kind, on post: TupleID) -> Int {
+    package func count(_ kind: Kind, on post: TupleID) -> Int {
         let end = Self.tag(kind, by: Self.lastPerson)
         return rows.count(
             from: .init(id: post, tag: Self.tag(kind, by: .zero), tuple: .zero), to: .init(id: post, tag: end, tuple: .max))
     }
 
     /// The people who marked a post, each with the id of the tuple.
-    func all(_ kind: Kind, on post: TupleID) -> [(person: PersonID, id: TupleID)] {
+    package func all(_ kind: Kind, on post: TupleID) -> [(person: PersonID, id: TupleID)] {
         var marks: [(PersonID, TupleID)] = []
         let end = Self.tag(kind, by: Self.lastPerson)
         forEach(from: Self.tag(kind, by: .zero), to: end, of: post) { row in
@@ -182,7 +182,7 @@ struct MarkTable {
 
     /// Calls `visit` with the replies to a post, as their authors claim, until it returns false.
     /// - Parameter below: only replies with lower ids.
-    func forEachReply(to post: TupleID, below: TupleID? = nil, newestFirst: Bool, _ visit: (TupleID) -> Bool) {
+    package func forEachReply(to post: TupleID, below: TupleID? = nil, newestFirst: Bool, _ visit: (TupleID) -> Bool) {
         let tag = Self.tag(.reply, by: .zero)
         forEach(from: tag, to: tag, of: post, below: below, newestFirst: newestFirst) { visit($0.id) }
     }

@@ -3,14 +3,14 @@ import TupleSpace
 /// The site's access, and the members-only posts that timelines show.
 ///
 /// These posts have their own lists, so that visitors learn neither their ids nor the names of their topics.
-final class MembersTable: IndexTable {
+package final class MembersTable: IndexTable {
     private let ids = StoredLists()
     /// A post's own topic is its first word here.
     let topics = TopicTable()
     @exclusivity(unchecked) private var choice = Latest<SiteAccess>()
 
-    var posts: StoredList { ids.list() }
-    var access: SiteAccess { choice.value ?? .open }
+    package var posts: StoredList { ids.list() }
+    package var access: SiteAccess { choice.value ?? .open }
 
     func insert(_ post: TupleID, under words: [String]) {
         ids.set(post, isPresent: true)

@@ -1,7 +1,7 @@
 import TupleSpace
 
 /// By author and image, the posts that show the image, as this author claims. Somebody else may have written the posts.
-struct PicturedPosts {
+package struct PicturedPosts {
     private struct Row: FlatRow, FlatKey {
         /// The hash of the name.
         var author: UInt64
@@ -26,7 +26,7 @@ struct PicturedPosts {
     }
 
     /// In ascending order.
-    func posts(showing image: TupleID, by name: AccountName) -> [TupleID] {
+    package func posts(showing image: TupleID, by name: AccountName) -> [TupleID] {
         var posts: [TupleID] = []
         forEach(showing: image...image, by: name) { post in
             posts.append(post)

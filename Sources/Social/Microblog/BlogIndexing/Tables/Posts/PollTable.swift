@@ -4,7 +4,7 @@ import TupleSpace
 ///
 /// Anybody may write a vote, so `VoteCounts` decides which ones are valid. A poll stays in `ends` until its voters are
 /// notified. A local poll then passes to `ended` and `over`, so that other instances get its final totals.
-final class PollTable: IndexTable {
+package final class PollTable: IndexTable {
     /// By post and voter.
     @exclusivity(unchecked) private var votes: [TupleID: [AccountName: Vote]] = [:]
     /// Posts with polls, by the end of the poll.
@@ -20,7 +20,7 @@ final class PollTable: IndexTable {
 
     func votes(in post: TupleID) -> [AccountName: Vote].Values { (votes[post] ?? [:]).values }
     func voters(in post: TupleID) -> [AccountName: Vote].Keys { (votes[post] ?? [:]).keys }
-    func vote(in post: TupleID, by voter: AccountName) -> Vote? { votes[post]?[voter] }
+    package func vote(in post: TupleID, by voter: AccountName) -> Vote? { votes[post]?[voter] }
 
     /// The polls that have ended, and whose voters are not notified yet.
     func due(at now: WallTime, limit: Int = 1_000) -> [(post: TupleID, time: WallTime)] { ends.due(at: now, limit: limit) }

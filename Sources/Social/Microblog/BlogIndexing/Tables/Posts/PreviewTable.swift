@@ -3,11 +3,11 @@ import TupleSpace
 /// The previews, and the posts that show them.
 ///
 /// The digest of a link joins the two, so all posts with the same link share one card, and either may arrive first.
-final class PreviewTable: IndexTable {
-    struct Entry: Sendable {
+package final class PreviewTable: IndexTable {
+    package struct Entry: Sendable {
         /// The id of the card's tuple, and of its picture.
-        var id: TupleID
-        var card: PreviewCard
+        package internal(set) var id: TupleID
+        package internal(set) var card: PreviewCard
     }
 
     private static let latestLimit = 1_000
@@ -24,14 +24,14 @@ final class PreviewTable: IndexTable {
     private let latestPosts = StoredIDTable<UInt64, FlatID>()
     private let latestLinks = StoredValues<UInt64, String>()
     private let arrivals = StoredTotal<UInt64>(0)
-    @exclusivity(unchecked) private(set) var choice = Latest<PreviewChoice>()
+    @exclusivity(unchecked) package private(set) var choice = Latest<PreviewChoice>()
 
     /// A snapshot by digest, for work outside of the index's lock.
-    var entries: [UInt64: Entry] { cards }
+    package var entries: [UInt64: Entry] { cards }
 
     /// The digest of the link whose preview a post shows.
-    func link(of post: TupleID) -> UInt64? { links[post] }
-    func entry(for link: UInt64) -> Entry? { cards[link] }
+    package func link(of post: TupleID) -> UInt64? { links[post] }
+    package func entry(for link: UInt64) -> Entry? { cards[link] }
 
     func set(_ link: PreviewedLink, of post: TupleID) {
         remove(post: post)
@@ -53,10 +53,10 @@ final class PreviewTable: IndexTable {
     }
 
     /// The latest posts with links, oldest first.
-    var latest: [TupleID] { latestPosts.newest(Self.latestLimit, above: nil, below: nil).reversed().map(\.value.wrappedValue) }
+    package var latest: [TupleID] { latestPosts.newest(Self.latestLimit, above: nil, below: nil).reversed().map(\.value.wrappedValue) }
 
     /// The link of a post; nil unless it is one of the latest.
-    func latestLink(of post: TupleID) -> PreviewedLink? {
+    package func latestLink(of post: TupleID) -> PreviewedLink? {
         arrival(of: post).flatMap { latestLinks[$0] }.flatMap { PreviewedLink($0[...]) }
     }
 
@@ -76,10 +76,10 @@ final class PreviewTable: IndexTable {
     }
 
     /// Whether any post shows the preview of the link with this digest.
-    func isUsed(_ digest: UInt64) -> Bool { uses[digest] != nil }
+    package func isUsed(_ digest: UInt64) -> Bool { uses[digest] != nil }
 
     /// The id of the card's tuple.
-    func id(of card: PreviewCard) -> TupleID? { PreviewedLink(card.link[...]).flatMap { cards[$0.digest]?.id } }
+    package func id(of card: PreviewCard) -> TupleID? { PreviewedLink(card.link[...]).flatMap { cards[$0.digest]?.id } }
 
     /// - Returns: the latest posts that show a new card.
     func set(_ card: PreviewCard, _ id: TupleID, isPresent: Bool) -> [TupleID] {

@@ -3,20 +3,25 @@ import TupleSpace
 /// The posts whose rows in the search file may be outdated. It is a part of the index, so it survives a restart, however far the search is behind.
 ///
 /// The two files reach the disk at different times. So a post stays here until the search file is known to be durable.
-struct SearchBacklog {
+package struct SearchBacklog {
     /// Names a backlog, and how often it has forgotten posts. A search file with another mark may lack any change.
-    struct Mark: BitwiseCopyable, Equatable, Sendable {
+    package struct Mark: BitwiseCopyable, Equatable, Sendable {
         /// 0 until a search follows this backlog. Nothing is noted before that.
-        var identity: Int64 = 0
-        var syncs: Int64 = 0
+        package internal(set) var identity: Int64 = 0
+        package var syncs: Int64 = 0
+
+        package init(identity: Int64 = 0, syncs: Int64 = 0) {
+            self.identity = identity
+            self.syncs = syncs
+        }
     }
 
     private let waiting = StoredIDs<TupleID>()
     private let taken = StoredIDs<TupleID>()
     private let storedMark = StoredTotal(Mark())
 
-    var mark: Mark { storedMark.value }
-    var isEmpty: Bool { waiting.isEmpty }
+    package var mark: Mark { storedMark.value }
+    package var isEmpty: Bool { waiting.isEmpty }
     /// The number of posts that wait for the search file to become durable.
     var takenCount: Int { taken.count }
 

@@ -3,12 +3,12 @@ import TupleSpace
 /// Posts by topic: those that were posted there, and those whose message contains the topic as a `#word`.
 ///
 /// A topic exists exactly while it has a post. Its `TopicID` is valid only for that time, and only in this table.
-struct TopicTable {
-    struct Topic {
+package struct TopicTable {
+    package struct Topic {
         /// The topic's name as its oldest post spells it.
-        var name: String
-        var key: String
-        var posts: StoredList
+        package internal(set) var name: String
+        package internal(set) var key: String
+        package internal(set) var posts: StoredList
     }
 
     /// Leads from a text to the number of a topic. Different texts may have the same `start` and `hash`.
@@ -53,14 +53,14 @@ struct TopicTable {
     private let words = StoredTable<Word>()
 
     /// All spellings of a topic have the same key.
-    static func key(_ name: String) -> String { Spelling.key(name) }
+    package static func key(_ name: String) -> String { Spelling.key(name) }
 
     /// The number of topics.
     var count: Int { byKey.count }
 
     // MARK: - Finding topics
 
-    subscript(name: String) -> Topic? { byKey.isEmpty ? nil : number(ofKey: Self.key(name)).map(topic) }
+    package subscript(name: String) -> Topic? { byKey.isEmpty ? nil : number(ofKey: Self.key(name)).map(topic) }
 
     /// The topic's number in `PostHeader`; nil if it has no posts.
     func number(ofKey key: String) -> TopicID? {
@@ -77,9 +77,9 @@ struct TopicTable {
         return Topic(name: name, key: key, posts: lists.list(number))
     }
 
-    func name(of number: TopicID) -> String { names[number].name }
+    package func name(of number: TopicID) -> String { names[number].name }
 
-    func key(of number: TopicID) -> String { names[number].key }
+    package func key(of number: TopicID) -> String { names[number].key }
 
     func isUsual(_ spelling: String, of number: TopicID) -> Bool { names.isUsual(spelling, of: number) }
 

@@ -1,7 +1,7 @@
 import TupleSpace
 
 /// The announcements, and the members' records about them. A record may arrive before its announcement, or outlast it.
-final class AnnouncementTable: IndexTable {
+package final class AnnouncementTable: IndexTable {
     /// Members, each with the id of the record.
     typealias Members = [AccountName: TupleID]
     /// By emoji. `first` orders the emoji.
@@ -16,8 +16,8 @@ final class AnnouncementTable: IndexTable {
 
     var isEmpty: Bool { all.isEmpty && readers.isEmpty && reactions.isEmpty }
 
-    func current(at now: WallTime) -> [Announcement] { all.values.filter { $0.isCurrent(at: now) } }
-    func isRead(_ announcement: TupleID, by member: AccountName) -> Bool { readers[announcement]?[member] != nil }
+    package func current(at now: WallTime) -> [Announcement] { all.values.filter { $0.isCurrent(at: now) } }
+    package func isRead(_ announcement: TupleID, by member: AccountName) -> Bool { readers[announcement]?[member] != nil }
     func reactions(to announcement: TupleID) -> Reactions { reactions[announcement] ?? [:] }
 
     func change(_ announcement: Announcement, isPresent: Bool) {

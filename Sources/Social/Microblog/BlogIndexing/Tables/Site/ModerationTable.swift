@@ -4,12 +4,12 @@ import TupleSpace
 /// The moderators' decisions, and the reports and applicants that wait for them.
 ///
 /// `ends`, `appeals` and `limits` follow from `decisions`, so that no frequent question has to look at all decisions.
-final class ModerationTable: IndexTable {
+package final class ModerationTable: IndexTable {
     /// A report that no moderator has resolved yet.
-    struct OpenReport: Sendable {
-        var id: TupleID
-        var about: AccountName
-        var reporter: AccountName
+    package struct OpenReport: Sendable {
+        package internal(set) var id: TupleID
+        package internal(set) var about: AccountName
+        package internal(set) var reporter: AccountName
     }
 
     /// By tuple id, which is also the id of the notification.
@@ -26,12 +26,12 @@ final class ModerationTable: IndexTable {
 
     // MARK: - Reports and applicants
 
-    var openReports: [TupleID: OpenReport].Values { reports.values }
-    var newestReport: TupleID? { reports.keys.max() }
-    var applicantCount: Int { applicants.count }
+    package var openReports: [TupleID: OpenReport].Values { reports.values }
+    package var newestReport: TupleID? { reports.keys.max() }
+    package var applicantCount: Int { applicants.count }
 
     func openReport(_ id: TupleID) -> OpenReport? { reports[id] }
-    func hasApplicant(withSession digest: TokenDigest) -> Bool { applicants.values.contains { $0.session?.digest == digest } }
+    package func hasApplicant(withSession digest: TokenDigest) -> Bool { applicants.values.contains { $0.session?.digest == digest } }
 
     func add(_ report: OpenReport) { reports[report.id] = report }
     func remove(report id: TupleID) -> OpenReport? { reports.removeValue(forKey: id) }
@@ -39,24 +39,24 @@ final class ModerationTable: IndexTable {
 
     // MARK: - Decisions
 
-    var allDecisions: [TupleID: Decision].Values { decisions.values }
-    var appealedDecisions: [Decision] { appeals.keys.compactMap { decisions[$0] } }
+    package var allDecisions: [TupleID: Decision].Values { decisions.values }
+    package var appealedDecisions: [Decision] { appeals.keys.compactMap { decisions[$0] } }
     /// The author of each open appeal.
-    var appellants: [TupleID: AccountName].Values { appeals.values }
+    package var appellants: [TupleID: AccountName].Values { appeals.values }
     var hasLimits: Bool { !limits.isEmpty }
 
-    func decision(_ id: TupleID) -> Decision? { decisions[id] }
+    package func decision(_ id: TupleID) -> Decision? { decisions[id] }
     func isLimited(_ name: AccountName) -> Bool { limits[name] != nil }
     func limitedSince(_ name: AccountName) -> TupleID? { limits[name]?.values.min() }
-    func hasExpiredDecisions(at now: WallTime) -> Bool { ends.values.contains { $0 <= now } }
+    package func hasExpiredDecisions(at now: WallTime) -> Bool { ends.values.contains { $0 <= now } }
 
     /// The decisions that are still in force although their time is over.
-    func expiredDecisions(at now: WallTime) -> [(decision: Decision, end: WallTime)] {
+    package func expiredDecisions(at now: WallTime) -> [(decision: Decision, end: WallTime)] {
         ends.compactMap { id, end in end <= now ? decisions[id].map { ($0, end) } : nil }
     }
 
     /// The steps that limit the new account of a remote actor who moves, until the same time as the old one.
-    func steps(toCopyLimitOf old: AccountName, to new: AccountName) -> [Transaction.Step] {
+    package func steps(toCopyLimitOf old: AccountName, to new: AccountName) -> [Transaction.Step] {
         // An actor who moves again and again must not fill the index.
         guard limits[new] == nil, limits.count < FederationLimits.rules,
             let id = limits[old]?.keys.max(), let limit = decisions[id]

@@ -5,7 +5,7 @@ import TupleSpace
 ///
 /// All else follows from `records` and `reported`. A blob is in use while either of them refers to it, so a reported
 /// picture outlasts its post. The dictionaries are small, and `reopen` fills them from the index file.
-final class PictureTable: IndexTable {
+package final class PictureTable: IndexTable {
     private struct Share: StorableValue {
         var owner: AccountName
         var usage: PictureUsage
@@ -44,23 +44,23 @@ final class PictureTable: IndexTable {
     private let owned = StoredLists()
     private let hash = StoredHash()
 
-    var emojiCount: Int { emoji.count }
+    package var emojiCount: Int { emoji.count }
     /// The videos and sounds that wait for their conversion.
-    var conversions: [(id: TupleID, owner: AccountName)] { pending.map { ($0.key, $0.value) } }
+    package var conversions: [(id: TupleID, owner: AccountName)] { pending.map { ($0.key, $0.value) } }
 
     // Callers sort these snapshots after they have released the index's lock.
-    var allEmoji: [String: TupleID] { emoji }
-    var usageByOwner: [AccountName: PictureUsage] { usage }
+    package var allEmoji: [String: TupleID] { emoji }
+    package var usageByOwner: [AccountName: PictureUsage] { usage }
 
-    subscript(id: TupleID) -> PictureRecord? { records[id] }
+    package subscript(id: TupleID) -> PictureRecord? { records[id] }
     func reportedCopy(of id: TupleID) -> PictureRecord? { reported[id]?.values.first }
     func pictures(of owner: AccountName) -> StoredList { owned.list(hash.of(equal: owner.text)) }
-    func usage(of owner: AccountName) -> PictureUsage { usage[owner] ?? PictureUsage() }
+    package func usage(of owner: AccountName) -> PictureUsage { usage[owner] ?? PictureUsage() }
     func emoji(named code: String) -> TupleID? { emoji[code] }
-    func siteLook(with theme: Theme?) -> SiteLook { SiteLook(theme: theme, pictures: site) }
-    func awaitsConversion(_ id: TupleID) -> Bool { pending[id] != nil }
-    func conversionCount(of owner: AccountName) -> Int { pending.values.count { $0 == owner } }
-    func oldestInTuples(_ limit: Int) -> [TupleID] { inTuples.lowest(limit) }
+    package func siteLook(with theme: Theme?) -> SiteLook { SiteLook(theme: theme, pictures: site) }
+    package func awaitsConversion(_ id: TupleID) -> Bool { pending[id] != nil }
+    package func conversionCount(of owner: AccountName) -> Int { pending.values.count { $0 == owner } }
+    package func oldestInTuples(_ limit: Int) -> [TupleID] { inTuples.lowest(limit) }
 
     func reopen() {
         for id in special.lowest(.max) { list(id, records[id], insteadOf: nil) }

@@ -2,18 +2,18 @@ import RecordCoding
 import TupleSpace
 
 /// The site's own settings from `BlogSpaces.settings`.
-final class SiteSettings: IndexTable {
+package final class SiteSettings: IndexTable {
     /// The admins' description of the site.
-    @exclusivity(unchecked) private(set) var description = Latest<Site>()
+    @exclusivity(unchecked) package private(set) var description = Latest<Site>()
     /// The colours that follow from the accent colour.
-    @exclusivity(unchecked) private(set) var theme = Latest<Theme>()
+    @exclusivity(unchecked) package private(set) var theme = Latest<Theme>()
     /// The admins' privacy text.
-    @exclusivity(unchecked) private(set) var privacy = Latest<String>()
+    @exclusivity(unchecked) package private(set) var privacy = Latest<String>()
     /// The cluster in which a restored site began. Other sites have none.
-    @exclusivity(unchecked) private(set) var origin = Latest<SiteOrigin>()
+    @exclusivity(unchecked) package private(set) var origin = Latest<SiteOrigin>()
     /// The public addresses that servers have or had, by tuple id.
     @exclusivity(unchecked) private var addresses: [TupleID: ServedAddress] = [:]
-    @exclusivity(unchecked) private(set) var factors = StaffFactorRule()
+    @exclusivity(unchecked) package private(set) var factors = StaffFactorRule()
     @exclusivity(unchecked) private var secrets = Latest<[UInt8]>()
     /// By number: see `SecretVersion`.
     @exclusivity(unchecked) private var secretVersions: [Int: [UInt8]] = [:]
@@ -22,19 +22,19 @@ final class SiteSettings: IndexTable {
 
     private static let undescribedSite = Site()
 
-    var site: Site { description.value ?? Self.undescribedSite }
+    package var site: Site { description.value ?? Self.undescribedSite }
     /// The cluster's secret for signatures; nil until it is first needed.
-    var secret: [UInt8]? { secrets.value }
+    package var secret: [UInt8]? { secrets.value }
     /// The newest version of the secret, for everything that gives access.
-    var currentSecret: [UInt8]? {
+    package var currentSecret: [UInt8]? {
         secretVersions.isEmpty ? secret : secretVersions.max { $0.key < $1.key }?.value
     }
-    var sendsMail: Bool { mailMarker.id != nil }
+    package var sendsMail: Bool { mailMarker.id != nil }
     /// Nil unless an admin has made rules against spam.
-    var spam: SpamFilter? { spamFilter.value }
-    var servedAddresses: [TupleID: ServedAddress].Values { addresses.values }
+    package var spam: SpamFilter? { spamFilter.value }
+    package var servedAddresses: [TupleID: ServedAddress].Values { addresses.values }
     /// The newest address of each server.
-    var latestAddresses: [String: ServedAddress] {
+    package var latestAddresses: [String: ServedAddress] {
         Dictionary(addresses.sorted { $0.key < $1.key }.map { ($0.value.server, $0.value) }) { $1 }
     }
 

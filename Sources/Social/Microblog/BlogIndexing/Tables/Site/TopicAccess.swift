@@ -1,17 +1,17 @@
 import TupleSpace
 
 /// The rights of restricted and private topics, by topic key. An open topic has no entry.
-final class TopicAccess: IndexTable {
+package final class TopicAccess: IndexTable {
     @exclusivity(unchecked) private var rights: [String: TopicRights] = [:]
     /// The tuples that give these rights, by tuple id.
     @exclusivity(unchecked) private var tuples: [TupleID: TopicRight.Row] = [:]
     /// The names of these topics, spelled as in the tuples with the rights.
     @exclusivity(unchecked) private var names: [String: String] = [:]
 
-    subscript(key: String) -> TopicRights? { rights[key] }
-    var isEmpty: Bool { rights.isEmpty }
+    package subscript(key: String) -> TopicRights? { rights[key] }
+    package var isEmpty: Bool { rights.isEmpty }
     var keys: Dictionary<String, TopicRights>.Keys { rights.keys }
-    func name(ofKey key: String) -> String? { names[key] }
+    package func name(ofKey key: String) -> String? { names[key] }
 
     /// The id of the oldest tuple that makes a topic private.
     func privateSince(_ key: String) -> TupleID? {
