@@ -104,11 +104,52 @@ let social = folder(
         module(
             "Federation", imports: "Base64Coding", "HexCoding", "RecordCoding", "RichText", "Sodium", "StarlingCrypto",
             "TupleJSON", "TupleSpace", "WebBasics"),
+        module("BlogText", imports: "Localization", "TupleJSON", "TupleSpace", "WebBasics", "WebResources"),
         module(
-            "Microblog", imports: "Base64Coding", "Blobs", "ByteCoding", "Federation", "FileSystems", "InputFiles",
-            "Localization", "Pictures", "RecordCoding", "RichText", "Semaphores", "SMTP", "Sodium",
-            "StarlingCollections", "StarlingCrypto", "Storage", "Threads", "Timeouts", "TupleJSON", "TupleSpace",
-            "WebBasics", "WebResources"),
+            "BlogModel", imports: "Base64Coding", "Blobs", "BlogText", "ByteCoding", "Federation", "Localization",
+            "Pictures", "RecordCoding", "RichText", "Semaphores", "SMTP", "Sodium", "StarlingCrypto", "TupleJSON",
+            "TupleSpace", "WebBasics"),
+        module(
+            "IndexRuntime", imports: "BlogModel", "ByteCoding", "FileSystems", "StarlingCollections", "Storage",
+            "Timeouts", "TupleSpace"),
+        module(
+            "BlogIndexing", imports: "Base64Coding", "Blobs", "BlogModel", "BlogText", "ByteCoding", "Federation",
+            "FileSystems", "IndexRuntime", "RecordCoding", "RichText", "Sodium", "StarlingCollections", "Storage",
+            "Timeouts", "TupleSpace"),
+        module(
+            "BlogStore", imports: "BlogIndexing", "BlogModel", "ByteCoding", "Federation", "Localization",
+            "RecordCoding", "RichText", "Sodium", "TupleSpace"),
+        module(
+            "BlogJobs", imports: "BlogIndexing", "BlogModel", "BlogStore", "FileSystems", "InputFiles", "Threads",
+            "Timeouts", "TupleSpace"),
+        module(
+            "BlogMedia", imports: "Blobs", "BlogIndexing", "BlogJobs", "BlogModel", "BlogStore", "BlogText",
+            "Federation", "InputFiles", "Localization", "Pictures", "RecordCoding", "RichText", "Semaphores", "Sodium",
+            "Timeouts", "TupleSpace"),
+        module(
+            "BlogSignIn", imports: "Base64Coding", "BlogIndexing", "BlogModel", "BlogStore", "BlogText", "IndexRuntime",
+            "Localization", "RecordCoding", "Sodium", "StarlingCrypto", "TupleJSON", "TupleSpace", "WebResources"),
+        module(
+            "BlogTimelines", imports: "BlogIndexing", "BlogModel", "BlogStore", "BlogText", "Federation", "FileSystems",
+            "IndexRuntime", "Localization", "RecordCoding", "Semaphores", "StarlingCollections", "Storage", "Timeouts",
+            "TupleSpace"),
+        module(
+            "BlogActions", imports: "BlogIndexing", "BlogJobs", "BlogMedia", "BlogModel", "BlogSignIn", "BlogStore",
+            "BlogText", "BlogTimelines", "ByteCoding", "Federation", "Localization", "RecordCoding", "RichText",
+            "Sodium", "Timeouts", "TupleJSON", "TupleSpace"),
+        module(
+            "BlogFederation", imports: "BlogActions", "BlogIndexing", "BlogJobs", "BlogModel", "BlogSignIn",
+            "BlogStore", "BlogText", "BlogTimelines", "Federation", "IndexRuntime", "InputFiles", "Localization",
+            "RecordCoding", "RichText", "Sodium", "Threads", "Timeouts", "TupleJSON", "TupleSpace"),
+        module(
+            "BlogOperations", imports: "Blobs", "BlogActions", "BlogIndexing", "BlogJobs", "BlogModel", "BlogSignIn",
+            "BlogStore", "BlogText", "BlogTimelines", "ByteCoding", "Federation", "InputFiles", "Localization",
+            "RecordCoding", "SMTP", "Sodium", "Timeouts", "TupleSpace"),
+        module(
+            "Microblog", imports: "Blobs", "BlogActions", "BlogFederation", "BlogIndexing", "BlogJobs", "BlogMedia",
+            "BlogModel", "BlogOperations", "BlogSignIn", "BlogStore", "BlogText", "BlogTimelines", "Federation",
+            "IndexRuntime", "InputFiles", "Localization", "Pictures", "RecordCoding", "RichText", "Semaphores",
+            "StarlingCollections", "Timeouts", "TupleSpace", "WebResources"),
         module(
             "AccountArchives", imports: "Blobs", "Federation", "InputFiles", "Localization", "Microblog", "Pictures",
             "RichText", "Threads", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
@@ -175,13 +216,13 @@ let verification = folder(
 /// The program `starling`, tools for developers, and examples.
 let programs: [Target] = [
     program(
-        "starling", imports: "AccountArchives", "Blobs", "ByteCoding", "CCommit", "CEditLine", "Certificates",
-        "CLibraryVersions", "ClientProtocol", "Cluster", "ClusterStatus", "CMemory", "CommandArguments", "CVersion",
-        "Federation", "Gateways", "HTTPServer", "InputFiles", "Lab", "LegacyClients", "Localization", "Microblog",
-        "ObjectStorage", "OutgoingHTTP", "PeerTransport", "Pictures", "Queues", "Raft", "Replica", "ServerLogging",
-        "Simulation", "SMTP", "Sodium", "StarlingClient", "StarlingSockets", "Threads", "Timeouts", "TupleAPI",
-        "TupleFiles", "TupleJSON", "TupleSpace", "WebBasics", "WriteAheadLog", "YAMLNodes", "ZeroMQ",
-        needs: "CDescriptorGuard", path: "Sources/Command"),
+        "starling", imports: "AccountArchives", "Blobs", "BlogIndexing", "ByteCoding", "CCommit", "CEditLine",
+        "Certificates", "CLibraryVersions", "ClientProtocol", "Cluster", "ClusterStatus", "CMemory", "CommandArguments",
+        "CVersion", "Federation", "Gateways", "HTTPServer", "IndexRuntime", "InputFiles", "Lab", "LegacyClients",
+        "Localization", "Microblog", "ObjectStorage", "OutgoingHTTP", "PeerTransport", "Pictures", "Queues", "Raft",
+        "Replica", "ServerLogging", "Simulation", "SMTP", "Sodium", "StarlingClient", "StarlingSockets", "Threads",
+        "Timeouts", "TupleAPI", "TupleFiles", "TupleJSON", "TupleSpace", "WebBasics", "WriteAheadLog", "YAMLNodes",
+        "ZeroMQ", needs: "CDescriptorGuard", path: "Sources/Command"),
     program(
         "tuplespace-benchmark", imports: "ByteCoding", "TupleSpace", path: "Sources/Verification/TupleSpaceBenchmark"),
     program(

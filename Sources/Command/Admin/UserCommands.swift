@@ -23,7 +23,7 @@ let operatorName: AccountName = "operator"
 extension Account.Role: ExpressibleByArgument {}
 
 extension AccountName: ExpressibleByArgument {
-    package init?(argument: String) { self.init(argument) }
+    @usableFromInline package init?(argument: String) { self.init(argument) }
 }
 
 struct UserCreateCommand: AsyncParsableCommand {

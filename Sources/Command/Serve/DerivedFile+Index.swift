@@ -1,3 +1,4 @@
+import BlogIndexing
 import Cluster
 import Microblog
 

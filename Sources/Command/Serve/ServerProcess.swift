@@ -1,13 +1,15 @@
+import BlogIndexing
 import Cluster
 import ClusterStatus
 import Foundation
 import Gateways
 import Glibc
 import HTTPServer
-import ServerLogging
-import ObjectStorage
+import IndexRuntime
 import Microblog
+import ObjectStorage
 import Raft
+import ServerLogging
 import Threads
 import Timeouts
 import TupleAPI

@@ -1,3 +1,6 @@
+import BlogIndexing
+import BlogStore
+import IndexRuntime
 import StarlingCollections
 import TupleSpace
 

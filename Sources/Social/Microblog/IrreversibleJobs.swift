@@ -1,5 +1,7 @@
 import Blobs
-import Federation
+import BlogIndexing
+import BlogStore
+import IndexRuntime
 import Timeouts
 import TupleSpace
 

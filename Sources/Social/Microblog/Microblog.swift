@@ -1,6 +1,9 @@
 import Blobs
+import BlogIndexing
+import BlogStore
 import Federation
 import Foundation
+import IndexRuntime
 import Pictures
 import Semaphores
 import TupleSpace

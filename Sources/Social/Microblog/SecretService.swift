@@ -1,3 +1,4 @@
+import BlogStore
 import Localization
 import RecordCoding
 import TupleSpace

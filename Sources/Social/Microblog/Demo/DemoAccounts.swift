@@ -1,3 +1,5 @@
+import BlogIndexing
+import BlogStore
 import TupleSpace
 
 /// Accounts without passwords, for the guest and the invented people of a demo.

@@ -1,3 +1,4 @@
+import BlogStore
 import RecordCoding
 import TupleSpace
 

@@ -1,8 +1,8 @@
+import BlogStore
 import InputFiles
 import Localization
 import Pictures
 import Semaphores
-import TupleSpace
 
 /// The pictures in an archive that is being imported.
 package protocol ImportedPictures: Sendable {

@@ -1,3 +1,5 @@
+import BlogIndexing
+import BlogStore
 import Federation
 import Localization
 import Semaphores

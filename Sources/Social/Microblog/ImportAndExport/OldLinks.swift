@@ -1,3 +1,6 @@
+import BlogIndexing
+import BlogStore
+import Federation
 import RecordCoding
 import RichText
 import TupleSpace

@@ -1,0 +1,136 @@
+import BlogModel
+import BlogStore
+import Localization
+import TupleSpace
+
+/// Invitations: who may make them, and how people sign up with them.
+extension AccountService {
+    /// - Returns: the code for signing up. It is valid once, within a week.
+    package func invite(as role: Account.Role, by user: SignedInUser) async throws -> String {
+        try await invite(Invitation(as: role), by: user).code ?? ""
+    }
+
+    /// - Returns: the invitation with its code.
+    package func invite(
+        _ wish: Invitation, days: Int = Invitation.defaultDays, by user: SignedInUser
+    ) async throws -> Invitation {
+        let invitation = try new(wish, days: days, by: user.name)
+        let own = try await invitations(madeBy: user.name)
+        guard own.count < Invitation.limit else {
+            throw BlogError(.tooMany, "You have \(own.count) invitations. Revoke some of them first.")
+        }
+        let steps = Self.steps(of: invitation, days: days, by: user.name)
+        try await database.commit(BlogTransaction(for: user, atLeast: wish.role == .user ? .moderator : .admin, steps))
+        return invitation
+    }
+
+    package func invite(
+        _ wish: Invitation, days: Int = Invitation.defaultDays, byOperator name: AccountName
+    ) async throws -> Invitation {
+        let invitation = try new(wish, days: days, by: name)
+        let steps = Self.steps(of: invitation, days: days, by: name)
+        try await database.submit(BlogTransaction(steps))
+        return invitation
+    }
+
+    private func new(_ wish: Invitation, days: Int, by name: AccountName) throws(BlogError) -> Invitation {
+        try wish.check(days: days)
+        var invitation = wish
+        let code = Secret(prefix: "")
+        invitation.code = code.text
+        invitation.digest = code.digest.text
+        invitation.host = name
+        invitation.used = 0
+        invitation.end = clock.now + .days(days)
+        return invitation
+    }
+
+    private static func steps(of invitation: Invitation, days: Int, by name: AccountName) -> [Transaction.Step] {
+        [
+            .write(
+                invitation.fields, to: BlogSpaces.invitations, lease: .lasting(.days(days))),
+            .auditEntry("invite", name, invitation.role.rawValue, invitation.note),
+        ]
+    }
+
+    /// All invitations for admins, and only their own for moderators; the newest first.
+    package func invitations(for user: SignedInUser) async throws -> [Invitation] {
+        guard user.role >= .moderator else { throw BlogError.needs(.moderator) }
+        return try await invitations(madeBy: user.role == .admin ? nil : user.name)
+            // Former admins must not become admins again by an old invitation.
+            .filter { $0.role == .user || user.role == .admin }
+    }
+
+    private func invitations(madeBy host: AccountName?) async throws -> [Invitation] {
+        var found: [Invitation] = []
+        for arity in 3...4 {
+            let page = Page(limit: 200, order: .newest)
+            let template = Invitation.template(arity, host: host)
+            found += try await server.readAll(template, from: BlogSpaces.invitations, page: page).tuples
+                .compactMap { Invitation($0, clock) }
+        }
+        return found.sorted { $0.id > $1.id }
+    }
+
+    /// Whether the invitation is still valid. The person who made it may have lost the right to invite.
+    package func isGood(_ invitation: Invitation) -> Bool {
+        !invitation.isUsedUp && account(named: invitation.host)?.mayInvite(as: invitation.role) ?? true
+    }
+
+    package func takeBack(invitation id: TupleID, by user: SignedInUser) async throws {
+        let isOver = BlogError(.notFound, "This invitation has already ended.")
+        guard let invitation = try await invitations(for: user).first(where: { $0.id == id }) else { throw isOver }
+        // The digest alone finds it, because its count changes when somebody uses it.
+        let current = Invitation.template(4, digest: invitation.digest)
+        let isCurrent = try await server.count(current, in: BlogSpaces.invitations).count > 0
+        let template = isCurrent ? current : Invitation.template(3, digest: invitation.digest)
+        do {
+            try await database.commit(
+                BlogTransaction(
+                    for: user, atLeast: .moderator,
+                    [
+                        .take(space: BlogSpaces.invitations, .init(template)),
+                        .auditEntry("take invitation back", user.name, "\(id)", invitation.note),
+                    ]))
+        } catch let failure as Failure where failure.code == .statementFailed { throw isOver }
+    }
+
+    // MARK: - Coming in
+
+    /// - Throws: `notAllowed`, with the reason, if the invitation is not valid.
+    package func check(invitation code: String) async throws { _ = try await entrance(by: code) }
+
+    /// The role that a valid invitation gives, and the guard and steps that count its use.
+    /// - Throws: `notAllowed` if the invitation is not valid.
+    func entrance(
+        by code: String
+    ) async throws -> (role: Account.Role, guarded: Transaction.Guard, steps: [Transaction.Step]) {
+        let digest = Secret.digest(code).text
+        for arity in [4, 3] {
+            let template = Invitation.template(arity, digest: digest)
+            let found = try await server.read(
+                template, from: BlogSpaces.invitations, timeout: .none, consistency: .linearizable)
+            guard let stored = found.tuple, var invitation = Invitation(stored, clock) else { continue }
+            if let host = try await database.currentAccount(invitation.host), !host.mayInvite(as: invitation.role) {
+                break
+            }
+            guard !invitation.isUsedUp else {
+                throw invitation.places == 1
+                    ? BlogError(.notAllowed, "This invitation has been used. Ask for a new one.")
+                    : BlogError(
+                        .notAllowed,
+                        "This invitation has been used up. Ask for a new one.")
+            }
+            guard arity == 4 else {
+                return (invitation.role, .take(space: BlogSpaces.invitations, .init(template)), [])
+            }
+            invitation.used += 1
+            let known = Template(exactly: stored.tuple.fields)
+            return (
+                invitation.role, .read(space: BlogSpaces.invitations, .init(known)),
+                [.replace(.guard, with: invitation.fields)]
+            )
+        }
+        throw BlogError(.notAllowed, "This invitation is no longer valid. Ask for a new one.")
+    }
+}

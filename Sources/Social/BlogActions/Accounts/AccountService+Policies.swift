@@ -1,0 +1,81 @@
+import BlogModel
+import BlogStore
+import BlogText
+import Timeouts
+import TupleSpace
+
+/// The policies of the microblog's spaces, and their upgrade from earlier versions.
+extension AccountService {
+    /// Sets today's policies, or former ones where older servers cannot read today's.
+    func setPolicies() async throws {
+        // The policy of posts comes first, because only the newest servers can read it. If it is refused, there are older servers.
+        var hasOlderServers = false
+        for (space, today) in BlogPolicies.all {
+            let former = BlogPolicies.former.first { $0.space == space }?.policy
+            do throws(Failure) {
+                _ = try await admin.setPolicy(hasOlderServers ? former ?? today : today, of: space)
+            } catch {
+                guard error.code == .unsupported, let former else { throw error }
+                hasOlderServers = true
+                _ = try await admin.setPolicy(former, of: space)
+            }
+        }
+        if try await admin.policy(of: nil).policy == nil {
+            _ = try await admin.setPolicy(BlogPolicies.fallback, of: nil)
+        }
+    }
+
+    /// Replaces the policies of an earlier program as soon as all servers can read today's. Ends when that is done.
+    package func renewPolicies() async {
+        while !Task.isCancelled {
+            let isDone = await log.attempt(to: "upgrade the policies") { () -> Bool in
+                guard try await hasAccounts() else { return false }
+                // If an earlier program made the first account, it did not delete the setup secrets, which only newer servers know.
+                try await forgetSetupSecrets()
+                try await dropHeldByStrangers()
+                try await database.closeLimited()
+                try await renewFormerPolicies()
+                try await database.openLimited()
+                return true
+            }
+            if isDone == true { return }
+            // This server gets no event when another one makes the first account, or when the last old program is gone.
+            await Task.pause(for: .seconds(5))
+        }
+    }
+
+    /// Policies that somebody chose themselves stay as they are.
+    private func renewFormerPolicies() async throws {
+        for (space, former) in BlogPolicies.former where try await admin.policy(of: space).policy == former {
+            guard let today = BlogPolicies.all.first(where: { $0.space == space }) else { continue }
+            if space == BlogSpaces.posts { try await foldTopicRights() }
+            _ = try await admin.setPolicy(today.policy, of: space)
+        }
+    }
+
+    /// Copies the rights of topics with capitals to the folded names that policies look for. Several servers may do this at once.
+    private func foldTopicRights() async throws {
+        for arity in 2...3 {
+            let any = Template(Array(repeating: .any, count: arity))
+            for right in try await server.readAllPages(any, from: BlogSpaces.topics) {
+                try await addFolded(right.tuple.fields)
+            }
+        }
+    }
+
+    private func addFolded(_ right: [Value]) async throws {
+        guard let name = right[TopicRight.topicPosition].text else { return }
+        let steps = Spelling.all(ofTopic: name).dropFirst().flatMap { spelling -> [Transaction.Step] in
+            var folded = right
+            folded[TopicRight.topicPosition] = .string(spelling)
+            return [
+                .takeIfAny(space: BlogSpaces.topics, .init(exactly: folded)),
+                .write(folded, to: BlogSpaces.topics),
+            ]
+        }
+        guard !steps.isEmpty else { return }
+        // The guard fails if somebody has removed the right meanwhile.
+        let guarded = Transaction.Guard.read(space: BlogSpaces.topics, .init(exactly: right))
+        try await database.submit(BlogTransaction(if: guarded, steps))
+    }
+}

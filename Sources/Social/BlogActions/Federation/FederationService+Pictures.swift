@@ -1,0 +1,35 @@
+import BlogIndexing
+import BlogModel
+import BlogStore
+import Federation
+import RecordCoding
+import RichText
+import TupleSpace
+
+extension FederationService {
+    /// The readers of a remote picture; nil if this site no longer shows it.
+    package func visibility(of picture: ProxiedPicture) async throws -> Visibility? {
+        guard index.isServing else { throw BlogError.reading }
+        if let account = index.read({ $0.federation.account(id: picture.subject) }) {
+            if !account.remoteEmoji.isEmpty, account.remote?.emoji.contains(where: { $0.url == picture.url }) == true {
+                return .public
+            }
+            let isAvatar = account.remoteAvatar != nil && account.remote?.avatar == picture.url
+            return isAvatar || account.remoteHeader != nil && account.remote?.header == picture.url ? .public : nil
+        }
+        guard let tuple = index.read({ $0.limited[picture.subject]?.tuple }) else {
+            // Moderators see a reported post until the report is resolved, even if the post is deleted.
+            let copies = try await server.readAll(
+                ReportedPost.layout.template(), from: BlogSpaces.reports,
+                page: Page(only: picture.subject), consistency: .local)
+            return copies.tuples.isEmpty ? nil : .direct
+        }
+        guard let post = try await database.remotePost(in: tuple)?.post,
+            let details = post.limited?.details,
+            details.images.contains(where: { [$0.remote?.url, $0.remote?.poster].contains(picture.url) })
+                || details.remote?.tags.emoji.contains(where: { $0.url == picture.url }) == true,
+            index.read({ !$0.federation.isSuspended(post.user) && !$0.federation.refusesPictures(of: post.user) })
+        else { return nil }
+        return post.visibility
+    }
+}

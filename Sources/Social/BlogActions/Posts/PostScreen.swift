@@ -1,0 +1,228 @@
+import BlogModel
+import BlogStore
+import BlogText
+import ByteCoding
+import Glibc
+import Localization
+import Synchronization
+import TupleSpace
+
+/// Applies the site's rules for posts to the tuples that programs write. Pages and apps post through `PostService`, which applies them itself.
+///
+/// A server calls this for each command before it proposes the command, on the thread that owns the state machine. So a refused post is never
+/// stored, its author gets the reason as the reply, and nothing that is applied depends on Unicode.
+package final class PostScreen: Sendable {
+    private struct State {
+        /// The newest rules against spam, with the id of their tuple. The tuple can be large, so it is decoded only once.
+        var spam: (id: TupleID, filter: SpamFilter)?
+        /// The bytes of long posts that were checked since `second`.
+        var longBytes = 0
+        var second: ContinuousClock.Instant?
+    }
+
+    private let state = Mutex(State())
+    private let now: @Sendable () -> ContinuousClock.Instant
+    /// The posts that broke a rule against spam, for the admins' list. It keeps only the newest, and so does this stream.
+    private let refused = AsyncStream<(Post, RefusedPost.Reason)>.makeStream(
+        bufferingPolicy: .bufferingNewest(BlogLimits.refusedPosts))
+
+    package init(now: @escaping @Sendable () -> ContinuousClock.Instant = { .now }) { self.now = now }
+
+    /// Why the site refuses an encoded operation; nil if the operation breaks no rule.
+    package func refusal(
+        of operation: UnsafeRawBufferPointer, under header: CommandHeader, in machine: StateMachine
+    ) -> Failure? {
+        guard Self.mayWritePosts(operation), !Credential.isServer(header.caller) else { return nil }
+        var reader = ByteReader(operation)
+        // The state machine refuses a malformed operation.
+        guard let decoded = try? Operation(from: &reader) else { return nil }
+        let posts = WrittenPost.all(in: decoded)
+        guard !posts.isEmpty else { return nil }
+        let filter = spamFilter(in: machine)
+        // Operators may copy the posts of a site that had other limits.
+        let isOperator = header.caller == Credential.operator.text
+        let needsChecks = !isOperator && posts.contains { !$0.isSurelyWithinLimits || $0.postWithHashtags != nil }
+        guard filter != nil || needsChecks, machine.isSetUp else { return nil }
+        // The policies have not been checked yet, so a post may be in somebody else's name.
+        func isOwn(_ post: Post) -> Bool { machine.sender(of: operation, under: header) == post.user }
+        do throws(Failure) {
+            if !isOperator { try checkLimits(of: posts, in: machine) }
+            for post in posts.compactMap(\.postWithHashtags) where !isOperator {
+                if let topic = Self.missedTopic(of: post, in: machine), isOwn(post) { return .missed(topic, in: post) }
+            }
+            guard let filter, let (post, reason) = try Self.firstSpam(among: posts, filter) else { return nil }
+            if isOwn(post) { refused.continuation.yield((post, reason)) }
+            return Failure(.notAllowed, reason.refusal.description)
+        } catch {
+            return error
+        }
+    }
+
+    /// Adds refused posts to the admins' list until the task is cancelled.
+    package func recordRefusals(in database: BlogDatabase) async {
+        for await (post, reason) in refused.stream { await database.record(post, refusedFor: reason) }
+    }
+
+    /// Spares nearly all other commands their decoding: an operation contains the names of its spaces.
+    private static func mayWritePosts(_ operation: UnsafeRawBufferPointer) -> Bool {
+        guard let start = operation.baseAddress else { return false }
+        return spaceNames.contains { name in
+            var rest = 0
+            while let found = memchr(start + rest, Int32(name[0]), operation.count - rest) {
+                rest = start.distance(to: UnsafeRawPointer(found))
+                if operation.count - rest >= name.count, memcmp(found, name, name.count) == 0 { return true }
+                rest += 1
+            }
+            return false
+        }
+    }
+
+    /// The length before a name is not searched for, because a client can encode it in several ways.
+    private static let spaceNames = WrittenPost.spaces.map { Array($0.utf8) }
+
+    // MARK: - Limits
+
+    private func checkLimits(of posts: [WrittenPost], in machine: StateMachine) throws(Failure) {
+        // The site's tuple can be large, and only a long message needs it.
+        let hasLongText = posts.contains { $0.textBytes > Site.postLengths.lowerBound }
+        let limit = hasLongText ? machine.postLength : Site.postLengths.lowerBound
+        try spend(onLong: posts)
+        for written in posts where !written.isSurelyWithinLimits {
+            guard let (post, details) = written.content else { throw .unknownText }
+            let words = details.ownText(of: post.message)
+            if let problem = PostRules.problem(lengthOfTopic: post.topic)
+                ?? PostRules.problem(lengthOf: words, limit: limit)
+            {
+                throw Failure(.notAllowed, problem.description)
+            }
+            do throws(BlogError) { try details.checkLimits() } catch { throw Failure(.notAllowed, error.description) }
+        }
+    }
+
+    /// Limits the time that long posts take from all other commands.
+    private func spend(onLong posts: [WrittenPost]) throws(Failure) {
+        let (bytes, limit) = (posts.reduce(0) { $0 + $1.textBytes }, BlogLimits.screenedBytesPerSecond)
+        guard bytes > BlogLimits.shortCommandBytes else { return }
+        guard bytes <= limit else {
+            throw Failure(.notAllowed, "The posts of one command have at most \(limit) bytes; these have \(bytes).")
+        }
+        let now = now()
+        let isWithinLimit = state.withLock { state in
+            if state.second.map({ now - $0 >= .seconds(1) }) ?? true { (state.second, state.longBytes) = (now, 0) }
+            guard state.longBytes + bytes <= limit else { return false }
+            state.longBytes += bytes
+            return true
+        }
+        guard isWithinLimit else {
+            throw Failure(.busy, "this server checks \(limit) bytes of long posts in a second, which is its limit")
+        }
+    }
+
+    // MARK: - Spam
+
+    /// Nil unless the site refuses words, links or mentions.
+    private func spamFilter(in machine: StateMachine) -> SpamFilter? {
+        guard machine.has(SpamRules.template, in: BlogSpaces.settings) else { return nil }
+        let known = state.withLock { $0.spam }
+        var filter = known?.filter
+        // Each change of the rules writes a new tuple.
+        if let newer = machine.newestSetting(SpamRules.template, after: known?.id) {
+            let new = SpamFilter(SpamRules(newer.tuple.fields) ?? SpamRules())
+            state.withLock { $0.spam = (newer.id, new) }
+            filter = new
+        }
+        return filter?.rules.refusesPosts == true ? filter : nil
+    }
+
+    /// - Returns: the post as admins may see it.
+    private static func firstSpam(among posts: [WrittenPost], _ filter: SpamFilter) throws(Failure) -> (
+        Post, RefusedPost.Reason
+    )? {
+        for written in posts {
+            guard var (post, details) = written.content else { throw .unknownText }
+            post.message = details.message(post.message)
+            // Another tuple decides whether the message is Markdown, and can change that later.
+            for isMarkdown in [false, true] {
+                details.isMarkdown = isMarkdown
+                guard let reason = filter.reason(toRefuse: post, details) else { continue }
+                // An addition may belong to a private post.
+                if case .addition = written { post.message = "" }
+                return (post, reason)
+            }
+        }
+        return nil
+    }
+}
+
+extension WrittenPost {
+    /// Nil if the text is unknown.
+    fileprivate var content: (post: Post, details: PostDetails)? {
+        switch self {
+        case .post(let post): (post, PostDetails())
+        case .addition(let post, let details): (post, details)
+        case .unknown: nil
+        }
+    }
+
+    /// A text has no more characters than bytes, so most posts need no further check.
+    fileprivate var isSurelyWithinLimits: Bool {
+        guard case .post(let post) = self else { return false }
+        return post.message.utf8.count <= Site.postLengths.lowerBound
+            && post.topic.utf8.count <= PostRules.topicLength.upperBound
+    }
+
+    fileprivate var textBytes: Int {
+        guard let (post, details) = content else { return 0 }
+        let texts =
+            [post.topic, post.message, details.warning, details.optionLines] + details.images.map(\.description)
+        return texts.reduce(0) { $0 + $1.utf8.count }
+    }
+}
+
+extension StateMachine {
+    /// The same test as `BlogDatabase.isSetUp`. Until a site has accounts, anybody can write its settings.
+    fileprivate var isSetUp: Bool {
+        guard case .policy(_?) = answer(.policy(space: BlogSpaces.settings), as: .operator) else { return false }
+        return has(SetupMark.template, in: BlogSpaces.settings)
+    }
+
+    func has(_ template: Template, in space: String) -> Bool {
+        if case .count(1...) = answer(.count(space: space, template: template), as: .server) { true } else { false }
+    }
+
+    fileprivate var postLength: Int {
+        (newestSetting(Site.template).flatMap { Site($0.tuple.fields) } ?? Site()).postLength
+    }
+
+    fileprivate func newestSetting(_ template: Template, after id: TupleID? = nil) -> StoredTuple? {
+        let page = Page(limit: 1, order: .newest, after: id)
+        let query = Query.readAll(space: BlogSpaces.settings, template: template, page: page)
+        guard case .tuples(let tuples, _) = answer(query, as: .server) else { return nil }
+        return tuples.first
+    }
+
+    fileprivate func sender(of operation: UnsafeRawBufferPointer, under header: CommandHeader) -> AccountName {
+        var writer = ByteWriter()
+        header.encode(into: &writer)
+        writer.write(raw: operation)
+        return AccountName(String(decoding: writer.bytes.withUnsafeBytes(sender(ofCommand:)), as: UTF8.self))
+    }
+}
+
+extension Credential {
+    fileprivate static let server = Credential.user(BlogSpaces.server)
+}
+
+extension Failure {
+    fileprivate static func missed(_ topic: String, in post: Post) -> Failure {
+        Failure(
+            .notAllowed,
+            "The post names the private topic #\(topic), but its topic is \(post.topic), which more people read. Give it the topic \(topic), or remove that hashtag."
+        )
+    }
+
+    fileprivate static let unknownText = Failure(
+        .notAllowed,
+        "This site checks each post before it is stored, so a transaction cannot take the text from a variable. Read the text first, and write it as a value."
+    )
+}

@@ -1,0 +1,209 @@
+import BlogIndexing
+import BlogMedia
+import BlogModel
+import BlogStore
+import BlogText
+import BlogTimelines
+import Localization
+import TupleSpace
+
+/// Changes to existing posts.
+extension PostService {
+    /// The post keeps its id and place, and its earlier versions stay readable.
+    package func edit(_ id: TupleID, _ message: String, _ details: PostDetails, as user: SignedInUser) async throws {
+        try await asItIsNow { try await editOnce(id, message, details, as: user) }
+    }
+
+    private func editOnce(_ id: TupleID, _ message: String, _ details: PostDetails, as user: SignedInUser) async throws
+    {
+        guard let post = try await timelines.posts([id], for: user.reader).first ?? nil else { throw BlogError.noPost }
+        guard post.user == user.name else { throw BlogError(.notAllowed, "Only the author can change a post.") }
+        let old = index.read { $0.details(of: id) } ?? PostDetails()
+        var (new, details) = (post, details)
+        // A stricter rule would hide the replies that people have written.
+        (details.application, details.replyRule, details.needsQuoteApproval) = (
+            old.application, old.replyRule, old.needsQuoteApproval
+        )
+        details.replySeal = old.replySeal
+        details.isMembersOnly = post.isMembersOnly
+        if post.isMembersOnly {
+            let known = mentioned(in: post.message, old)
+            try refuseRemote(among: mentioned(in: message, details).filter { !known.contains($0) })
+        }
+        // The post may be from a time with a higher limit.
+        let length = PostRules.length(
+            of: old.ownText(of: post.message, quoting: index.read { $0.quoted(by: id) }))
+        let limit = max(index.read { $0.settings.site.postLength }, min(length, Site.postLengths.upperBound))
+        let quoted = index.read { $0.claims.all(of: id)?.quoted }
+        let former = quoted.map { QuotedAddress.split(old.ownText(of: post.message), quoting: $0) }
+        let words = Self.ownText(message, details, quoting: quoted)
+        new.message = details.message(former?.address?.added(to: words) ?? words)
+        new.topic = topic(
+            of: post, formerly: old.hashtags(in: former?.words ?? old.ownText(of: post.message)).first,
+            now: details.hashtags(in: words).first)
+        try PostRules.check(user: user.name.text, topic: new.topic, message: words, limit: limit)
+        try check(details)
+        if details.images.contains(where: { !old.images.map(\.id).contains($0.id) }) { try details.checkPlayers() }
+        guard post.message != new.message || old != details else { return }
+        try await database.checkForSpam(new, details)
+        if post.limited != nil {
+            new.limited?.details = details
+            if post.visibility.isClosed, !post.isBackfilled {
+                new.limited?.audience = audience(of: post, saying: new.message, details)
+            }
+        } else if !details.warning.isEmpty || details.changesNames(in: new.message), await database.canUseLimited() {
+            // Clients that do not support content warnings must not receive the hidden text.
+            new.limited = LimitedPost(tuple: .zero, details: details)
+        }
+        // Save the old version first, so that nothing is lost if the server crashes here.
+        let edit = Fact.edit(by: user.name, post: id, message: post.message, old)
+        var steps: [Transaction.Step] = [.write(edit.fields, to: edit.space)]
+        if post.limited == nil, old != details {
+            let former = Fact.details(by: user.name, post: id, old)
+            steps.append(.takeIfAny(space: former.space, .init(former.template)))
+            let now = Fact.details(by: user.name, post: id, details)
+            if new.limited == nil { steps.append(.write(now.fields, to: now.space)) }
+        }
+        let shown = details.images.map(\.id)
+        steps += PictureService.steps(toShow: shown, by: user.name)
+        try await pictures.holding(shown, of: user) { try await replace(post, by: new, steps, as: user) }
+        if let poll = old.poll, poll.question != details.poll?.question {
+            // Votes on the old question no longer count.
+            try await database.takeAll(Vote.template(post: id, question: poll.question), BlogSpaces.relations)
+        }
+        await pictures.leave(old.images.map(\.id).filter { !shown.contains($0) }, of: id, by: user.name)
+    }
+
+    /// The people who may read a post that is not for everybody, after an edit. Everybody who could read it still can.
+    private func audience(of post: Post, saying message: String, _ details: PostDetails) -> [AccountName] {
+        let audience = post.limited?.audience ?? []
+        // Drop the remote names that were never resolved, so that a wrong name can be corrected.
+        let former = index.read { state in
+            audience.filter { !$0.isRemote || state.federation.account(named: $0) != nil }
+        }
+        // While federation was off, a full name in a text was only a name. Its owner must not get the post because something else has changed.
+        let onlyNamed = Set(mentioned(in: post.message, post.limited?.details ?? PostDetails()).filter(\.isRemote))
+            .subtracting(audience)
+        return Set(former + mentioned(in: message, details).filter { !onlyNamed.contains($0) }).sorted()
+    }
+
+    /// If the first `#word` of a post is its topic, a new first word moves the post. But no post moves into or out of a topic with limited access.
+    private func topic(of post: Post, formerly former: String?, now word: String?) -> String {
+        let key = TopicTable.key(post.topic)
+        guard former.map(TopicTable.key) == key else { return post.topic }
+        return index.read { state in
+            let new = state.topicRules.ownName(ofTopic: word ?? Post.noTopic)
+            let isOpen = [key, TopicTable.key(new)].allSatisfy { state.topicRights[$0] == nil }
+            return isOpen && TopicTable.key(new) != key ? new : post.topic
+        }
+    }
+
+    /// Sets the description of a picture, also in the user's posts with it.
+    package func describe(_ id: TupleID, _ description: String, as user: SignedInUser) async throws -> AttachedPicture {
+        let image = try await pictures.describe(id, description, as: user)
+        for post in index.read({ $0.picturedPosts.posts(showing: id, by: user.name) }) {
+            guard let status = try await timelines.statuses([post], for: user.reader).first,
+                status.account.name == user.name, case .post(var content) = status.content
+            else { continue }
+            content.details.describe(id, description)
+            try await edit(status.id, content.message, content.details, as: user)
+        }
+        let later = index.read { $0.ownRecords.scheduled(by: user.name) }
+        for post in later where post.draft.details.images.contains(where: { $0.id == id }) {
+            _ = try await database.change(post.id, as: user) { (post: inout ScheduledPost) in
+                post.draft.details.describe(id, description)
+            }
+        }
+        return image
+    }
+
+    // MARK: - Concurrent changes
+
+    /// The post has changed since it was read.
+    struct PostHasChanged: Error {
+        var post: Post
+    }
+
+    /// Does something to a post, and tries again if somebody changes the post meanwhile, perhaps at another server.
+    func asItIsNow<Result>(_ body: () async throws -> Result) async throws -> Result {
+        for _ in 0..<8 {
+            do { return try await body() } catch let changed as PostHasChanged {
+                let post = changed.post
+                guard try await !isPresent(post) else { continue }
+                // The post is gone or has a new tuple. The next attempt must find that in the index.
+                try await database.catchUp(.local)
+            }
+        }
+        throw BlogError.justChanged
+    }
+
+    /// Whether the post's tuple still exists, whatever its content.
+    private func isPresent(_ post: Post) async throws -> Bool {
+        let template = post.limited == nil ? Timeline.everyone.template : LimitedPost.template
+        return try await !server.readAll(template, from: post.space, page: Page(only: post.tupleID)).tuples.isEmpty
+    }
+
+    /// - Parameter steps: done in the same transaction if possible, and before the replacement otherwise.
+    private func replace(_ post: Post, by new: Post, _ steps: [Transaction.Step], as user: SignedInUser) async throws {
+        // The server writes limited posts for their authors.
+        let isPlain = new.limited == nil
+        if !isPlain { try await checkRoom(of: user) }
+        var transaction =
+            try isPlain ? BlogTransaction(as: user, steps) : BlogTransaction(for: user, atLeast: .user, steps)
+        guard let found = try await onlyOne(post) else {
+            let action = LocalAction.edit(post.id, newVersion: nil)
+            transaction.federate(action)
+            try await database.commit(transaction)
+            let store =
+                isPlain ? database.store.acting(as: .user(user.name.text)) : database.server(chargingTo: user.name)
+            try await replace(post, by: new, in: store)
+            return try await database.federateAgain(action, as: user)
+        }
+        if post.space == new.space {
+            transaction.replace(found, in: post.space, with: new.fields)
+        } else {
+            transaction.add(.take(space: post.space, .init(found)))
+            transaction.add(.write(new.fields, to: new.space))
+        }
+        transaction.federate(.edit(post.id, newVersion: isPlain ? nil : new))
+        do {
+            try await database.commit(transaction)
+        } catch let failure as Failure where failure.code == .statementFailed { throw PostHasChanged(post: post) }
+    }
+
+    /// Replaces the post by its id, after the transaction that checked the user.
+    private func replace(_ post: Post, by new: Post, in store: any TupleStore) async throws {
+        let position: Position
+        if post.space == new.space {
+            guard let result = try await store.replace(post.tupleID, in: post.space, with: Tuple(new.fields)) else {
+                throw PostHasChanged(post: post)
+            }
+            position = result.position
+        } else {
+            let written = try await store.write(Tuple(new.fields), to: new.space, key: nil)
+            guard try await store.take(post.tupleID, from: post.space).tuple != nil else {
+                // Somebody else deleted or changed the post first.
+                _ = try await store.take(written.id, from: new.space)
+                throw PostHasChanged(post: post)
+            }
+            position = written.position
+        }
+        await index.wait(for: position)
+    }
+
+    /// A template that finds this post within a transaction. Transactions find tuples by their content, not by their ids.
+    /// - Returns: nil if another post has the same content, or the post is longer than any that servers write. Then change the post by its id, after
+    ///   the transaction that checks the user.
+    /// - Throws: `PostHasChanged` if the content is different by now.
+    func onlyOne(_ post: Post) async throws -> Template? {
+        guard [post.user.text, post.topic, post.message].allSatisfy({ $0.utf8.count <= PostRules.messageBytes }) else {
+            return nil
+        }
+        let template = Template(exactly: post.fields)
+        let alike = try await server.readAll(template, from: post.space, page: Page(limit: 2)).tuples
+        if alike.map(\.id) == [post.tupleID] { return template }
+        let itself = try await server.readAll(template, from: post.space, page: Page(only: post.tupleID)).tuples
+        guard !itself.isEmpty else { throw PostHasChanged(post: post) }
+        return nil
+    }
+}

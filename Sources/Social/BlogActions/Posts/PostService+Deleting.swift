@@ -1,0 +1,198 @@
+import BlogIndexing
+import BlogModel
+import BlogSignIn
+import BlogStore
+import BlogTimelines
+import Federation
+import Localization
+import RecordCoding
+import TupleSpace
+
+/// The deletion of posts. Somebody who deletes a post on a page can undo that for five minutes. Until then, a tuple that only servers read keeps the
+/// post. It expires by itself.
+extension PostService {
+    /// Pictures stay a little longer than the deleted post, so that it is restored with all of them or not at all.
+    private var pictureLifetime: TimeSpan { undoWindow * 3 / 2 }
+
+    package var cleanUp: PostCleanUp { PostCleanUp(database: database, pictures: pictures) }
+
+    /// The author may delete a post, and so may a moderator who may suspend the author. An application deletes only posts of its own user.
+    /// - Parameter canUndo: whether the same person may restore the post.
+    /// - Parameter isNoted: whether to log this deletion. Pass false if one log entry covers many posts.
+    /// - Parameter rules: the numbers of the rules that a moderator names to the author.
+    /// - Returns: the deleted post.
+    @discardableResult
+    package func delete(
+        _ id: TupleID, canUndo: Bool = false, isNoted: Bool = true, rules: [Int] = [], as user: SignedInUser
+    ) async throws -> Post {
+        try await asItIsNow { try await deleteOnce(id, canUndo: canUndo, isNoted: isNoted, rules: rules, as: user) }
+    }
+
+    /// Deletes a post for an author who need not be signed in.
+    /// - Parameter guarded: replaces the check of the session.
+    func delete(
+        _ id: TupleID, as user: SignedInUser, authorizedBy guarded: Transaction.Guard,
+        checking checks: [Transaction.Step]
+    ) async throws {
+        _ = try await asItIsNow {
+            try await deleteOnce(id, canUndo: false, isNoted: false, as: user, authorizedBy: guarded, checking: checks)
+        }
+    }
+
+    private func deleteOnce(
+        _ id: TupleID, canUndo: Bool, isNoted: Bool, rules: [Int] = [], as user: SignedInUser,
+        authorizedBy guarded: Transaction.Guard? = nil, checking checks: [Transaction.Step] = []
+    ) async throws -> Post {
+        // Moderators may delete reported posts that were not addressed to them. So read the post as its author.
+        let mayModerate = user.role >= .moderator && (user.session.kind != .application || user.isModerating)
+        let reader = mayModerate ? index.read { $0.author(ofPost: id) } ?? user.name : user.name
+        guard let post = try await timelines.posts([id], for: .member(reader)).first ?? nil else {
+            throw BlogError.noPost
+        }
+        let isOwn = post.user == user.name
+        var steps: [Transaction.Step] = []
+        if !isOwn {
+            guard mayModerate else {
+                throw BlogError(.notAllowed, "Only the author can delete a post.")
+            }
+            if let author = try await database.currentAccount(post.user), author.name == post.user {
+                try user.checkMayModerate(author)
+                let template = Account.layout.template([
+                    .key: .string(author.name.key), .name: .name(author.name), .role: .string(author.role.rawValue),
+                ])
+                steps.append(.read(space: BlogSpaces.accounts, .init(template)))
+            }
+            if isNoted { steps.append(.auditEntry("delete", user.name, post.user, "\(id)")) }
+            if isNoted { steps += try await database.steps(toTellOfDeleting: post, rules: rules, by: user.name) }
+            // Otherwise, the post would be fetched again with its thread.
+            if let uri = post.limited?.remote?.uri {
+                steps += FederationMark.steps(
+                    toMarkDeleted: uri, for: .milliseconds(FederationLimits.moderatedPostMilliseconds))
+            }
+        }
+        let details = index.read { $0.details(of: id) } ?? PostDetails()
+        let remains = PostRemains(post: id, author: post.user, pictures: details.images.map(\.id))
+        let role: Account.Role = isOwn ? .user : .moderator
+        func remove(keeping copy: Transaction.Step? = nil, _ record: [Transaction.Step]) async throws {
+            let transaction = try BlogTransaction(
+                for: user, atLeast: role, authorizedBy: guarded, checks + steps + [copy].compactMap { $0 } + record,
+                federating: .delete(post.id, by: post.user, canUndo: copy != nil))
+            try await take(post, in: copy == nil ? transaction.essential : transaction)
+        }
+        var isKept = false
+        let fields = post.deleted(with: details, by: user.name)
+        // Earlier releases let programs store posts whose copy would not fit into the transaction.
+        let mayCopy = canUndo && fields.encodedBytes <= Limits.statementBytes / 2
+        // The copy counts against its author's share, also if a moderator deletes the post.
+        if mayCopy, await database.canUseLimited(), try await database.hasMemory(for: post.user) {
+            let copy = Transaction.Step.write(fields, to: BlogSpaces.limited, lease: .lasting(undoWindow))
+            isKept = try await Self.fits { try await remove(keeping: copy, [remains.written]) }
+        }
+        // Deleting must work when there is no room for the copy, or even for the record.
+        if !isKept, try await !Self.fits({ try await remove([remains.written]) }) { try await remove([]) }
+        if post.limited != nil {
+            // If a server crashed while it added a warning, the old tuple or a second one may be left.
+            _ = try await server.take(id, from: BlogSpaces.posts)
+            try await database.takeAll(LimitedPost.template(called: id), BlogSpaces.limited)
+        }
+        await log.attempt(to: "finish the deletion of a post") {
+            let stay = isKept ? pictureLifetime : .zero
+            // Authors who delete a post to write it anew still need its pictures.
+            try await cleanUp.finish(remains, canUndo: isKept, picturesStay: isOwn ? nil : stay)
+        }
+        return post
+    }
+
+    /// - Returns: false if the write was refused for lack of room.
+    private static func fits(_ write: () async throws -> Void) async throws -> Bool {
+        do { try await write() } catch let failure as Failure
+            where failure.code == .limitReached
+        {
+            return false
+        }
+        return true
+    }
+
+    private func take(_ post: Post, in transaction: BlogTransaction) async throws {
+        var transaction = transaction
+        guard let found = try await onlyOne(post) else {
+            try await database.commit(transaction)
+            let taken = try await server.take(post.tupleID, from: post.space)
+            guard taken.tuple != nil else { throw PostHasChanged(post: post) }
+            return await index.wait(for: taken.position)
+        }
+        transaction.add(.take(space: post.space, .init(found)))
+        do {
+            try await database.commit(transaction)
+        } catch let failure as Failure where failure.code == .statementFailed { throw PostHasChanged(post: post) }
+    }
+
+    /// Whether the user can still undo the deletion of a post.
+    package func canRestore(_ id: TupleID, as user: SignedInUser) async throws -> Bool {
+        try await deleted(id, by: user) != nil
+    }
+
+    /// Restores a post under its old id, with its likes, replies and edits.
+    package func restore(_ id: TupleID, as user: SignedInUser) async throws {
+        let isGone = BlogError(
+            .notFound, "This post cannot be restored any more: you have five minutes to undo a deletion.")
+        guard let kept = try await deleted(id, by: user), let author = kept[0].name else { throw isGone }
+        let fields = Array(kept.dropLast())
+        var steps: [Transaction.Step] = [
+            .take(space: BlogSpaces.limited, .init(exactly: kept)),
+            .absent(space: BlogSpaces.limited, .init(LimitedPost.template(called: id))),
+            .write(fields, to: BlogSpaces.limited),
+        ]
+        if author != user.name { steps.append(.auditEntry("restore", user.name, author, "\(id)")) }
+        if author != user.name { steps += try await database.steps(toForgetDeleting: id, of: author) }
+        // Keep the pictures, likes and replies first. If the server crashes here, the user can try again.
+        let images = kept[4].entries.map { PostDetails($0).images.map(\.id) } ?? []
+        let remains = PostRemains(post: id, author: author, pictures: images)
+        try await cleanUp.keep(remains)
+        steps.append(remains.removal)
+        do {
+            try await database.commit(
+                BlogTransaction(
+                    for: user, atLeast: author == user.name ? .user : .moderator, steps,
+                    federating: .restore(id, by: author)))
+        } catch {
+            // Let the pictures, likes and replies expire after all, unless a second click has already restored the
+            // post.
+            let there = try await server.read(
+                LimitedPost.template(called: id), from: BlogSpaces.limited, timeout: .none, consistency: .linearizable)
+            if there.tuple == nil { try await cleanUp.finish(remains, canUndo: true) }
+            if let failure = error as? Failure, failure.code == .statementFailed { throw isGone }
+            throw error
+        }
+        if try await isDeletedElsewhere(id, by: author) {
+            await database.tell(author, of: .restoredOnlyHere, key: id.rawValue)
+        }
+    }
+
+    private func isDeletedElsewhere(_ id: TupleID, by author: AccountName) async throws -> Bool {
+        guard index.read(\.federation.isOn) else { return false }
+        let sent = OutboxEntry(.delete, by: author.text, isByServer: true, object: id).sameAction
+        return try await server.count(sent, in: FederationSpaces.out, consistency: .local).count > 0
+    }
+
+    private func deleted(_ id: TupleID, by user: SignedInUser) async throws -> [Value]? {
+        // Before the space was closed, anybody could have written such a tuple.
+        guard await database.canUseLimited() else { return nil }
+        let template = LimitedPost.deletedLayout.template([.id: .id(id), .deleter: .name(user.name)])
+        return try await server.read(
+            template, from: BlogSpaces.limited, timeout: .none, consistency: .linearizable
+        ).tuple?.tuple.fields
+    }
+}
+
+extension Post {
+    /// The tuple that keeps a deleted post. It has one more field than a post, so that nothing takes it for one.
+    /// - Parameter name: the user who deleted the post.
+    func deleted(with details: PostDetails, by name: AccountName) -> [Value] {
+        var post = self
+        post.limited = post.limited ?? LimitedPost(tuple: .zero, details: details)
+        // The restored post will have a new tuple with the same id field.
+        post.limited?.tuple = TupleID.zero
+        return post.fields + [.name(name)]
+    }
+}

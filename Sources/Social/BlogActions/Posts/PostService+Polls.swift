@@ -1,0 +1,72 @@
+import BlogIndexing
+import BlogModel
+import BlogStore
+import BlogTimelines
+import Localization
+import Timeouts
+import TupleSpace
+
+extension PostService {
+    /// Votes in a post's poll. Each user can vote once.
+    /// - Parameter choices: the numbers of the chosen options, from 0.
+    /// - Returns: the post as the user sees it after the vote.
+    package func vote(_ choices: [Int], in id: TupleID, as user: SignedInUser) async throws -> Status {
+        let status = try await timelines.status(id, for: user.reader)
+        let post = status.original.id
+        guard let results = status.original.post.poll else { throw BlogError(.notFound, "This post has no poll.") }
+        let choices = Set(choices).sorted()
+        if let problem = problem(voting: choices, in: results, by: status.original.account, user) {
+            throw BlogError(.invalid, problem)
+        }
+        let vote = Vote(by: user.name, post: post, choices: choices, question: results.poll.question)
+        let same = Vote.template(by: user.name, post: post, question: vote.question)
+        if status.original.account.name.isRemote { try database.require(.remotePolls) }
+        do {
+            try await database.commit(
+                BlogTransaction(
+                    as: user,
+                    [
+                        .absent(space: BlogSpaces.relations, .init(same)),
+                        .write(vote.record.fields, to: BlogSpaces.relations),
+                    ], federating: .vote(in: post, choices.map { results.poll.options[$0] })))
+            federation.refreshSoon([post])
+        } catch let failure as Failure where failure.code == .statementFailed {
+            throw BlogError(.invalid, Self.hasVoted)
+        }
+        let voted = try await self.timelines.status(post, for: user.reader)
+        guard voted.original.post.poll?.ownChoices == choices else {
+            throw BlogError(.conflict, "The poll has just ended or been changed. Look at it again.")
+        }
+        return voted
+    }
+
+    private static let hasVoted = Phrase("You have already voted in this poll.")
+
+    private func problem(
+        voting choices: [Int], in results: PollResults, by author: Account, _ user: SignedInUser
+    ) -> Phrase? {
+        let poll = results.poll
+        if results.isOver(at: clock.now) { return Phrase("This poll is over.") }
+        if author.name == user.name { return Phrase("You can’t vote in your own poll.") }
+        if !results.ownChoices.isEmpty { return Self.hasVoted }
+        guard poll.allows(choices) else {
+            let last = poll.options.count - 1
+            return poll.isMultiple
+                ? Phrase("Choose at least one of the options 0 to \(last).")
+                : Phrase("Choose one of the options 0 to \(last).")
+        }
+        return nil
+    }
+
+    /// Notifies people of polls that have ended, until the task is cancelled.
+    package func endPolls() async {
+        while !Task.isCancelled {
+            // Polls end here a second late, because votes from the last moment may still be on their way.
+            if let now = clock.certainNow {
+                index.endPolls(upTo: now - .seconds(1))
+                if let ended = index.takeEndedPolls() { federation.sendTotalsSoon(of: ended) }
+            }
+            await Task.pause(for: .seconds(1))
+        }
+    }
+}

@@ -1,0 +1,317 @@
+import BlogIndexing
+import BlogMedia
+import BlogModel
+import BlogStore
+import BlogText
+import BlogTimelines
+import ByteCoding
+import Federation
+import Localization
+import TupleSpace
+
+extension PostService {
+    /// - Parameter key: a second call with the same key posts nothing more.
+    /// - Returns: the post's id.
+    package func post(_ draft: Draft, as user: SignedInUser, key: IdempotencyKey? = nil) async throws -> TupleID {
+        try await publish(draft, as: user, key: key).id
+    }
+
+    /// - Parameter guarded: replaces the check of the user's session.
+    /// - Returns: the post as its author sees it.
+    package func publish(
+        _ draft: Draft, as user: SignedInUser, key: IdempotencyKey? = nil,
+        authorizedBy guarded: Transaction.Guard? = nil
+    ) async throws -> Status {
+        // Nobody waits for a scheduled post. Its author is notified if it cannot be delivered.
+        if draft.written == nil, guarded == nil, !draft.details.isMembersOnly {
+            try await federation.check(recipientsOf: draft, by: user)
+        }
+        var (post, parent, draft) = try await prepare(draft, as: user)
+        if let quoted = draft.quoted { try await confirmQuote(of: quoted.post, by: user) }
+        let images = draft.details.images.map(\.id)
+        // The pictures of a scheduled post are permanent already, and other servers may be publishing the same post.
+        post.id = try await pictures.holding(guarded == nil ? images : [], of: user) { [post, draft] in
+            try await write(post, draft, answering: parent, as: user, key: key, authorizedBy: guarded)
+        }
+        // If the app sent the post twice, it also uploaded the pictures twice. Drop the second copies.
+        if !images.isEmpty, let shown = index.read({ $0.details(of: post.id)?.images }) {
+            let others = images.filter { image in !shown.contains { $0.id == image } }
+            await pictures.leave(others, of: post.id, by: user.name)
+        }
+        let status = index.read { $0.statuses.status(post, for: user.reader) }
+        return try await timelines.withQuotes([status], for: user.reader).first ?? status
+    }
+
+    /// Checks a draft, and makes a post without an id of it. The parent post and the checked draft are returned, too.
+    func prepare(_ draft: Draft, as user: SignedInUser) async throws -> (post: Post, parent: Post?, draft: Draft) {
+        guard index.isServing else { throw BlogError.reading }
+        var parent: Post?
+        if let answered = draft.answers { parent = try await self.answered(answered, by: user) }
+        var draft = draft
+        if let parent { try await checkReply(in: &draft, to: parent.id, as: user) }
+        try await checkQuote(in: &draft, answering: parent, as: user)
+        try checkMembers(in: &draft, answering: parent)
+        let words = Self.ownText(draft.message, draft.details, quoting: draft.quoted?.post)
+        let topic = try topic(of: draft, words, answering: parent, by: user)
+        try PostRules.check(
+            user: user.name.text, topic: topic, message: words, limit: index.read { $0.settings.site.postLength })
+        try check(draft.details)
+        // An imported post keeps all its attachments.
+        if draft.written == nil { try draft.details.checkPlayers() }
+        let message = draft.details.message(draft.quoted?.added(to: words) ?? words)
+        var post = Post(id: .zero, user: user.name, topic: topic, message: message)
+        post.limited = try await limits(of: draft, message, answering: parent)
+        if post.limited == nil, index.read({ $0.topicRules.isOnlyForStaff(topic, user) }) {
+            // The policies know posters by their names, and would refuse this admin. So the server writes the post, which still belongs to the admin.
+            try await database.openLimited()
+            post.limited = LimitedPost(tuple: .zero, details: draft.details)
+        }
+        if post.visibility == .private, !post.isBackfilled, !post.isMembersOnly, index.read(\.federation.isOn) {
+            let isKnown = try await database.hasAnnouncedFollowersOnly()
+            let addressees = index.read { state in
+                (isKnown || state.requests.approves(user.name)) && !state.topicRules.isPrivate(topic: TopicTable.key(topic))
+                    ? state.federatedPosts.remoteAddressees(ofPostBy: user.name) : nil
+            }
+            post.limited?.isShared = addressees != nil
+            post.limited?.addressees = addressees ?? []
+        }
+        if draft.details.needsQuoteApproval, !index.read({ $0.federation.isOn && $0.federatedPosts.mayLeave(post) }) {
+            throw BlogError(
+                .invalid, "This post stays on this site, so the quoted author cannot be asked. Use a link instead.")
+        }
+        try await database.checkForSpam(post, draft.details)
+        if post.limited != nil { try await checkRoom(of: user) }
+        return (post, parent, draft)
+    }
+
+    private func checkReply(in draft: inout Draft, to parent: TupleID, as user: SignedInUser) async throws {
+        guard draft.visibility != .direct, index.read({ $0.details(of: parent)?.replyRule != nil }) else { return }
+        switch index.read({ $0.replyRules.permission(toReplyTo: parent, for: user.name) }) {
+        case .refused: throw BlogError(.notAllowed, "The author has limited who can reply to this post.")
+        case .needsApproval: try database.require(.remoteConsent)
+        case .given:
+            _ = try await database.clusterSecret()
+            draft.details.replySeal = index.read { $0.replyRules.seal(ofReplyTo: parent, by: user.name) }
+        }
+    }
+
+    /// - Throws: `notFound` if the user may not see the post.
+    private func answered(_ id: TupleID, by user: SignedInUser) async throws -> Post {
+        // Another server may have just written it.
+        if !index.read({ $0.isPresent(id) }) { try await database.catchUp(.linearizable) }
+        // Apps may reply to a boost by its own id. The reply belongs to the boosted post.
+        let post = index.read { $0.facts.original(of: id) }
+        guard let parent = try await timelines.posts([post], for: user.reader).first ?? nil else {
+            throw BlogError(.notFound, "The post that this replies to does not exist.")
+        }
+        return parent
+    }
+
+    /// The readers of a post whose app names none. Usually, the user has chosen them. But the reply to a private
+    /// message must not become public.
+    /// - Throws: `notFound` if this server does not know the parent post. It may be a private message that was written
+    ///   a moment ago.
+    package func defaultVisibility(answering id: TupleID?, as user: SignedInUser) async throws -> Visibility {
+        guard index.isServing else { throw BlogError.reading }
+        if let id, try await answered(id, by: user).visibility == .direct { return .direct }
+        return index.read { $0.preferences(of: user.name).visibility }
+    }
+
+    /// Checks the user's share of the room for posts, as long as the state machine cannot do that for a server's writes.
+    func checkRoom(of user: SignedInUser) async throws {
+        guard !database.offers(.chargedWrites) else { return }
+        let report = try await server.disk(of: [user.name.text])
+        if let refusal = report.refusalOfPost(by: 0) { throw refusal }
+    }
+
+    /// The cleaned-up text of a post, or `wordlessMessage` if it has only pictures or a quoted post.
+    static func ownText(_ message: String, _ details: PostDetails, quoting quoted: TupleID?) -> String {
+        let words = details.ownText(of: PostRules.plain(message: message), quoting: quoted)
+        let needsWords = details.images.isEmpty && quoted == nil
+        return !needsWords && words.allSatisfy(\.isWhitespace) ? PostRules.wordlessMessage : words
+    }
+
+    private func topic(
+        of draft: Draft, _ message: String, answering parent: Post?, by user: SignedInUser
+    ) throws(BlogError) -> String {
+        let isPrivate =
+            parent.map { parent in index.read { !$0.topicRules.isVisible(TopicTable.key(parent.topic), to: nil) } } ?? false
+        let word =
+            isPrivate || draft.topic != nil ? nil : try topic(among: draft.details.hashtags(in: message), by: user)
+        return index.read { state in
+            if draft.topic == nil, word == nil, !isPrivate, let parent,
+                state.topicRights[TopicTable.key(parent.topic)]?.mayPost(user) == false
+            {
+                // Everybody may reply to a post in a restricted topic, but the reply does not appear there.
+                return Post.noTopic
+            }
+            // The topic is often a word of the parent post. Do not reveal it if that post is not for everybody: the
+            // reply may have other readers.
+            let inherited = isPrivate || parent?.visibility.isClosed != true ? parent?.topic : nil
+            // Topic names ignore case, because phones capitalize words. `News` has the same access rights as `news`.
+            return state.topicRules.ownName(ofTopic: draft.topic ?? word ?? inherited ?? Post.noTopic)
+        }
+    }
+
+    /// The hashtag that chooses a post's topic. A private topic wins wherever it stands, so the order of hashtags never decides who reads. For
+    /// people who may not post there, its name is an ordinary word.
+    private func topic(among hashtags: [String], by user: SignedInUser) throws(BlogError) -> String? {
+        guard !hashtags.isEmpty else { return nil }
+        let (open, closed) = index.read { state -> (String?, [String]) in
+            func rights(_ word: String) -> TopicRights? {
+                state.topicRights[TopicTable.key(state.topicRules.ownName(ofTopic: word))]
+            }
+            guard !state.topicRights.isEmpty else { return (hashtags.first, []) }
+            let closed = hashtags.filter { rights($0).map { $0.isPrivate && $0.mayPost(user) } ?? false }
+            return (hashtags.first { rights($0)?.isPrivate != true }, Set(closed.map(state.topicRules.ownName(ofTopic:))).sorted())
+        }
+        guard closed.count < 2 else {
+            throw BlogError(
+                .invalid, "A post can be in only one private topic. Remove #\(closed[0]) or #\(closed[1]).")
+        }
+        return closed.first ?? open
+    }
+
+    /// Returns nil for a post that every client may receive.
+    private func limits(of draft: Draft, _ message: String, answering parent: Post?) async throws -> LimitedPost? {
+        let isForAll = draft.visibility == .public && draft.written == nil && !draft.details.isMembersOnly
+        guard !isForAll || !draft.details.warning.isEmpty || draft.details.changesNames(in: message) else { return nil }
+        do {
+            try await database.openLimited()
+        } catch let problem as BlogError where problem.kind == .notReady && isForAll {
+            // Post it without limits: older servers cannot hide the text behind a warning, and never could.
+            return nil
+        }
+        var limited = LimitedPost(tuple: .zero, visibility: draft.visibility, details: draft.details)
+        limited.isBackfilled = draft.written != nil
+        // A name in an imported post may belong to somebody else here.
+        if draft.visibility.isClosed, !limited.isBackfilled {
+            // The post lists its whole audience as mentioned: see `mentionedAccounts`.
+            let quoted = draft.quoted.flatMap { quoted in index.read { $0.author(ofPost: quoted.post) } }
+            let names =
+                mentioned(in: message, draft.details)
+                + [draft.reachesParent ? parent?.user : nil, quoted].compactMap { $0 }
+            limited.audience = Array(Set(names)).sorted()
+        }
+        return limited
+    }
+
+    /// The local users whom a message mentions, and remote users by their full names. These need not be known yet.
+    package func mentioned(in message: String, _ details: PostDetails) -> [AccountName] {
+        let parts = details.parts(of: message)
+        return index.read { state in
+            parts.compactMap { part in
+                switch part {
+                case .mention(let name): return state.accounts[AccountName(name).key]?.name
+                case .handle(let name, let host):
+                    guard state.federation.isOn else { return nil }
+                    if state.federation.site?.owns(host) == true {
+                        return state.accounts[AccountName(name).key]?.name
+                    }
+                    let name = AccountName("\(name)@\(host)")
+                    return state.federation.account(handle: name)?.name ?? name
+                case .text, .hashtag, .link: return nil
+                }
+            }
+        }
+    }
+
+    /// - Returns: the post's id.
+    private func write(
+        _ post: Post, _ draft: Draft, answering parent: Post?, as user: SignedInUser, key: IdempotencyKey?,
+        authorizedBy guarded: Transaction.Guard?
+    ) async throws -> TupleID {
+        let showing = PictureService.steps(toShow: draft.details.images.map(\.id), by: user.name)
+        guard post.limited != nil else {
+            var transaction = BlogTransaction(as: user, authorizedBy: guarded)
+            let written = Self.add(post, of: draft, answering: parent, to: &transaction)
+            transaction.add(contentsOf: showing)
+            // A suspended user has no session, but may have scheduled posts. So check the account, too.
+            if guarded != nil {
+                transaction.add(.read(space: BlogSpaces.accounts, .init(Account.template(of: user.account, as: nil))))
+            }
+            transaction.federate(.post(post, written, quoting: draft.quoted?.post))
+            return try await database.commit(transaction, key: key).id(of: written)
+        }
+        let key = key.map { IdempotencyKey(key: "\(user.name)/\($0.key)", digest: $0.digest) }
+        let rights = try index.read { state in
+            Result { () throws(Failure) in try state.topicRules.stepsToAsk(whether: user, mayPostTo: post.topic) }
+        }.get()
+        if let time = draft.written {
+            return try await write(post, of: draft, from: time, answering: parent, rights, showing, as: user)
+        }
+        var transaction = try BlogTransaction(for: user, atLeast: .user, authorizedBy: guarded, rights)
+        let written = Self.add(post, of: draft, answering: parent, to: &transaction)
+        transaction.add(contentsOf: showing)
+        transaction.federate(.post(post, written, quoting: draft.quoted?.post))
+        return try await database.commit(transaction, key: key).id(of: written)
+    }
+
+    /// Writes an imported post, with an id made of its original time. The lowest 15 bits tell apart posts of the same moment. The bit above them is
+    /// set, which no tuple's own id reaches: those bits only count the tuples of one millisecond.
+    private func write(
+        _ post: Post, of draft: Draft, from written: WallTime, answering parent: Post?, _ rights: [Transaction.Step],
+        _ showing: [Transaction.Step], as user: SignedInUser
+    ) async throws -> TupleID {
+        // A reply must be later than its parent, but many services give times in whole seconds.
+        let earliest = parent.map { clock.time(of: $0.id) + .milliseconds(1) } ?? .epoch
+        let time = clock.firstID(at: min(max(written, earliest), clock.now))
+        var hash = StableHash()
+        Array("\(post.user) \(post.message)".utf8).withUnsafeBytes { hash.mix($0) }
+        var post = post
+        for attempt: UInt64 in 0..<64 {
+            post.id = TupleID(syntheticAt: time, discriminator: hash.value &+ attempt)
+            var transaction = try BlogTransaction(for: user, atLeast: .user, rights, federating: .nothing)
+            transaction.add(.absent(space: BlogSpaces.limited, .init(LimitedPost.template(called: post.id))))
+            Self.add(post, of: draft, answering: parent, to: &transaction)
+            transaction.add(contentsOf: showing)
+            do {
+                try await database.commit(transaction)
+                return post.id
+            } catch let failure as Failure where failure.code == .statementFailed {
+                let there = try await server.read(
+                    LimitedPost.template(called: post.id), from: BlogSpaces.limited, timeout: .none,
+                    consistency: .linearizable
+                ).tuple.flatMap { Post($0, in: BlogSpaces.limited) }
+                guard let there else { throw failure }
+                // The same post was imported before.
+                if there.user == post.user, there.message == post.message { return post.id }
+            }
+        }
+        throw Self.notMade
+    }
+
+    private static let notMade = BlogError(.conflict, "The post was not saved.")
+
+    /// Adds the steps that write a post and the facts about it.
+    /// - Returns: the step that writes the post itself.
+    @discardableResult
+    private static func add(
+        _ post: Post, of draft: Draft, answering parent: Post?, to transaction: inout BlogTransaction
+    ) -> BlogTransaction.StepReference {
+        let written = transaction.add(.write(post.fields, to: post.space))
+        // An imported post has an id of its own. Any other post gets the id of its tuple.
+        let id = post.isBackfilled ? Transaction.Field.value(.id(post.id)) : written.id
+        func add(_ kind: FactKind, _ values: KeyValuePairs<OwnedColumn, Transaction.Field>) {
+            transaction.add(kind.step(by: post.user, values))
+        }
+        if let parent { add(.reply, [.post: id, .parent: .value(.id(parent.id)), .parentAuthor: .value(.name(parent.user))]) }
+        if let quoted = draft.quoted { add(.quote, [.post: id, .quoted: .value(.id(quoted.post))]) }
+        // Nobody else can quote a post that not everybody can read.
+        if draft.quotePolicy != .everybody, !post.visibility.isClosed {
+            add(.quotePolicy, [.post: id, .policy: .value(.string(draft.quotePolicy.rawValue))])
+        }
+        // A limited post has its details in its own tuple.
+        if post.limited == nil, draft.details != PostDetails() { add(.details, [.post: id, .map: .value(draft.details.value)]) }
+        return written
+    }
+
+    func check(_ details: PostDetails) throws {
+        if details.isMarkdown || details.replyRule != nil { try database.require(.richPosts) }
+        try details.checkLimits()
+        guard details.poll == nil || details.images.isEmpty else {
+            throw BlogError(.invalid, "A post can have pictures or a poll, but not both.")
+        }
+        if let language = details.language { try PostDetails.check(language: language) }
+    }
+}

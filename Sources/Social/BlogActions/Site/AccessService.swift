@@ -1,0 +1,102 @@
+import BlogIndexing
+import BlogModel
+import BlogStore
+import Localization
+import TupleSpace
+
+/// Opens the site to visitors, and closes it.
+package struct AccessService: BlogService {
+    package let database: BlogDatabase
+
+    package init(database: BlogDatabase) { self.database = database }
+
+    package var current: SiteAccess { index.read { $0.members.access } }
+
+    package var isClosed: Bool { current == .closed }
+
+    /// Like `isClosed`, but also right while the index is being built.
+    package func confirmClosed() async throws -> Bool {
+        if index.isServing { return isClosed }
+        return try await read(.local) == .closed
+    }
+
+    /// Reads the choice from the tuplespace, for programs without an index.
+    package func read(_ consistency: Consistency = .linearizable) async throws -> SiteAccess {
+        try await SiteAccess.read(from: server, in: BlogSpaces.settings, consistency)
+    }
+
+    package func set(_ access: SiteAccess, by administrator: Administrator) async throws {
+        var transaction = try BlogTransaction(by: administrator, atLeast: .admin, access.steps)
+        transaction.add(.auditEntry("access", administrator.name, access.rawValue))
+        transaction.federate(.nothing)
+        if access != .open { try database.require(.closedSites) }
+        if access == .closed {
+            transaction.add(try await stepWithoutFederation())
+            try await guardPolicies()
+            // The addresses of all pictures need signatures from now on.
+            _ = try await database.clusterSecret()
+        }
+        do {
+            try await database.commit(transaction)
+        } catch let failure as Failure where failure.code == .statementFailed {
+            throw BlogError.justChanged
+        }
+    }
+
+    /// Repeats a stricter choice that was made after a restored backup.
+    package func restore(_ later: SiteAccess) async throws {
+        guard later != .open, ![later, .closed].contains(try await read()) else { return }
+        var steps = later.steps
+        if later == .closed {
+            try await guardPolicies()
+            if var setting = try await database.federationSetting(.linearizable)?.setting, setting.state == .on {
+                setting.state = .off
+                steps += FederationSetting.steps(to: setting, by: "operator")
+            }
+        }
+        try await database.commit(BlogTransaction(steps, federating: .nothing))
+    }
+
+    // MARK: - Clients of the tuplespace
+
+    /// The microblog's spaces that clients can read without a token.
+    private static let openSpaces = [BlogSpaces.posts, BlogSpaces.accounts, "names"]
+
+    /// The clause refers to the setting, so one transaction closes or opens the site for all kinds of clients.
+    private static let clause: [Condition] = [
+        .signedIn, .absent(space: BlogSpaces.settings, SiteAccess.closed.fields.map { .value($0) }),
+    ]
+
+    /// Adds the clause to the policies, and keeps whatever else an operator has put there.
+    private func guardPolicies() async throws {
+        for space in Self.openSpaces {
+            var found = try await admin.policy(of: space).policy
+            if found == nil { found = try await admin.policy(of: nil).policy }
+            var policy = found ?? Policy()
+            guard !policy.read.clauses.contains(Self.clause) else { continue }
+            policy.read.clauses.append(Self.clause)
+            _ = try await admin.setPolicy(policy, of: space)
+        }
+    }
+
+    // MARK: - Federation
+
+    /// A step that fails if federation is turned on meanwhile.
+    private func stepWithoutFederation() async throws -> Transaction.Step {
+        guard let setting = try await database.federationSetting(.linearizable)?.setting else {
+            return .absent(space: BlogSpaces.settings, .init(FederationSetting.template))
+        }
+        guard setting.state == .off else {
+            throw BlogError(.invalid, "A closed site cannot federate. Turn federation off first.")
+        }
+        return .read(space: BlogSpaces.settings, .init(exactly: setting.fields))
+    }
+
+    /// A step for turning federation on, which fails if the site is closed meanwhile.
+    package func stepWhileNotClosed() async throws -> Transaction.Step {
+        guard try await read() != .closed else {
+            throw BlogError(.invalid, "A closed site cannot federate. Open it to visitors first.")
+        }
+        return .absent(space: BlogSpaces.settings, .init(exactly: SiteAccess.closed.fields))
+    }
+}

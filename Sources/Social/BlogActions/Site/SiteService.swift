@@ -1,0 +1,23 @@
+import BlogModel
+import BlogSignIn
+import BlogStore
+
+/// The site as a whole: its description, topics with limited access, backups and statistics.
+package struct SiteService: BlogService {
+    package let database: BlogDatabase
+    package let accounts: AccountService
+    /// The server's data directory; nil in tests.
+    let data: String?
+
+    package init(database: BlogDatabase, accounts: AccountService, data: String?) {
+        self.database = database
+        self.accounts = accounts
+        self.data = data
+    }
+
+    /// Whether all servers are known to support a feature.
+    package func offers(_ feature: Feature) -> Bool { database.offers(feature) }
+
+    /// Whom people can ask about a decision: the site's contact, or else its first admins.
+    package var moderationContact: String { database.moderationContact }
+}

@@ -1,0 +1,190 @@
+import BlogActions
+import BlogIndexing
+import BlogModel
+import BlogStore
+import Federation
+import RichText
+import TupleSpace
+
+/// Applies new, edited, boosted and deleted remote posts.
+extension InboxService {
+    /// - Returns: false if there is nothing to store: no local user may read the post, or it is known.
+    func post(
+        _ note: Note, _ answered: KnownPost?, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction
+    ) async throws -> Bool {
+        switch try await presence(of: note.id) {
+        case .stored(let id):
+            if try await deliver(id, by: AccountName(activity.person.name), &transaction) { return true }
+            // This may be an edit that arrived together with the post.
+            return note.updated == nil ? false : try await edit(note, by: activity.person, &transaction)
+        // Instances may send a post again after its deletion.
+        case .gone: return false
+        case .unknown:
+            let hasResponse = try await respond(
+                toReply: note, answered, by: AccountName(activity.person.name), &transaction)
+            return try await self.steps(
+                toStore: note, answering: answered, by: activity.person, isFetched: false, &transaction) || hasResponse
+        }
+    }
+
+    /// Treats a post as new that was fetched before its instance delivered it.
+    private func deliver(_ id: TupleID, by name: AccountName, _ transaction: inout BlogTransaction) async throws -> Bool
+    {
+        let tuple = index.read { state -> TupleID? in
+            guard let post = state.limited[id], post.isBackfilled, state.author(ofPost: id) == name else { return nil }
+            return post.tuple
+        }
+        guard let tuple, let known = try await database.remotePost(in: tuple), known.post.isBackfilled else {
+            return false
+        }
+        var post = known.post
+        post.limited?.isBackfilled = false
+        transaction.replace(Template(exactly: known.fields), in: BlogSpaces.limited, with: post.fields)
+        return true
+    }
+
+    /// Stores a fetched post, and boosts it.
+    /// - Returns: false if the post cannot be stored, or the person has boosted it before.
+    func boost(_ fetched: FetchedNote, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction) async throws
+        -> Bool
+    {
+        let stored = try await store([fetched]).first ?? nil
+        guard stored != nil, let post = federation.post(uri: fetched.note.id), post.isForAll else { return false }
+        return try await boost(post, activity, &transaction)
+    }
+
+    /// Compares a copy with the stored post, however it came here. The later edit wins.
+    /// - Returns: false if the post is not known here, or has not changed.
+    func edit(_ note: Note, by author: RemotePerson, _ transaction: inout BlogTransaction) async throws -> Bool {
+        let name = AccountName(author.name)
+        let known = index.read { state -> (id: TupleID, tuple: TupleID, parent: KnownPost?)? in
+            guard let id = state.federation.posts.post(uri: note.id), state.author(ofPost: id) == name,
+                let tuple = state.limited[id]?.tuple
+            else { return nil }
+            let parent = state.parent(of: id)
+            return (id, tuple, parent.map { KnownPost(id: $0.post, author: $0.author.text, isForAll: true) })
+        }
+        guard let known, let (old, fields) = try await database.remotePost(in: known.tuple), let limited = old.limited
+        else { return false }
+        if let updated = limited.remote?.updated?.milliseconds, note.updated ?? updated <= updated {
+            return note.updated ?? updated == updated && refresh((old, fields), from: note, &transaction)
+        }
+        guard
+            var new = post(from: note, answering: known.parent, at: limited.remote?.answers, by: author)
+        else {
+            // No local user may read the new version. So the old text must not stay public.
+            guard !limited.visibility.isClosed else { return false }
+            try await delete(note.id, by: name, &transaction)
+            return true
+        }
+        new.id = old.id
+        new.topic = old.topic
+        new.limited?.tuple = limited.tuple
+        new.limited?.isBackfilled = limited.isBackfilled
+        new.limited?.remote?.written = limited.remote?.written
+        // An edit cannot show a private post to more people.
+        if limited.visibility.isClosed, new.visibility != limited.visibility, new.visibility != .direct {
+            new.limited?.visibility = limited.visibility
+            new.limited?.audience = limited.audience
+        }
+        new.limited?.details.updateRules(from: limited.details, by: note, now: clock.now)
+        // An update of the totals is no edit.
+        guard new.differsVisibly(from: old) else { return refresh((old, fields), from: note, &transaction) }
+        do { try await database.checkForSpam(remote: new) } catch {
+            // The old version stays, unless its author no longer shows the post to the same people.
+            guard new.visibility.isClosed, new.visibility != old.visibility else { return false }
+            try await delete(note.id, by: name, &transaction)
+            return true
+        }
+        new.limited?.remote?.isRelayed = limited.remote?.isRelayed ?? false
+        unlinkQuote(of: old, unlessIn: note, &transaction)
+        // One former version is enough: the other instance may send any number.
+        let edits = FactKind.edit.template(by: name, about: .id(known.id))
+        let edit = old.formerVersion
+        // Earlier releases stored polls as text.
+        if note.updated != nil || note.poll == nil || limited.details.poll != nil {
+            transaction.add(.takeIfAny(space: edit.space, .init(edits)))
+            transaction.add(.write(edit.fields, to: edit.space))
+        }
+        transaction.replace(Template(exactly: fields), in: BlogSpaces.limited, with: new.fields)
+        return true
+    }
+
+    /// Takes over the parts of a note that change without an edit: its numbers, rules and approval, and the end of its poll.
+    /// - Returns: false if none has changed.
+    func refresh(_ stored: (post: Post, fields: [Value]), from note: Note, _ transaction: inout BlogTransaction) -> Bool
+    {
+        guard var limited = stored.post.limited else { return false }
+        var note = note
+        let poll = note.poll.flatMap { Poll($0, now: min(clock.now, limited.details.poll?.end ?? .distantFuture)) }
+        if poll?.question == limited.details.poll?.question { limited.details.poll = poll } else { note.poll = nil }
+        limited.remote?.count(note, at: clock.now)
+        let old = limited.details
+        limited.details.updateRules(from: old, by: note, now: clock.now)
+        limited.details.remote?.quote = note.quote
+        limited.details.remote?.quoteApproval = note.quoteApproval
+        guard limited != stored.post.limited else { return false }
+        var post = stored.post
+        post.limited = limited
+        unlinkQuote(of: stored.post, unlessIn: note, &transaction)
+        transaction.replace(Template(exactly: stored.fields), in: BlogSpaces.limited, with: post.fields)
+        return true
+    }
+
+    /// A quote ends if a new version of its note names another post or another approval. A local post needs no approval here.
+    private func unlinkQuote(of post: Post, unlessIn note: Note, _ transaction: inout BlogTransaction) {
+        guard let old = post.limited?.details.remote, let quoted = index.read({ $0.quoted(by: post.id) }),
+            // A withdrawn quote keeps its place, so that readers learn why it is empty.
+            note.quote != nil && old.quote != note.quote
+                || index.read({ $0.quoteRules.refusal(ofQuotesOf: quoted)(post.id) }) == nil,
+            old.quote != note.quote
+                || old.quoteApproval != note.quoteApproval && index.read({ $0.federation.posts[quoted] != nil })
+        else { return }
+        let fact = Fact.quote(by: post.user, post: post.id, of: quoted)
+        transaction.add(.takeIfAny(space: fact.space, .init(fact.template)))
+    }
+
+    /// Takes a post with the facts about it, and remembers that it is deleted: instances may send it again later.
+    func delete(_ uri: String, by name: AccountName, _ transaction: inout BlogTransaction) async throws {
+        let known = index.read { state -> (id: TupleID, tuple: TupleID)? in
+            guard let id = state.federation.posts.post(uri: uri), state.author(ofPost: id) == name else { return nil }
+            return state.limited[id].map { (id, $0.tuple) }
+        }
+        if let known {
+            let facts = try await database.facts(about: known.id)
+            try await database.addSteps(toDeleteRemotePostIn: known.tuple, with: facts, &transaction)
+        }
+        transaction.add(contentsOf: FederationMark.steps(toMarkDeleted: uri, for: .milliseconds(FederationLimits.markMilliseconds)))
+    }
+}
+
+extension Post {
+    /// This version for the history. A large one keeps only its beginning, because no quota counts it.
+    fileprivate var formerVersion: Fact {
+        var details = limited?.details ?? PostDetails()
+        if Value.list(fields).encodedByteCount > 8 << 10 {
+            var content = RemoteContent()
+            content.tags.mentions = details.remote?.tags.mentions.filter { !$0.name.contains("@") } ?? []
+            details.images = []
+            details.poll = nil
+            details.remote = content
+        }
+        return .edit(
+            by: user, post: id, message: FormattedText(message).shortened(toBytes: 8 << 10).text, details)
+    }
+
+    /// Whether readers would see a difference to another version of a remote post.
+    fileprivate func differsVisibly(from old: Post) -> Bool {
+        func content(_ post: Post) -> PostDetails? {
+            var details = post.limited?.details
+            details?.quoteRuleSince = nil
+            details?.remote?.quote = nil
+            details?.quoteRule = nil
+            details?.poll?.end = .epoch
+            details?.remote?.quoteApproval = nil
+            return details
+        }
+        return message != old.message || visibility != old.visibility || content(self) != content(old)
+            || limited?.localAudience != old.limited?.localAudience
+    }
+}

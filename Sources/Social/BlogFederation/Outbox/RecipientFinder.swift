@@ -1,0 +1,173 @@
+import BlogIndexing
+import BlogModel
+import Federation
+import TupleSpace
+
+/// Finds the remote actors who receive an outbox entry. Programs can write entries, too, so the index decides, and not
+/// the names in an entry.
+struct RecipientFinder {
+    let state: BlogIndex.State
+
+    /// How an activity finds its recipients, besides the names in it.
+    private struct Audience {
+        var hasFollowers = false
+        /// Whether the activity goes to every instance that was known before it.
+        var isEverybody = false
+        var names: [AccountName] = []
+    }
+
+    private func audience(of entry: OutboxEntry) -> Audience {
+        switch entry.action {
+        case .post, .edit, .refresh:
+            let post = entry.object
+            // The index may get the post later. The recipients are looked up again before anything is sent.
+            guard let author = state.author(ofPost: post) else { return Audience(hasFollowers: true) }
+            // Programs may write outbox entries about the posts of other users.
+            guard author.text == entry.person else { return Audience() }
+            if state.federatedPosts.isHeld(post), state.federatedPosts.isSent(post), state.audiences.isForAll(post), let parent = state.parent(of: post) {
+                return Audience(names: [parent.author])
+            }
+            if let limited = state.limited[post], limited.visibility.isClosed {
+                guard state.federatedPosts.isSent(post) else { return Audience() }
+                let holders = entry.action == .post ? [] : state.federatedPosts.addressees(ofShared: post)
+                return Audience(hasFollowers: state.federatedPosts.reachesRemoteFollowers(post), names: limited.audience + holders)
+            }
+            let claims = state.claims.all(of: post)
+            let others = [claims?.parent?.author, claims?.quoted.flatMap(state.author(ofPost:))].compactMap { $0 }
+            let mentioned = state.federation.handles(mentionedIn: post).compactMap { state.federation.account(handle: $0)?.name }
+            let relays =
+                state.everything.contains(post) && state.federatedPosts.isPublic(post)
+                ? state.federation.relays.filter { $0.state == .accepted } : []
+            let relayActors = relays.compactMap { $0.actor.flatMap(state.federation.actors.person(id:)) }.map {
+                AccountName($0.name)
+            }
+            return Audience(
+                // Any instance may have fetched a copy. The totals of a poll change too often to tell them all.
+                hasFollowers: true, isEverybody: entry.action == .edit,
+                names: mentioned + others + relayActors + (entry.action == .post ? [] : holders(of: post)))
+        case .boost, .undoBoost:
+            return Audience(hasFollowers: true, names: [state.author(ofPost: entry.post)].compactMap { $0 })
+        // Programs may write these entries, too.
+        case .vote
+        where state.polls.vote(in: entry.post, by: AccountName(entry.person)) == nil
+            || state.details(of: entry.post)?.poll?.options.contains(entry.subject ?? "") != true,
+            .pin where state.author(ofPost: entry.object)?.text != entry.person:
+            return Audience()
+        case .like, .undoLike, .vote, .requestQuote:
+            return Audience(names: [state.author(ofPost: entry.post)].compactMap { $0 })
+        case .pin, .unpin, .forward: return Audience(hasFollowers: true)
+        case .delete where entry.isForFollowers:
+            return Audience(hasFollowers: true, names: entry.to.map { AccountName($0) })
+        case .delete, .deleteAccount, .revokeQuote, .profile, .move: return Audience(isEverybody: true)
+        case .deleting, .follow, .undoFollow, .block, .undoBlock, .accept, .reject, .report, .acceptQuote, .rejectQuote,
+            .acceptReply, .rejectReply:
+            return Audience()
+        }
+    }
+
+    /// The actors whose instances have a copy of a post, whether or not they follow its author: they reacted to it, or an earlier version mentioned
+    /// them.
+    private func holders(of post: TupleID) -> [AccountName] {
+        var names = Set(state.reactions.reactors(to: post))
+        // Each edit asks for these, so it must not parse all edits before it.
+        for edit in state.claims.newestEdits(of: post, upTo: 100) {
+            guard case .edit(_, _, let message, let details)? = state.facts[edit], message.utf8.contains(UInt8(ascii: "@"))
+            else { continue }
+            names.formUnion(state.mentions.references(in: message, details).handles)
+        }
+        return names.sorted()
+    }
+
+    /// The only people who get an activity; nil if its audience decides. Users can write any names into their outbox
+    /// entries, so these count only where they must: for the person who is blocked.
+    private func named(by entry: OutboxEntry) -> [AccountName]? {
+        guard !entry.to.isEmpty, !entry.isForFollowers, entry.isByServer || [.block, .undoBlock].contains(entry.action)
+        else {
+            return nil
+        }
+        let names = entry.to.map { AccountName($0) }
+        guard [.post, .edit].contains(entry.action), state.limited.visibility(of: entry.object)?.isClosed ?? false else {
+            return names
+        }
+        // These people were unknown when the post was written. An edit may have removed their names since.
+        return state.federatedPosts.isSent(entry.object) ? names.filter { state.federatedPosts.isAddressed(by: entry.object, $0) } : []
+    }
+
+    /// Whether a remote actor followed the activity's author before the activity. Pending follow requests do not count.
+    private func isFollower(_ name: AccountName, before entry: OutboxEntry) -> Bool {
+        // The edit of a followers-only post goes to those who got the post.
+        let time =
+            [.edit, .refresh].contains(entry.action) && state.federatedPosts.reachesRemoteFollowers(entry.object) ? entry.object : entry.id
+        return state.follows.beginning(ofFollowOf: AccountName(entry.person), by: name).map { $0 < time } ?? false
+    }
+
+    func resolvedAudience(of entry: OutboxEntry) -> ResolvedAudience {
+        let audience = named(by: entry).map { Audience(names: $0) } ?? audience(of: entry)
+        let followers = audience.hasFollowers ? state.federation.follows.inboxes(ofFollowersOf: AccountName(entry.person)) : nil
+        return ResolvedAudience(
+            named: Dictionary(
+                grouping: audience.names.compactMap { state.federation.account(named: $0)?.remote }, by: \.host),
+            inboxes: audience.isEverybody ? state.federation.actors.inboxes : followers ?? InboxTable(),
+            isEverybody: audience.isEverybody)
+    }
+
+    func recipients(of entry: OutboxEntry, at host: String, limit: Int = .max) -> [RemotePerson] {
+        recipients(of: entry, resolvedAudience(of: entry), at: host, limit: limit)
+    }
+
+    /// The actors of one instance who receive an activity: those whom it names, and one more for each inbox.
+    func recipients(of entry: OutboxEntry, _ audience: ResolvedAudience, at host: String, limit: Int = .max)
+        -> [RemotePerson]
+    {
+        guard !state.federation.isBlocked(host) else { return [] }
+        if entry.action == .forward,
+            entry.to.contains(where: { state.federation.actors[AccountName($0)]?.host == host })
+        {
+            return []
+        }
+        var found = (audience.named[host] ?? []).filter { isReached($0, by: entry) }
+        for group in audience.inboxes.groups(at: host) {
+            guard found.count < limit else { break }
+            for name in group {
+                guard
+                    audience.isEverybody
+                        ? (state.federation.actors.tuple(of: name) ?? .max) < entry.id : isFollower(name, before: entry),
+                    let person = state.federation.actors[name], isReached(person, by: entry)
+                else { continue }
+                found.append(person)
+                break
+            }
+        }
+        return found
+    }
+
+    /// Whether an activity may go to an actor whose instance is not blocked.
+    private func isReached(_ other: RemotePerson, by entry: OutboxEntry) -> Bool {
+        // The instance of a suspended actor must learn that a follow has ended.
+        if [.reject, .undoFollow].contains(entry.action) { return true }
+        guard !state.federation.isBlocked(other) else { return false }
+        let (user, name) = (AccountName(entry.person), AccountName(other.name))
+        guard state.blocks.areApartOrHostBlocked(user, name) else { return true }
+        // The instance may have a copy of a post from before the block.
+        let start = [state.person(user)?.blocked[name], state.person(name)?.blocked[user]].compactMap { $0 }.min()
+        let isBeforeBlock = entry.object < start ?? .zero
+        // Despite a block, the other instance must learn of the block itself, and of everything that is taken back.
+        switch entry.action {
+        case .block, .undoBlock, .undoLike, .deleteAccount, .rejectQuote, .revokeQuote, .rejectReply: return true
+        // Those who were spammed have often blocked the spammer before the suspension, and its end must follow it.
+        case .profile, .move: return true
+        case .delete: return !entry.isForFollowers || isBeforeBlock && entry.to.contains(other.name)
+        case .edit: return isBeforeBlock && state.federatedPosts.isPublic(entry.object)
+        default: return false
+        }
+    }
+}
+
+/// The actors who may get an activity.
+struct ResolvedAudience {
+    /// By instance, the actors who get the activity by name.
+    var named: [String: [RemotePerson]]
+    /// The author's followers, all known actors, or nobody.
+    var inboxes: InboxTable
+    var isEverybody: Bool
+}

@@ -1,0 +1,84 @@
+import BlogModel
+import BlogText
+import Federation
+import RichText
+import TupleSpace
+
+/// The people, hashtags and pages to which a post refers.
+package struct PostReferences {
+    /// A post notifies at most this many of the people whom it names.
+    private static let userLimit = 50
+
+    /// The keys of local users, who need not exist.
+    private(set) var users: [String] = []
+    package internal(set) var handles: [AccountName] = []
+    var hashtags: [String] = []
+    var links: [Substring] = []
+
+    fileprivate mutating func add(user: AccountName) {
+        if users.count < Self.userLimit, !users.contains(user.key) { users.append(user.key) }
+    }
+}
+
+/// Finds the people, hashtags and links to which a post refers.
+package struct Mentions {
+    let state: BlogIndex.State
+
+    /// Remote posts have their references as data, and local ones in their message.
+    package func references(in message: String, _ details: PostDetails?) -> PostReferences {
+        var references = PostReferences()
+        if let remote = details?.remote {
+            for mention in remote.tags.mentions where !mention.name.contains("@") {
+                references.add(user: AccountName(mention.name))
+            }
+            references.hashtags = remote.tags.hashtags
+            references.links = remote.link.map { [$0[...]] } ?? []
+            return references
+        }
+        for part in details?.parts(of: message) ?? MessagePart.parts(of: message) {
+            switch part {
+            case .hashtag(let word): references.hashtags.append(String(word))
+            case .mention(let name): references.add(user: AccountName(name))
+            case .handle(let name, let host): references.handles.append(AccountName("\(name)@\(host)"))
+            case .link(let address): references.links.append(address)
+            case .text: continue
+            }
+        }
+        return references
+    }
+
+    /// The accounts that a post mentions. A local post that is not public mentions its whole audience, so it shows all who may read it by name.
+    ///
+    /// A handle may have passed to another account since the post was written. Then only the account in the audience counts.
+    func accounts(in post: Post, _ details: PostDetails) -> [Account] {
+        if let mentions = post.limited?.details.remote?.tags.mentions {
+            return mentions.compactMap { mention in
+                guard mention.name.contains("@") else { return state.accounts[AccountName(mention.name).key] }
+                return state.federation.actors.person(id: mention.id).flatMap { state.federation.account(of: AccountName($0.name)) }
+            }
+        }
+        let isClosed = post.visibility.isClosed && post.limited?.remote == nil && !post.isBackfilled
+        let hasNames = post.message.utf8.contains(UInt8(ascii: "@"))
+        guard hasNames || isClosed else { return [] }
+        let audience =
+            isClosed ? post.limited?.audience.compactMap { state.accounts[$0.key] ?? state.federation.account(named: $0) } : nil
+        var (keys, found) = (Set<String>(), [Account]())
+        func add(_ account: Account?) {
+            if let account, keys.insert(account.name.key).inserted { found.append(account) }
+        }
+        for part in hasNames ? details.parts(of: post.message) : [] {
+            switch part {
+            case .mention(let name): add(state.account(AccountName(name)))
+            case .handle(let name, let host):
+                let account = state.federation.account(handle: AccountName("\(name)@\(host)"))
+                if audience?.contains(where: { $0.name == account?.name }) ?? true { add(account) }
+            case .text, .hashtag, .link: continue
+            }
+        }
+        for account in audience ?? [] where account.name != post.user { add(account) }
+        return found
+    }
+
+    /// The users whom a post notified by naming them.
+    package func notifiedUsers(of id: TupleID) -> [AccountName] { state.marks.all(.mention, on: id).map { state.people.name(of: $0.person) } }
+}

@@ -1,0 +1,191 @@
+import BlogModel
+import Federation
+import TupleSpace
+
+/// Reads a user's notifications. The lists that `Notifier` fills hold only candidates. Each is checked against the
+/// current posts, blocks and policy when it is read, so all servers show the same ones, however long each has run. That
+/// also skips false ones: any program may write tuples that would notify others.
+package struct NotificationFeed {
+    let state: BlogIndex.State
+
+    package func notification(_ item: NotificationList.Item) -> BlogNotification {
+        .init(
+            id: item.id, kind: item.kind, from: state.people.name(of: item.from), post: item.post, pollEnd: item.pollEnd)
+    }
+
+    /// The id of the notification that a post names this user.
+    package func mention(of name: AccountName, in post: TupleID) -> TupleID? {
+        guard let list = state.people.number(of: name).map({ state.people[$0].notifications }) else { return nil }
+        return list.position(ofMentionIn: post).map { list[$0].id.tuple }
+    }
+
+    /// A page of notifications, newest first.
+    package func notifications(
+        of reader: Reader, only selection: NotificationSelection, _ page: StatusPage
+    ) -> [BlogNotification] {
+        let wanted = notifications(of: reader, only: selection, above: page.notificationBounds.above, below: page.notificationBounds.below)
+        return page.minID != nil ? wanted.prefix(page.limit).reversed() : wanted.suffix(page.limit).reversed()
+    }
+
+    /// All notifications, oldest first. Each one is checked only when the caller reads it.
+    package func notifications(
+        of reader: Reader, only selection: NotificationSelection = .init(), above: NotificationID = .zero,
+        below: NotificationID = .max
+    ) -> some BidirectionalCollection<BlogNotification> {
+        let person = state.person(reader.name) ?? BlogIndex.Person(name: reader.name)
+        let isNotified = isNotified(to: person, selection, hearsOfReports: reader.hearsOfReports)
+        let first = above < .max ? person.notifications.position(of: above.next) : person.notifications.count
+        let range = first..<max(first, person.notifications.position(of: below))
+        return person.notifications[range].lazy.map(notification).filter(isNotified)
+    }
+
+    private func isNotified(
+        to person: BlogIndex.Person, _ selection: NotificationSelection, hearsOfReports: Bool
+    ) -> (BlogNotification) -> Bool {
+        let isSeen = state.listings.isSeen(by: .member(person.name))
+        let (access, isSilenced) = (state.access(for: .member(person.name)), isSilenced(for: person))
+        let account = state.author(person.name)
+        return { notification in
+            guard selection.kinds.contains(notification.kind), selection.from.map({ $0 == notification.from }) ?? true,
+                notification.id > person.clearedUpTo, !person.dismissed.contains(notification.id),
+                !isSilenced(notification),
+                notification.kind == .report || isSeen(notification.from) && !state.isSuspended(notification.from),
+                notification.kind != .boost || access.allows(notification.id.tuple)
+            else { return false }
+            // Moderators see a report until one of them has resolved it.
+            if notification.kind == .report {
+                guard hearsOfReports, account.isModerating, let report = state.moderation.openReport(notification.id.tuple),
+                    state.reportRules.handlesReports(about: report.about, account)
+                else { return false }
+            }
+            if notification.kind == .addedToCollection, state.collections.collection(of: notification, for: person.name) == nil {
+                return false
+            }
+            if let post = notification.post {
+                guard state.posts[post] != nil, access.allows(post), isConfirmed(notification, of: post, to: person) else {
+                    return false
+                }
+            }
+            switch action(on: notification, for: person) {
+            case .accept: return true
+            case .filter: return selection.includingFiltered
+            case .drop: return false
+            }
+        }
+    }
+
+    /// Whether the current posts confirm the notification. For example, a favourite must be of the reader's own post.
+    private func isConfirmed(_ notification: BlogNotification, of post: TupleID, to person: BlogIndex.Person)
+        -> Bool
+    {
+        let author = state.author(ofPost: post)
+        if [.favourite, .boost].contains(notification.kind) { return author == person.name }
+        if notification.kind == .quotedUpdate { return isConfirmed(notification, ofQuoteIn: post, to: person) }
+        guard let author, author == notification.from else { return false }
+        switch notification.kind {
+        case .favourite, .boost, .mention, .follow, .followRequest, .report, .quotedUpdate, .severed, .undelivered,
+            .accountNotice, .moderationWarning, .addedToCollection:
+            return true
+        case .quote:
+            guard let quoted = state.quoted(by: post), state.author(ofPost: quoted) == person.name else { return false }
+            return state.quoteRules.refusal(ofQuotesOf: quoted)(post) != .rejected && !person.notifications.hasMention(notification.id)
+        case .poll: return state.details(of: post)?.poll?.end == notification.pollEnd
+        case .update:
+            guard let boost = state.reactions.id(of: .boost, by: person.name, on: post), boost < notification.id.tuple else { return false }
+            return isLatest(edit: notification.id.tuple, of: post) && !person.notifications.hasMention(notification.id)
+        case .status:
+            // The wish counts only while the user follows the author: earlier servers left it in place after an unfollow.
+            guard person.follows(author), let since = state.followers.watchers(of: author)[person.name], since < post
+            else {
+                return false
+            }
+            return !state.threads.isReplyToOther(post) && person.notifications.isFirst(notification.id, notification.kind)
+        }
+    }
+
+    /// Whether the reader's own post quotes the post that was edited. If the reader also boosted that post, or is mentioned by the edit, another
+    /// notification says so.
+    private func isConfirmed(
+        _ notification: BlogNotification, ofQuoteIn post: TupleID, to person: BlogIndex.Person
+    ) -> Bool {
+        guard state.author(ofPost: post) == person.name, let quoted = state.quoted(by: post),
+            state.author(ofPost: quoted) == notification.from,
+            state.quoteRules.quote(of: quoted, in: post, for: .member(person.name)).isReadable
+        else { return false }
+        let isBoosted = state.reactions.id(of: .boost, by: person.name, on: quoted).map { $0 < notification.id.tuple } ?? false
+        return !isBoosted && isLatest(edit: notification.id.tuple, of: quoted)
+            && !person.notifications.hasMention(notification.id)
+    }
+
+    private func isLatest(edit: TupleID, of post: TupleID) -> Bool { state.claims.all(of: post)?.edited == edit }
+
+    /// Returns a test whether the user muted the sender of a notification, or its thread.
+    private func isSilenced(for person: BlogIndex.Person) -> (BlogNotification) -> Bool {
+        let personal = state.personal[person.name]
+        return { notification in
+            if person.mutes(notification.from),
+                !(personal?.followOptions[notification.from]?.followOptions.hearsMuted ?? false)
+            {
+                return true
+            }
+            guard let personal, !personal.mutedThreads.isEmpty, let post = notification.post else { return false }
+            return personal.mutedThreads[state.threads.beginning(ofThreadWith: post)] != nil
+        }
+    }
+
+    private static let newFollower = TimeSpan.days(3)
+
+    private static let newAccount = TimeSpan.days(30)
+
+    /// Applies the reader's policy to a notification. It compares the times at which the tuples were written, so that the result stays the same.
+    private func action(on notification: BlogNotification, for person: BlogIndex.Person) -> NotificationPolicy.Action {
+        let policy = person.attention.policies.policy(for: notification.id)
+        let isLimited = !person.follows(notification.from) && state.isLimited(notification.from)
+        guard !policy.actions.isEmpty || isLimited,
+            notification.kind.traits.contains(.obeysPolicy),
+            !person.attention.accepts(notification.from)
+        else { return .accept }
+        let from = state.author(notification.from)
+        // Moderators and admins can always write to people.
+        if notification.kind == .mention, from.role > .user { return .accept }
+        let time = state.clock.time(of: notification.id.tuple)
+        var about: [NotificationPolicy.People] = []
+        let follow = state.followers.follow(of: person.name, by: from.name).map { state.clock.time(of: $0) }
+        if follow.map({ time < $0 + Self.newFollower }) ?? true { about.append(.notFollowers) }
+        if !person.follows(from.name) {
+            about.append(.notFollowing)
+            let created = from.remote == nil ? state.clock.time(of: from.id) : from.remote?.created.map(WallTime.init(milliseconds:))
+            if let created, time < created + Self.newAccount { about.append(.newAccounts) }
+            if let post = notification.post, notification.kind == .mention, state.limited[post]?.visibility == .direct,
+                state.claims.all(of: post)?.parent?.author != person.name
+            {
+                about.append(.privateMentions)
+            }
+        }
+        if isLimited { about.append(.limitedAccounts) }
+        return about.map { policy[$0] }.max() ?? .accept
+    }
+
+    /// The oldest first.
+    package func filteredNotifications(of name: AccountName) -> [BlogNotification] {
+        guard let person = state.person(name), !person.attention.policies.isDefault || state.hasLimits else {
+            return []
+        }
+        var selection = NotificationSelection()
+        selection.includingFiltered = true
+        return notifications(of: .member(name), only: selection).filter {
+            action(on: $0, for: person) == .filter && $0.id > person.attention.lastRefused(from: $0.from)
+        }
+    }
+
+    /// The notifications since the user last looked, without mentions that the user has read in their conversation.
+    package func unread(
+        of reader: Reader, only selection: NotificationSelection
+    ) -> some BidirectionalCollection<BlogNotification> {
+        let last = NotificationID(state.person(reader.name)?.attention.markers[.notifications]?.lastRead ?? .zero)
+        let read = state.conversations.unreadState(for: reader.name).read
+        return notifications(of: reader, only: selection, above: last).lazy.filter { notification in
+            notification.kind != .mention || !(notification.post.map(read.contains) ?? false)
+        }
+    }
+}

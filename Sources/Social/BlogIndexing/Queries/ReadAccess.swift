@@ -1,0 +1,121 @@
+import BlogModel
+import TupleSpace
+
+/// Decides which posts and boosts one reader may read. Timelines, threads, searches, feeds, streams, notifications and
+/// counts all ask this type.
+///
+/// The server reads direct and followers-only posts with its own rights, so no policy of the tuplespace stands behind
+/// these rules. The first rule that applies decides:
+///
+/// 1. A closed site shows posts only to its members.
+/// 2. A post that the index lacks is `unknown`.
+/// 3. A block between the reader and the author, or the booster, hides the post.
+/// 4. A boost is hidden if the booster is suspended, or made it for followers only and the reader is none.
+/// 5. Authors read their own posts.
+/// 6. The posts of suspended people are hidden.
+/// 7. A private topic shows its posts only to its readers.
+/// 8. The post's visibility decides: see `allowsLimited`.
+///
+/// A value holds the data that is the same for all posts, so make one for a whole list. It is valid only within one
+/// read of the index. Mutes and limits deny nothing: they are in `Listings`.
+package struct ReadAccess {
+    enum Verdict {
+        case allowed, denied
+        /// The index has no such post. It is deleted, has never existed, or has not reached this server yet.
+        case unknown
+    }
+
+    private let state: BlogIndex.State
+    /// Nil for a visitor, and for the access that everybody has.
+    private let reader: Reader?
+    /// Nil also for a reader who has not done anything yet.
+    private let person: PersonID?
+    /// The private topics that the reader may not read.
+    private var closedTopics: Set<TopicID> = []
+    /// Whether the reader may read members-only posts.
+    package private(set) var isMember: Bool
+    /// Visitors see a remote post only below a local one: this site does not publish what remote users say to each other.
+    private var seesAllRemotePosts: Bool
+    private var obeysBlocks = true
+
+    init(for reader: Reader?, in state: BlogIndex.State) {
+        self.state = state
+        self.reader = reader
+        person = reader.name.flatMap { state.people.number(of: $0) }
+        isMember = reader.name.map { !$0.isRemote } ?? false
+        seesAllRemotePosts = reader != nil
+        for key in state.topicRights.keys where !state.topicRules.isVisible(key, to: reader.name) {
+            if let topic = state.topics.number(ofKey: key) { closedTopics.insert(topic) }
+        }
+    }
+
+    /// The access that everybody has, here or at the post's own instance, or that every member has.
+    init(amongMembers: Bool, in state: BlogIndex.State) {
+        self.init(for: nil, in: state)
+        isMember = amongMembers
+        seesAllRemotePosts = true
+    }
+
+    /// The same access without rule 3. For example, people may report somebody who blocks them.
+    package var ignoringBlocks: ReadAccess {
+        var access = self
+        access.obeysBlocks = false
+        return access
+    }
+
+    /// Whether the reader may know of a post or boost. An unknown one is not allowed.
+    package func allows(_ id: TupleID) -> Bool { verdict(on: id) == .allowed }
+
+    /// The same for a post from the tuplespace. If the index no longer has it as a limited post, it was just deleted.
+    package func allows(fetched post: Post) -> Bool {
+        allows(post.id) && (post.limited == nil || state.limited.tuple(of: post.id) != nil)
+    }
+
+    /// - Parameter id: the id of a post or boost.
+    func verdict(on id: TupleID) -> Verdict {
+        if state.members.access == .closed, !isMember { return .denied }
+        let boost = state.facts.boost(id)
+        let post = boost?.post ?? id
+        guard let header = state.posts[post] else { return .unknown }
+        if isBlocked(header.author) { return .denied }
+        if let booster = boost?.by, !allowsBoost(of: post, by: booster) { return .denied }
+        if header.author == person { return .allowed }
+        if isSuspended(header.author) || closedTopics.contains(header.topic) { return .denied }
+        return header.topic != .notPublic || allowsLimited(post, by: header.author) ? .allowed : .denied
+    }
+
+    private func allowsBoost(of post: TupleID, by booster: PersonID) -> Bool {
+        if isBlocked(booster) || isSuspended(booster) { return false }
+        return !state.audiences.isClosedBoost(of: post, by: state.people.name(of: booster)) || follows(booster)
+    }
+
+    /// Decides about a post outside the public timeline: a remote, unlisted, members-only, followers-only or direct one.
+    private func allowsLimited(_ id: TupleID, by author: PersonID) -> Bool {
+        // A shortcut, because most posts on a home timeline may be remote.
+        if isMember, state.topicRights.isEmpty, state.limited.visibility(of: id)?.isClosed == false { return true }
+        guard let post = state.limited[id], state.topicRules.isVisible(post.topic, to: reader.name),
+            isMember || !post.details.isMembersOnly
+        else { return false }
+        guard post.visibility.isClosed else {
+            return seesAllRemotePosts || state.federation.posts[id] == nil || state.threads.isInLocalThread(id)
+        }
+        guard let reader else { return false }
+        return post.audience.contains(reader.name) || post.visibility == .private && follows(author)
+    }
+
+    private func isBlocked(_ other: PersonID) -> Bool {
+        guard obeysBlocks, let reader else { return false }
+        return state.blocks.isBlocked(other, reader, person)
+    }
+
+    /// Moderators still read the posts of suspended local users, to decide about them.
+    private func isSuspended(_ other: PersonID) -> Bool {
+        guard state.hasSuspensions else { return false }
+        let name = state.people.name(of: other)
+        return state.isSuspended(name) && (name.isRemote || reader?.isStaff != true)
+    }
+
+    private func follows(_ other: PersonID) -> Bool {
+        person.map { state.people.follows($0, state.people.name(of: other)) } ?? false
+    }
+}

@@ -1,0 +1,137 @@
+import BlogModel
+import Federation
+import TupleSpace
+
+/// Adds the index's data to a post or an account: counts, pictures, and the reader's own marks. It runs for each post
+/// of a timeline, under the lock. The caller must have checked with `ReadAccess` that the reader may read the post.
+package struct StatusBuilder {
+    let state: BlogIndex.State
+
+    package func counts(of name: AccountName) -> AccountCounts {
+        let hidden = state.followers.hiddenCounts(of: name)
+        var counts = AccountCounts(followers: (state.followers[name]?.count ?? 0) - hidden.followers)
+        guard let number = state.people.number(of: name) else { return counts }
+        // Do not copy the person out of the array: the record is large.
+        counts.posts = state.people[number].posts.count - state.people[number].closedPosts
+        counts.following = state.people[number].following.count - hidden.following
+        counts.lastPost = state.audiences.newestForAll(by: number)
+        return counts
+    }
+
+    package func status(_ copy: ReportedPost) -> ReportedStatus {
+        var status = status(copy.post, for: nil)
+        if case .post(var content) = status.content {
+            content.pictures = content.details.images.map {
+                $0.proxied(in: copy.tuple, of: copy.post.user, state.settings.secret)
+                    ?? state.pictureAccess.shown($0, inReportedPostOf: copy.post.user)
+            }
+            status.content = .post(content)
+        }
+        let id = copy.post.id
+        let isEdited = state.claims.all(of: id)?.edited.map { $0 > copy.tuple } ?? false
+        let change: ReportedStatus.Change? = state.posts[id] == nil ? .deleted : isEdited ? .edited : nil
+        if copy.id != copy.post.id {
+            status = Status(id: copy.id, account: state.author(copy.about), content: .boost(status))
+        }
+        return ReportedStatus(status: status, change: change)
+    }
+
+    package func status(_ post: Post, for reader: Reader?) -> Status {
+        var view = PostContent(topic: post.topic, message: post.message, visibility: post.visibility)
+        let claims = state.people.number(of: post.user).flatMap { state.claims.all(of: post.id, by: $0) }
+        if let details = post.limited?.details ?? claims?.details {
+            view.details = details
+            view.details.isMembersOnly = post.isMembersOnly
+            view.pictures =
+                state.federation.refusesPictures(of: post.user)
+                ? []
+                : details.images.map {
+                    $0.proxied(in: post.id, of: post.user, state.settings.secret)
+                        ?? state.pictureAccess.shown($0, of: post.user, for: reader.name)
+                }
+        }
+        view.remote = post.limited?.remote
+        view.written = post.limited?.remote?.written
+        // A remote reply has the address of its parent, for the case that the parent is not stored.
+        if let parent = claims?.parent, state.posts[parent.post] != nil { view.remote?.answers = nil }
+        view.poll = view.details.poll.map { state.voteCounts.results(of: $0, in: post.id, for: reader.name) }
+        addPermissions(of: post.id, below: claims?.parent, for: reader, to: &view)
+        if let quote = claims?.quoted.map({ state.quoteRules.quote(of: $0, in: post.id, for: reader) }) {
+            view.quote = quote
+            // The address of a hidden post is of no use.
+            if !quote.isReadable {
+                view.message = view.details.message(view.details.ownText(of: post.message, quoting: quote.post))
+            }
+        }
+        view.card = state.previewCards.card(of: post.id)
+        view.awaitsCard = state.previewCards.awaitsCard(post.id)
+        if let parent = claims?.parent {
+            let account = state.author(parent.author)
+            // A post that is hidden from the reader does not reveal its author.
+            let other = parent.author == post.user ? state.threads.addressee(of: post.id) : nil
+            let addressee = other.flatMap { state.audiences.isKnown(parent: $0.post, to: reader) ? state.author($0.author).id : nil }
+            view.parent = .init(post: parent.post, account: account, addressee: addressee ?? account.id)
+            view.inheritsTopic = state.hashtags.inherits(TopicTable.key(post.topic), from: parent.post)
+        }
+        view.isParentGone = claims?.parent.map { !state.audiences.isKnown(parent: $0.post, to: reader) } ?? false
+        view.edited = claims?.edited
+        view.quotes = state.quoteRules.quoteCount(of: post.id, for: reader.name)
+        if state.marks.contains(post.id) {
+            view.replies = state.threads.replyCount(of: post.id, for: reader.name)
+            view.boosts = max(
+                0, state.reactions.shownCount(.boost, on: post.id) - state.federation.closedBoostCount(of: post.id))
+            view.favourites = state.reactions.shownCount(.favourite, on: post.id)
+            view.isFavourite = reader.name.map { state.reactions.isMarked(post.id, .favourite, by: $0) } ?? false
+            view.isBoosted = reader.name.map { state.reactions.isMarked(post.id, .boost, by: $0) } ?? false
+        }
+        if let reader, let person = state.people.number(of: reader.name) {
+            view.isBookmarked = state.reactions.hasBookmarked(post.id, person: person)
+            view.isAuthorMuted = state.people.mutes(person, post.user)
+            if let personal = state.personal[reader.name] {
+                view.isPinned = post.user == reader.name && personal.pins[post.id] != nil
+                view.isMuted =
+                    !personal.mutedThreads.isEmpty
+                    && personal.mutedThreads[state.threads.beginning(ofThreadWith: post.id)] != nil
+            }
+        }
+        view.mentioned = state.mentions.accounts(in: post, view.details)
+        view.isInPrivateTopic = !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: TopicTable.key(post.topic))
+        view.isNarrowerThanDefault = view.isInPrivateTopic || post.isMembersOnly && state.members.access == .open
+        view.emoji = state.emoji.all(in: post, view.details)
+        if let origin = post.limited?.remote { addCounts(of: origin, post.id, to: &view) }
+        return Status(id: post.id, account: state.author(post.user), content: .post(view))
+    }
+
+    private func addPermissions(
+        of id: TupleID, below parent: (post: TupleID, author: AccountName)?, for reader: Reader?,
+        to view: inout PostContent
+    ) {
+        view.quotePolicy = state.quoteRules.quotePolicy(of: id)
+        if let rule = view.details.quoteRule, !view.visibility.isClosed {
+            view.manualQuotePolicy = rule.manual
+        }
+        if let parent, parent.author.isRemote {
+            view.awaitsApproval = state.replyRules.permission(ofReply: id, to: parent.post) == .needsApproval
+        }
+        guard let reader else { return }
+        let quoting = state.quoteRules.permission(toQuote: id, for: reader.name, by: view.quotePolicy)
+        (view.mayQuote, view.mustAskToQuote) = (quoting != .refused, quoting == .needsApproval)
+        view.mayReply = view.details.replyRule == nil || state.replyRules.permission(toReplyTo: id, for: reader.name) != .refused
+    }
+
+    /// The post's own instance knows of more reactions, but not of the local ones since it told its numbers.
+    private func addCounts(of origin: RemoteOrigin, _ id: TupleID, to view: inout PostContent) {
+        func total(_ kind: MarkTable.Kind, here: Int, there: Int) -> Int {
+            guard here > 0, there > 0 else { return max(here, there) }
+            let later = state.marks.all(kind, on: id).count {
+                !state.people.name(of: $0.person).isRemote && state.clock.time(of: $0.id) >= origin.reacted ?? .epoch
+            }
+            return max(here, there + min(here, later))
+        }
+        view.favourites = total(.favourite, here: view.favourites, there: origin.likes)
+        view.boosts = total(.boost, here: view.boosts, there: origin.boosts)
+        guard var results = view.poll else { return }
+        state.voteCounts.addTotals(of: origin, in: id, to: &results)
+        view.poll = results
+    }
+}

@@ -1,0 +1,59 @@
+import BlogModel
+import BlogText
+import TupleSpace
+
+/// Decides who may read and post in topics with limited access. All spellings of a topic (`Spelling`) are one topic,
+/// for writers and readers. Readers also find posts there that only contain the topic as a `#word`.
+package struct TopicRules {
+    let state: BlogIndex.State
+
+    package func isPrivate(topic key: String) -> Bool { state.topicRights[key]?.isPrivate ?? false }
+
+    /// The name of a topic to post to, as the tuples with its rights spell it. For a topic that is open to everybody, this is the plain name.
+    package func ownName(ofTopic name: String) -> String {
+        let plain = PostRules.plain(topic: name)
+        // A topic that an admin closed as `#board` keeps this name.
+        return state.topicRights.name(ofKey: TopicTable.key(name)) ?? state.topicRights.name(ofKey: TopicTable.key(plain)) ?? plain
+    }
+
+    /// The name of a topic to read: `#tea` means tea, unless there are posts whose topic is literally `#tea`.
+    package func readName(ofTopic name: String) -> String {
+        let plain = PostRules.plain(topic: name)
+        return TopicTable.key(plain) == TopicTable.key(name) || state.topics[name] != nil ? name : plain
+    }
+
+    /// Whether a post shows in its own topic, or in one that it names as a `#word`. The author must be allowed to post there.
+    package func shows(_ id: TupleID, under key: String) -> Bool {
+        guard let rights = state.topicRights[key], rights.isRestricted, let author = state.author(ofPost: id) else { return true }
+        return rights.posters.contains(author) || state.author(author).role == .admin
+    }
+
+    /// The steps by which a transaction checks that the user may post there. Policies do not check posts that the server writes for a user.
+    /// - Throws: `notAllowed` if this server already knows that the user may not post there.
+    package func stepsToAsk(
+        whether user: SignedInUser, mayPostTo topic: String
+    ) throws(Failure) -> [Transaction.Step] {
+        // Policies look up the folded name, too, so every program that gives rights writes them under this name.
+        let key = CaseFolding.fold(topic)
+        guard state.topicRights[TopicTable.key(topic)]?.isRestricted ?? false else {
+            return [.absent(space: BlogSpaces.topics, .init(TopicRight.limits(TopicRight.restricted, of: key)))]
+        }
+        guard user.role != .admin else { return [] }
+        guard state.topicRights[TopicTable.key(topic)]?.posters.contains(user.name) ?? false else {
+            throw Failure(.notAllowed, "only some may post in \(topic)")
+        }
+        return [.read(space: BlogSpaces.topics, .init(TopicRight.grants(TopicRight.poster, in: key, to: user.name)))]
+    }
+
+    /// Whether the user may post there only as an admin, and not as one of the topic's posters.
+    package func isOnlyForStaff(_ topic: String, _ user: SignedInUser) -> Bool {
+        guard let rights = state.topicRights[TopicTable.key(topic)], rights.isRestricted else { return false }
+        return user.role == .admin && !rights.posters.contains(user.name)
+    }
+
+    /// Whether the reader may know that the topic exists.
+    package func isVisible(_ key: String, to reader: AccountName?) -> Bool {
+        guard let rights = state.topicRights[key], rights.isPrivate else { return true }
+        return reader.map(rights.readers.contains) ?? false
+    }
+}

@@ -1,0 +1,65 @@
+import BlogModel
+import TupleSpace
+
+/// Counts the votes in polls. The table has all votes that were written, and only the valid ones count.
+package struct VoteCounts {
+    let state: BlogIndex.State
+
+    /// Returns a test whether a vote counts. Any program may write votes in its user's name, so the rules are checked here again.
+    private func isCounted(in poll: Poll, of post: TupleID) -> (Vote) -> Bool {
+        let (isGiven, isForAll) = (isGiven(in: poll, of: post), state.audiences.isForAllMembers(post))
+        return { isGiven($0) && (isForAll || state.access(for: .member($0.by)).allows(post)) }
+    }
+
+    /// The same test, without the check that the voter may read the post now.
+    func isGiven(in poll: Poll, of post: TupleID) -> (Vote) -> Bool {
+        let (author, question) = (state.author(ofPost: post), poll.question)
+        return { vote in
+            vote.question == question && state.clock.time(of: vote.id) < poll.end && vote.by != author
+                && poll.allows(vote.choices)
+        }
+    }
+
+    package func results(of poll: Poll, in post: TupleID, for reader: AccountName?) -> PollResults {
+        let (author, isCounted) = (state.author(ofPost: post), isCounted(in: poll, of: post))
+        let count = {
+            var results = PollResults(poll)
+            for vote in state.polls.votes(in: post) where isCounted(vote) {
+                results.voters += 1
+                for choice in vote.choices { results.votes[choice] += 1 }
+            }
+            return results
+        }
+        var results = state.audiences.isForAllMembers(post) ? state.polls.cache.results(of: poll, in: post, by: author, count) : count()
+        if let reader, let own = state.polls.vote(in: post, by: reader), isCounted(own) { results.ownChoices = own.choices }
+        results.isOpenToReader = reader != nil && reader != author && results.ownChoices.isEmpty
+        return results
+    }
+
+    /// Adds the totals of a remote poll. They include the local votes from before they arrived, unless these were still on their way.
+    func addTotals(of origin: RemoteOrigin, in post: TupleID, to results: inout PollResults) {
+        guard origin.totals.count == results.votes.count + 1, let counted = origin.counted else { return }
+        var totals = origin.totals
+        let isCounted = isCounted(in: results.poll, of: post)
+        for vote in state.polls.votes(in: post) where state.clock.time(of: vote.id) > counted && isCounted(vote) {
+            for index in [0] + vote.choices.map({ $0 + 1 }) { totals[index] += 1 }
+        }
+        (results.voters, results.votes) = (
+            max(results.voters, totals[0]), zip(results.votes, totals.dropFirst()).map { max($0, $1) }
+        )
+    }
+
+    /// The user's posts with polls in which others voted.
+    package func polls(by name: AccountName) -> [TupleID] {
+        state.polls.postsWithVotes.filter { state.author(ofPost: $0) == name }
+    }
+}
+
+extension BlogIndex {
+    /// Notifies people of the polls that have ended by now.
+    package func endPolls(upTo now: WallTime) {
+        // This runs every second, and a change would have to wait for readers of the disk.
+        guard read({ !$0.polls.due(at: now, limit: 1).isEmpty }) else { return }
+        change { $0.notifier.endPolls(upTo: now) }
+    }
+}

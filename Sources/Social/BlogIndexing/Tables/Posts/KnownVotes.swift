@@ -1,0 +1,39 @@
+import BlogModel
+import Synchronization
+import TupleSpace
+
+/// A cache of poll results. Thousands may have voted, and each view of the post shows the results.
+///
+/// The cache has only posts that everybody may read. For others, the valid votes change with the author's followers.
+final class KnownVotes: Sendable {
+    /// An entry has no text of the poll, so it takes at most about 300 bytes.
+    private struct Entry {
+        var pollHash: Int
+        var author: AccountName?
+        var votes: [Int]
+        var voters: Int
+    }
+
+    private static let limit = 1_000
+
+    private let entries = Mutex<[TupleID: Entry]>([:])
+
+    /// - Parameter count: counts all votes, which is slow.
+    func results(of poll: Poll, in post: TupleID, by author: AccountName?, _ count: () -> PollResults) -> PollResults {
+        if let known = entries.withLock({ $0[post] }), known.pollHash == poll.hashValue, known.author == author {
+            var results = PollResults(poll)
+            (results.votes, results.voters) = (known.votes, known.voters)
+            return results
+        }
+        let results = count()
+        entries.withLock { entries in
+            if entries.count >= Self.limit { entries.removeAll() }
+            entries[post] = Entry(
+                pollHash: poll.hashValue, author: author, votes: results.votes, voters: results.voters)
+        }
+        return results
+    }
+
+    /// Drops the results of a poll because a vote was added or removed.
+    func forget(_ post: TupleID) { entries.withLock { $0[post] = nil } }
+}

@@ -1,0 +1,98 @@
+import BlogModel
+import TupleSpace
+
+/// The visibility, audience and details of the posts whose tuples are in `BlogSpaces.limited`.
+///
+/// Each post has one small row, which answers the frequent questions. Posts share their topics and details, which are
+/// counted by reference. The subscript assembles the whole entry from several containers, so it is slower.
+package struct LimitedTable {
+    package struct Entry: Sendable {
+        package internal(set) var tuple: TupleID
+        package internal(set) var visibility: Visibility
+        package internal(set) var audience: Set<AccountName>
+        /// The key of the post's topic.
+        package internal(set) var topic: String
+        package internal(set) var details: PostDetails
+        package internal(set) var isBackfilled: Bool
+    }
+
+    private struct Row: BitwiseCopyable, Sendable {
+        @FlatID var tuple: TupleID
+        var topic: UInt64
+        var details: UInt64
+        /// The place in `visibilities`.
+        var visibility: UInt8
+        var isBackfilled: Bool
+        var isMembersOnly: Bool
+        var hasAudience: Bool
+    }
+
+    private let rows = StoredIDTable<TupleID, Row>()
+    private let topics = StoredSharedValues<String>()
+    private let details = DetailsTable()
+    /// Posts without an audience have no entry.
+    private let audiences = StoredValues<TupleID, Set<AccountName>>()
+    private let named = StoredSharedValues<AccountName>()
+
+    var isEmpty: Bool { rows.isEmpty }
+
+    /// The users whom any audience names.
+    package var addressees: [AccountName] { named.all }
+
+    package subscript(id: TupleID) -> Entry? {
+        get {
+            guard let row = rows[id] else { return nil }
+            return .init(
+                tuple: row.tuple, visibility: Self.visibility(row),
+                audience: row.hasAudience ? audiences[id] ?? [] : [], topic: topics[row.topic] ?? "",
+                details: details[row.details, id] ?? PostDetails(), isBackfilled: row.isBackfilled)
+        }
+        nonmutating set {
+            if let old = rows.removeValue(forKey: id) {
+                topics.remove(old.topic)
+                details.remove(old.details, id)
+                for name in old.hasAudience ? audiences[id] ?? [] : [] { named.remove(named.number(of: name)) }
+                if old.hasAudience { audiences[id] = nil }
+            }
+            guard let newValue else { return }
+            for name in newValue.audience { named.add(name) }
+            if !newValue.audience.isEmpty { audiences[id] = newValue.audience }
+            let visibility = Self.visibilities.firstIndex(of: newValue.visibility) ?? 0
+            rows[id] = Row(
+                tuple: newValue.tuple, topic: topics.add(newValue.topic), details: details.add(newValue.details, id),
+                visibility: UInt8(visibility), isBackfilled: newValue.isBackfilled,
+                isMembersOnly: newValue.details.isMembersOnly, hasAudience: !newValue.audience.isEmpty)
+        }
+    }
+
+    private static let visibilities = Visibility.allCases
+    private static func visibility(_ row: Row) -> Visibility { visibilities[Int(row.visibility)] }
+
+    /// The same as `self[id]?.visibility`, but faster.
+    package func visibility(of id: TupleID) -> Visibility? { rows[id].map(Self.visibility) }
+
+    /// The same as `self[id]?.tuple`, but faster.
+    package func tuple(of id: TupleID) -> TupleID? { rows[id]?.tuple }
+
+    package func isMembersOnly(_ id: TupleID) -> Bool { rows[id]?.isMembersOnly ?? false }
+
+    package func audience(of id: TupleID) -> Set<AccountName> { audiences[id] ?? [] }
+
+    func remove(_ id: TupleID) -> Entry? {
+        defer { self[id] = nil }
+        return self[id]
+    }
+
+    /// The posts in a topic that everybody who may read the topic may read.
+    /// - Parameter key: the key of the topic.
+    func open(inTopic key: String) -> [TupleID] {
+        // Equal keys may differ in their bytes, and then have different numbers.
+        var (found, isWanted) = ([TupleID](), [UInt64: Bool]())
+        guard topics.all.contains(key) else { return [] }
+        rows.forEach { id, row in
+            if isWanted[row.topic] == nil { isWanted[row.topic] = topics[row.topic] == key }
+            if !Self.visibility(row).isClosed, isWanted[row.topic] == true { found.append(id) }
+        }
+        return found
+    }
+}

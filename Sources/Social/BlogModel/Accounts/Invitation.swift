@@ -1,0 +1,112 @@
+import BlogText
+import Localization
+import RecordCoding
+import TupleSpace
+
+/// An invitation for sites where not everybody may sign up: a link for a number of people, until a date. `(digest, role, host, map)`. Earlier
+/// releases wrote no map: their invitations are for one person within a week.
+package struct Invitation: Equatable, Sendable, Identifiable {
+    enum Column: Int, CaseIterable { case digest, role, host, map }
+    static let layout = RecordLayout<Column>(
+        nil, in: BlogSpaces.invitations, limits: .servers(.large, .atMost(Invitation.limit, per: "host")),
+        onAccountDeletion: .remove(whereNamedIn: [.host]), afterRestore: .dropped)
+    enum FormerColumn: Int, CaseIterable { case digest, role, host }
+    static let formerLayout = RecordLayout<FormerColumn>(
+        nil, in: BlogSpaces.invitations, limits: .servers(.tiny, .atMost(Invitation.limit, per: "host")),
+        onAccountDeletion: .remove(whereNamedIn: [.host]), afterRestore: .dropped)
+
+    package static let placeLimit = 1_000
+    package static let dayLimit = 365
+    package static let noteLength = 100
+    /// The number of invitations that one user may have at a time.
+    package static let limit = 100
+    package static let defaultDays = 7
+
+    package var id = TupleID.zero
+    package var role = Account.Role.user
+    /// The user who made the invitation.
+    package var host: AccountName = ""
+    /// The code for sign-up. Only its digest is stored, so this is nil unless the invitation is new, or from release 0.2.0.
+    package var code: String?
+    package var digest = ""
+    /// The number of people who may use the invitation.
+    package var places = 1
+    /// The number of people who have used it.
+    package var used = 0
+    /// The host's own note, for example for whom the invitation is.
+    package var note = ""
+    package var end: WallTime = .epoch
+
+    package var isUsedUp: Bool { used >= places }
+
+    package init(as role: Account.Role = .user, places: Int = 1, note: String = "") {
+        self.role = role
+        self.places = places
+        self.note = PostRules.plain(title: note)
+    }
+
+    package init?(_ stored: StoredTuple, _ clock: BlogClock) {
+        let (row, former) = (Self.layout.row(stored), Self.formerLayout.row(stored))
+        guard let role = (row?[.role] ?? former?[.role])?.text.flatMap(Account.Role.init),
+            let host = (row?[.host] ?? former?[.host])?.name
+        else { return nil }
+        id = stored.id
+        self.role = role
+        self.host = host
+        digest = (row?[.digest] ?? former?[.digest])?.text ?? ""
+        guard let row else {
+            end = clock.time(of: stored.id) + .days(Self.defaultDays)
+            return
+        }
+        guard let entries = row[.map].entries else { return nil }
+        code = entries["code"]?.text
+        note = entries["note"]?.text ?? ""
+        places = entries["places"]?.int ?? 1
+        used = entries["used"]?.int ?? 0
+        end = entries["end"]?.time ?? .epoch
+    }
+
+    /// Finds invitations with this number of fields: 4, or 3 for those of earlier releases.
+    package static func template(_ arity: Int, digest: String? = nil, host: AccountName? = nil) -> Template {
+        let (digest, host) = (digest.map(Value.string), host.map { Value.name($0) })
+        guard arity == 4 else { return formerLayout.template([.digest: digest, .host: host]) }
+        return layout.template([.digest: digest, .host: host], last: .map)
+    }
+
+    /// The fields of the invitation's tuple.
+    package var fields: [Value] {
+        Self.layout.fields {
+            switch $0 {
+            case .digest: .string(digest)
+            case .role: .string(role.rawValue)
+            case .host: .name(host)
+            case .map: .map([
+                "places": .int(Int64(places)), "used": .int(Int64(used)),
+                "note": note.isEmpty ? nil : .string(note), "end": .time(end),
+            ])
+            }
+        }
+    }
+
+    package func check(days: Int) throws(BlogError) {
+        guard (1...Self.placeLimit).contains(places) else {
+            throw BlogError(.invalid, "An invitation is for 1 to \(Self.placeLimit) people.")
+        }
+        guard role == .user || places == 1 else {
+            throw BlogError(.invalid, "An invitation for a moderator or an admin is for one person. Make one for each.")
+        }
+        guard (1...Self.dayLimit).contains(days) else {
+            throw BlogError(.invalid, "An invitation is valid for 1 to \(Self.dayLimit) days.")
+        }
+        guard note.count <= Self.noteLength, note.utf8.count <= Self.noteLength * 20 else {
+            throw BlogError(.invalid, "A note has at most \(Self.noteLength) characters; this one has \(note.count).")
+        }
+    }
+}
+
+extension Account {
+    /// Whether this account may invite people to a role. Its invitations stop working when it no longer may.
+    package func mayInvite(as role: Role) -> Bool {
+        standing == .active && self.role >= (role == .user ? .moderator : .admin)
+    }
+}

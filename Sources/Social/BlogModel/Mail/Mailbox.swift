@@ -1,0 +1,95 @@
+import BlogText
+import Localization
+import RecordCoding
+import TupleSpace
+
+/// A person's e-mail address. A confirmed one is kept as `("mailbox", name, address in lower case, map)` in the credentials.
+package struct Mailbox: Equatable, Sendable {
+    enum Column: Int, CaseIterable { case user, address, map }
+    static let layout = RecordLayout<Column>(
+        "mailbox", in: BlogSpaces.credentials, limits: .servers(.small, .onePer("account")),
+        onAccountDeletion: .remove(whereNamedIn: [.user]),
+        afterRestore: .fromLatestState)
+    enum UnconfirmedColumn: Int, CaseIterable { case user, digest, map }
+    static let unconfirmedLayout = RecordLayout<UnconfirmedColumn>(
+        "new mailbox", in: BlogSpaces.credentials, limits: .servers(.small, .onePer("account")),
+        onAccountDeletion: .remove(whereNamedIn: [.user]),
+        afterRestore: .dropped)
+
+    package var name: AccountName
+    package var address: String
+    /// The code of the mails' language.
+    package var language: String
+    /// Whether a moderator or admin hears of reports and other work that waits.
+    package var getsStaffMail = true
+    /// Whether the person hears of mentions and messages that they have not seen.
+    package var getsMissedMail = false
+
+    package init(of name: AccountName, address: String, language: String) {
+        self.name = name
+        self.address = address
+        self.language = language
+    }
+
+    package init?(_ fields: [Value]) {
+        let (row, unconfirmed) = (Self.layout.row(fields), Self.unconfirmedLayout.row(fields))
+        guard let name = (row?[.user] ?? unconfirmed?[.user])?.name,
+            let entries = (row?[.map] ?? unconfirmed?[.map])?.entries,
+            let address = entries["address"]?.text
+        else { return nil }
+        self.init(of: name, address: address, language: entries["language"]?.text ?? "")
+        getsStaffMail = entries["staff"] != .bool(false)
+        getsMissedMail = entries["missed"] == .bool(true)
+    }
+
+    package var say: Language { Languages.named(language) ?? Languages.english }
+
+    private var map: Value {
+        .map([
+            "address": .string(address), "language": .string(language), "staff": .bool(getsStaffMail),
+            "missed": getsMissedMail ? .bool(true) : nil,
+        ])
+    }
+
+    package var fields: [Value] {
+        Self.layout.fields {
+            switch $0 {
+            case .user: .name(name)
+            case .address: .string(address.lowercased())
+            case .map: map
+            }
+        }
+    }
+
+    /// Replaces the stored tuple of the same address.
+    package var stepsToStore: [Transaction.Step] {
+        [
+            .take(space: BlogSpaces.credentials, .init(Self.template(of: name, address: address))),
+            .write(fields, to: BlogSpaces.credentials),
+        ]
+    }
+
+    package static func template(of name: AccountName? = nil, address: String? = nil) -> Template {
+        layout.template([.user: name.map { .name($0) }, .address: address.map { .string($0.lowercased()) }])
+    }
+
+    /// The tuple of an address that waits for its confirmation.
+    package func fields(confirmedBy code: Secret) -> [Value] {
+        Self.unconfirmedLayout.fields {
+            switch $0 {
+            case .user: .name(name)
+            case .digest: .string(code.digest.text)
+            case .map: map
+            }
+        }
+    }
+
+    package static func unconfirmed(of name: AccountName? = nil, code: String? = nil) -> Template {
+        unconfirmedLayout.template([
+            .user: name.map { .name($0) }, .digest: code.map { .string(Secret.digest($0).text) },
+        ])
+    }
+
+    /// The page of a person's e-mail settings.
+    package static let settingsPath = "/account/email"
+}

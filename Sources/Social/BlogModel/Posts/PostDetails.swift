@@ -1,0 +1,115 @@
+import BlogText
+import Federation
+import Localization
+import TupleSpace
+
+/// The details of a post, besides its message.
+package struct PostDetails: Hashable, Sendable {
+    /// The content warning. Readers see it first, and open the message on request.
+    package var warning = ""
+    package var isSensitive = false
+    /// An ISO 639 code.
+    package var language: String?
+    package var images: [AttachedPicture] = []
+    package var poll: Poll?
+    /// The application that sent the post; nil if unknown.
+    package var application: String?
+
+    /// Whether only signed-in local users may read the post. This counts only in `BlogSpaces.limited`, which programs cannot write.
+    package var isMembersOnly = false
+    package var isMarkdown = false
+    /// The people who may reply, besides those whom the post mentions; nil for everybody.
+    package var replyRule: InteractionRule?
+    /// The same for quotes of a remote post; nil if it does not say. Local posts have a `Fact.quotePolicy`.
+    package var quoteRule: InteractionRule?
+    /// Whether this local post shows the remote post that it quotes only once its author has approved.
+    package var needsQuoteApproval = false
+    /// Proves that the parent's rule allowed this reply when it was written. It then stays if its author unfollows.
+    package var replySeal: UInt64?
+    /// When a stored remote post got its first `quoteRule`. Older quotes stay.
+    package var quoteRuleSince: WallTime?
+    @Boxed package var remote: RemoteContent?
+
+    /// The people who may reply. Mentioned people always may.
+    package var replyPolicy: QuotePolicy {
+        get { replyRule?.automatic ?? .everybody }
+        set { replyRule = newValue == .everybody ? nil : newValue.rule }
+    }
+
+    package init() {}
+
+    /// - Parameter isRemote: whether a server wrote the map for a remote post. The programs of local users could forge its further entries.
+    package init(_ entries: [Value.MapEntry], isRemote: Bool = false) {
+        isMarkdown = entries["format"]?.text == "markdown"
+        needsQuoteApproval = entries["asks"] == .bool(true)
+        isMembersOnly = entries["local"] == .bool(true)
+        replyRule = entries["replies"]?.text.flatMap(InteractionRule.init(text:))
+        replySeal = entries["seal"]?.id
+        if isRemote {
+            quoteRuleSince = entries["ruled"]?.time
+            quoteRule = entries["quotes"]?.text.flatMap(InteractionRule.init(text:))
+            remote = RemoteContent(entries)
+        }
+        warning = entries["warning"]?.text ?? ""
+        isSensitive = entries["sensitive"] == .bool(true)
+        language = entries["language"]?.text
+        if case .list(let list)? = entries["images"] {
+            images = list.compactMap { $0.entries.flatMap(AttachedPicture.init) }
+        }
+        poll = entries["poll"]?.entries.flatMap { Poll($0, isRemote: isRemote) }
+        // Long names are ignored: any program may write such a map, and every reader receives the name.
+        application = entries["application"]?.text.flatMap { $0.utf8.count <= 800 ? $0 : nil }
+    }
+
+    /// - Parameter image: one of the post's images. Otherwise, nothing changes.
+    package mutating func describe(_ image: TupleID, _ description: String) {
+        for index in images.indices where images[index].id == image { images[index].description = description }
+    }
+
+    /// Checks the sizes of a local post's warning, language and pictures.
+    package func checkLimits() throws(BlogError) {
+        guard warning.utf8.count <= PostRules.messageBytes, warning.count <= BlogLimits.warningLength else {
+            throw BlogError(.invalid, "A warning has at most \(BlogLimits.warningLength) characters.")
+        }
+        guard language?.utf8.count ?? 0 <= BlogLimits.languageBytes else {
+            throw BlogError(
+                .invalid, "A language is a code such as en, with at most \(BlogLimits.languageBytes) bytes.")
+        }
+        guard images.count <= BlogLimits.picturesPerPost else {
+            throw BlogError(
+                .invalid, "A post has at most \(BlogLimits.picturesPerPost) pictures; this one has \(images.count).")
+        }
+        let bytes = BlogLimits.pictureDescriptionLength * BlogLimits.bytesPerCharacter
+        guard images.allSatisfy({ $0.description.utf8.count <= bytes }) else {
+            throw BlogError(.invalid, "A description has at most \(bytes) bytes.")
+        }
+        guard images.allSatisfy({ $0.description.count <= BlogLimits.pictureDescriptionLength }) else {
+            throw BlogError(.invalid, "A description has at most \(BlogLimits.pictureDescriptionLength) characters.")
+        }
+    }
+
+    package static func check(language: String) throws(BlogError) {
+        guard (1...16).contains(language.utf8.count), language.allSatisfy({ $0.isLetter || $0 == "-" }) else {
+            throw BlogError(.invalid, "A language is a short code such as en.")
+        }
+    }
+
+    package var value: Value {
+        guard let remote else { return commonValue }
+        return .map(
+            ((commonValue.entries ?? []) + remote.entries).sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
+        )
+    }
+
+    private var commonValue: Value {
+        .map([
+            "format": isMarkdown ? .string("markdown") : nil, "asks": needsQuoteApproval ? .bool(true) : nil,
+            "seal": replySeal.map { .id($0) }, "ruled": quoteRuleSince.map { .time($0) },
+            "replies": replyRule.map { .string($0.text) }, "quotes": quoteRule.map { .string($0.text) },
+            "warning": warning.isEmpty ? nil : .string(warning), "sensitive": isSensitive ? .bool(true) : nil,
+            "language": language.map { .string($0) }, "images": images.isEmpty ? nil : .list(images.map(\.value)),
+            "poll": poll?.value, "application": application.map { .string($0) },
+            "local": isMembersOnly ? .bool(true) : nil,
+        ])
+    }
+}

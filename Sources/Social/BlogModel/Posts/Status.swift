@@ -1,0 +1,227 @@
+import BlogText
+import Federation
+import RichText
+import TupleSpace
+
+/// A post as a reader sees it, or a boost of one.
+package struct Status: Equatable, Sendable, Identifiable {
+    /// The id of the post, or the boost's own id.
+    package var id: TupleID
+    /// The author of the post, or the person who boosted it.
+    package var account: Account
+    package var content: Content
+    /// Whether a remote user made this boost for their followers only.
+    package var isBoostForFollowers = false
+
+    package init(id: TupleID, account: Account, content: Content, isBoostForFollowers: Bool = false) {
+        self.id = id
+        self.account = account
+        self.content = content
+        self.isBoostForFollowers = isBoostForFollowers
+    }
+
+    package indirect enum Content: Equatable, Sendable {
+        case post(PostContent)
+        case boost(Status)
+    }
+
+    /// The post itself, even if this is a boost.
+    package var original: (id: TupleID, account: Account, post: PostContent) {
+        switch content {
+        case .post(let post): (id, account, post)
+        case .boost(let status): status.original
+        }
+    }
+
+    /// These two are read for each post of a timeline. `original` would copy the post and its author.
+    package var quote: Quote? {
+        switch content {
+        case .post(let post): post.quote
+        case .boost(let status): status.quote
+        }
+    }
+
+    var filters: [FilterMatch] {
+        switch content {
+        case .post(let post): post.filters
+        case .boost(let status): status.filters
+        }
+    }
+
+    /// The same post or boost with a changed content of the post.
+    package func changed(_ body: (inout PostContent) -> Void) -> Status {
+        var status = self
+        switch content {
+        case .post(var post):
+            body(&post)
+            status.content = .post(post)
+        case .boost(let boosted): status.content = .boost(boosted.changed(body))
+        }
+        return status
+    }
+}
+
+/// Everything about a post except its author.
+package struct PostContent: Equatable, Sendable {
+    package var topic: String
+    package var message: String
+    /// Whether `message` is only the beginning. See `ResponseLimits`.
+    package var isShortened = false
+    package var visibility = Visibility.public
+    package var details = PostDetails()
+    @Boxed package var poll: PollResults?
+    /// Nil unless the post is remote.
+    @Boxed package var remote: RemoteOrigin?
+    /// When the post was written, if that differs much from the time in its id; nil for
+    /// local posts.
+    package var written: WallTime?
+    /// The images, with addresses that the reader can open.
+    package var pictures: [ShownPicture] = []
+    /// The preview of the post's first link.
+    @Boxed package var card: PreviewCard?
+    /// Whether that preview may come within seconds.
+    package var awaitsCard = false
+    @Boxed package var parent: Parent?
+    /// Whether the parent post is gone, or hidden from the reader.
+    package var isParentGone = false
+    /// The id of the last edit, which tells its time.
+    package var edited: TupleID?
+    package var replies = 0
+    package var boosts = 0
+    package var favourites = 0
+    package var quotes = 0
+    /// The quoted post.
+    @Boxed package var quote: Quote?
+    /// The people whom the message mentions. A mention of nobody is left out.
+    package var mentioned: [Account] = []
+    /// The custom emoji in the text, the warning and the poll, with paths on this site.
+    package var emoji: [CustomEmoji] = []
+    /// Whether the remote author of the parent post has yet to approve this reply.
+    package var awaitsApproval = false
+    /// Whether this is a reply with the topic of its parent.
+    package var inheritsTopic = false
+    package var isInPrivateTopic = false
+    /// Whether a new post with the same `visibility` would have more readers.
+    package var isNarrowerThanDefault = false
+    // These depend on the reader.
+    package var isFavourite = false
+    package var isBoosted = false
+    package var isBookmarked = false
+    /// Whether the reader muted the conversation.
+    package var isMuted = false
+    package var isAuthorMuted = false
+    /// Whether the reader pinned this post on their own profile.
+    package var isPinned = false
+    /// The reader's filters that match the post.
+    package var filters: [FilterMatch] = []
+    package var quotePolicy = QuotePolicy.everybody
+    /// The people whose quotes a remote author approves by hand, and whether the reader needs that.
+    package var manualQuotePolicy = QuotePolicy.nobody
+    package var mustAskToQuote = false
+    package var mayQuote = false
+    package var mayReply = true
+
+    package init(
+        topic: String, message: String, isShortened: Bool = false, visibility: Visibility = Visibility.public,
+        details: PostDetails = PostDetails(), poll: PollResults? = nil, remote: RemoteOrigin? = nil,
+        written: WallTime? = nil, pictures: [ShownPicture] = [], card: PreviewCard? = nil, awaitsCard: Bool = false,
+        parent: Parent? = nil, isParentGone: Bool = false, edited: TupleID? = nil, replies: Int = 0, boosts: Int = 0,
+        favourites: Int = 0, quotes: Int = 0, quote: Quote? = nil, mentioned: [Account] = [], emoji: [CustomEmoji] = [],
+        awaitsApproval: Bool = false, inheritsTopic: Bool = false, isInPrivateTopic: Bool = false,
+        isNarrowerThanDefault: Bool = false, isFavourite: Bool = false, isBoosted: Bool = false,
+        isBookmarked: Bool = false, isMuted: Bool = false, isAuthorMuted: Bool = false, isPinned: Bool = false,
+        filters: [FilterMatch] = [], quotePolicy: QuotePolicy = QuotePolicy.everybody,
+        manualQuotePolicy: QuotePolicy = QuotePolicy.nobody, mustAskToQuote: Bool = false, mayQuote: Bool = false,
+        mayReply: Bool = true
+    ) {
+        self.topic = topic
+        self.message = message
+        self.isShortened = isShortened
+        self.visibility = visibility
+        self.details = details
+        self.poll = poll
+        self.remote = remote
+        self.written = written
+        self.pictures = pictures
+        self.card = card
+        self.awaitsCard = awaitsCard
+        self.parent = parent
+        self.isParentGone = isParentGone
+        self.edited = edited
+        self.replies = replies
+        self.boosts = boosts
+        self.favourites = favourites
+        self.quotes = quotes
+        self.quote = quote
+        self.mentioned = mentioned
+        self.emoji = emoji
+        self.awaitsApproval = awaitsApproval
+        self.inheritsTopic = inheritsTopic
+        self.isInPrivateTopic = isInPrivateTopic
+        self.isNarrowerThanDefault = isNarrowerThanDefault
+        self.isFavourite = isFavourite
+        self.isBoosted = isBoosted
+        self.isBookmarked = isBookmarked
+        self.isMuted = isMuted
+        self.isAuthorMuted = isAuthorMuted
+        self.isPinned = isPinned
+        self.filters = filters
+        self.quotePolicy = quotePolicy
+        self.manualQuotePolicy = manualQuotePolicy
+        self.mustAskToQuote = mustAskToQuote
+        self.mayQuote = mayQuote
+        self.mayReply = mayReply
+    }
+
+    /// The parent post and its author.
+    package struct Parent: Equatable, Sendable {
+        package var post: TupleID
+        package var account: Account
+        /// The account whom the reply answers: see `Threads.addressee(of:)`.
+        package var addressee: TupleID
+
+        package init(post: TupleID, account: Account, addressee: TupleID) {
+            self.post = post
+            self.account = account
+            self.addressee = addressee
+        }
+    }
+
+    /// The content without everything that depends on the reader or the time. It is cached for all readers, so clear every such member here.
+    package var common: PostContent {
+        var content = self
+        content.poll = nil
+        content.pictures = []
+        content.parent = nil
+        content.isParentGone = false
+        content.isFavourite = false
+        content.isBoosted = false
+        content.isBookmarked = false
+        content.isMuted = false
+        content.isPinned = false
+        content.isAuthorMuted = false
+        content.filters = []
+        content.quotePolicy = .everybody
+        content.mayQuote = false
+        content.awaitsCard = false
+        content.mustAskToQuote = false
+        content.mayReply = true
+        // The address of the quoted post is for everybody who can read that post.
+        content.quote = quote.flatMap { $0.isReadable ? Quote(.accepted, $0.post, by: $0.author) : nil }
+        return content
+    }
+
+    /// The visibility for apps. They know neither members-only posts nor private topics, and copy this value when they post a text again.
+    package var visibilityForApps: Visibility { isNarrowerThanDefault && !visibility.isClosed ? .private : visibility }
+
+    /// The text that an app posts again. It names the post's private topic, so that the new post stays there.
+    package var sourceForApps: String {
+        guard isInPrivateTopic, parent == nil,
+            !details.hashtags(in: ownText).contains(where: { Spelling.key($0) == Spelling.key(topic) })
+        else { return ownText }
+        return "\(ownText)\n\n#\(topic)"
+    }
+
+    /// The author's text, without what the message has for clients that do not support pictures, polls or quotes.
+    package var ownText: String { details.ownText(of: message, quoting: quote?.post) }
+}

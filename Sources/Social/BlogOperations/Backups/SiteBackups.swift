@@ -1,0 +1,124 @@
+import Blobs
+import BlogModel
+import Foundation
+import Glibc
+
+/// A backup in the folder or bucket of a server.
+package struct SavedBackup: Equatable, Sendable {
+    package var name: String
+    package var time: WallTime
+    /// The size without the pictures.
+    package var byteCount: Int
+
+    package init(name: String, time: WallTime, byteCount: Int) {
+        self.name = name
+        self.time = time
+        self.byteCount = byteCount
+    }
+
+    private static let (prefix, suffix, format) = ("starling-", ".snapshot", "%Y-%m-%d-%H%M%S")
+
+    /// The name of a backup that a server makes at this time, in UTC.
+    package static func name(at time: WallTime) -> String {
+        var (seconds, parts) = (time_t(time.seconds), tm())
+        gmtime_r(&seconds, &parts)
+        var text = [CChar](repeating: 0, count: 32)
+        let count = strftime(&text, text.count, format, &parts)
+        return prefix + String(decoding: text.prefix(count).map { UInt8(bitPattern: $0) }, as: UTF8.self) + suffix
+    }
+
+    /// The time in such a name; nil for a file that people named themselves. Servers delete only their own backups.
+    package static func time(ofName name: String) -> WallTime? {
+        guard name.hasPrefix(prefix), name.hasSuffix(suffix) else { return nil }
+        let text = name.dropFirst(prefix.count).dropLast(suffix.count)
+        let numbers = text.split(separator: "-").compactMap { Int32($0) }
+        guard numbers.count == 4, text.utf8.count == "2026-12-21-030000".utf8.count else { return nil }
+        var parts = tm()
+        parts.tm_year = numbers[0] - 1_900
+        parts.tm_mon = numbers[1] - 1
+        parts.tm_mday = numbers[2]
+        parts.tm_hour = numbers[3] / 10_000
+        parts.tm_min = numbers[3] / 100 % 100
+        parts.tm_sec = numbers[3] % 100
+        return WallTime(seconds: UInt64(max(0, timegm(&parts))))
+    }
+}
+
+/// The result of a new backup, and of reading all earlier ones.
+package struct BackupReport: Equatable, Sendable {
+    package var backup: SavedBackup
+    /// The path or address of the new backup.
+    package var file: String
+    package var machine: String
+    package var keeper: Backup.Keeper?
+    /// The number of pictures that no server could provide.
+    package var missingPictures = 0
+    /// Why earlier backups cannot be read, by their names.
+    package var damaged: [String: String] = [:]
+
+    package init(_ backup: SavedBackup, file: String, machine: String) {
+        self.backup = backup
+        self.file = file
+        self.machine = machine
+    }
+}
+
+/// The result of a server's search for the last backup.
+package enum BackupFinding: Equatable, Sendable {
+    /// The record is right, or only another server can tell.
+    case unchanged
+    /// This server keeps the backup from now on, with this record.
+    case kept(Backup)
+    case gone
+}
+
+/// The folder or bucket in which a server keeps its backups. The program provides it.
+package protocol SiteBackups: Sendable {
+    /// The path or address, for people.
+    var place: String { get }
+    /// Whether the settings name the place. Then there is a backup every night, unless an admin switches that off.
+    var isNamed: Bool { get }
+    /// Whether the backups are on the disk of the site itself, and would be lost with it.
+    var isOnDataDisk: Bool { get async }
+    /// The number of servers that make the nightly backup before this one does, if they can.
+    var turn: Int { get }
+    /// The time between two searches for the last backup.
+    var searchPause: Duration { get }
+
+    /// The oldest first.
+    func backups() async throws -> [SavedBackup]
+    /// Looks whether the site's last backup still exists.
+    func find(_ last: Backup) async throws -> BackupFinding
+    /// Checks before an automatic backup that the folder is still on the disk of the last one.
+    /// - Throws: if that disk is not mounted, so that the backup would go to the disk below.
+    func confirm(_ last: Backup) async throws
+    /// Makes a backup, and reads it and all earlier ones. Deletes the oldest, and the pictures that no backup needs.
+    /// - Parameter kept: the number of backups of servers that stay.
+    func make(at time: WallTime, kept: Int) async throws -> BackupReport
+    /// Copies the latest state of the site beside the backups, if it has changed: see `RestoreService`.
+    /// - Parameter last: the last backup. Somebody may have made it by hand, in another folder of this machine.
+    func copyLatestState(beside last: Backup?) async throws
+    /// Prepares the data of a backup, which replaces this server's own data at its next start.
+    func restore(_ name: String) async throws
+    /// Ends this server, and starts it again.
+    func restart()
+    /// This server's name in its cluster.
+    var serverName: String { get }
+    /// Makes this server refuse native clients while the site waits for a restore, or serve them again.
+    func setAwaitsRestore(_ awaits: Bool)
+    /// Logs a warning for operators.
+    func warn(_ sentence: String)
+
+    // MARK: - For downloads
+
+    func open(_ name: String) async throws -> any OpenBlob
+    func pictures(neededBy name: String) async throws -> Set<BlobID>
+    func picture(_ id: BlobID) async throws -> [UInt8]?
+}
+
+extension SiteBackups {
+    package var isOnDataDisk: Bool { !isNamed }
+    package var searchPause: Duration { .seconds(60) }
+    package func find(_ last: Backup) async throws -> BackupFinding { .unchanged }
+    package func confirm(_ last: Backup) async throws {}
+}

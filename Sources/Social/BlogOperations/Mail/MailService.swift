@@ -1,0 +1,138 @@
+import BlogIndexing
+import BlogModel
+import BlogSignIn
+import BlogStore
+import BlogText
+import Localization
+import SMTP
+import Timeouts
+import TupleSpace
+
+/// The site's optional e-mail: the admins' settings, and the background work that sends it.
+package struct MailService: BlogService {
+    package struct Overview: Sendable {
+        /// The settings without the password; nil if mail is off.
+        package var settings: MailSettings?
+        package var waiting: [QueuedMail]
+        /// The mails that were given up, newest first.
+        package var failed: [QueuedMail]
+    }
+
+    package let database: BlogDatabase
+    let sessions: SessionService
+    let transport: MailTransport
+    /// The time of the restore with which this server began, if any.
+    let restored: WallTime?
+
+    package init(database: BlogDatabase, sessions: SessionService, transport: MailTransport, restored: WallTime?) {
+        self.database = database
+        self.sessions = sessions
+        self.transport = transport
+        self.restored = restored
+    }
+
+    package var addresses: MailboxService { MailboxService(database: database, sessions: sessions) }
+    package var missed: MissedMails { MissedMails(database: database) }
+    package var resets: PasswordResets { PasswordResets(database: database) }
+    private var queue: MailQueue { MailQueue(database: database) }
+
+    package var isOn: Bool { index.read { $0.settings.sendsMail } }
+
+    package func overview(_ consistency: Consistency = .local) async throws -> Overview {
+        var settings = try await settings(consistency)
+        settings?.server.password = ""
+        return Overview(
+            settings: settings,
+            waiting: try await queue.read(QueuedMail.waiting(), consistency).compactMap { QueuedMail($0) },
+            failed: try await queue.read(QueuedMail.failed(), consistency).reversed().compactMap { QueuedMail($0) })
+    }
+
+    private func settings(_ consistency: Consistency) async throws -> MailSettings? {
+        guard let stored = try await queue.storedSettings(consistency) else { return nil }
+        return MailSettings(stored.tuple.fields, try await database.mailSeal())
+    }
+
+    /// Turns mail on, or changes its settings. Mails that wait are tried again at once.
+    package func set(_ entered: MailSettings, by who: Administrator) async throws {
+        // An older server would keep the address of a deleted account, and refuse mailed links.
+        try database.require(.mail)
+        var new = entered
+        new.sender = new.sender.trimmed
+        new.server.authority = new.server.authority.split(whereSeparator: \.isNewline).joined(separator: "\n").trimmed
+        new.keepPassword(of: try await settings(.linearizable))
+        try new.check()
+        _ = try await queue.siteAddress()
+        let written = Transaction.Step.write(new.fields(try await database.mailSeal()), to: BlogSpaces.credentials)
+        let marker = Transaction.Step.write(MailSettings.marker, to: BlogSpaces.settings)
+        try await replaceSettings(by: who, [written, marker, .auditEntry("mail", who.name, "", "on")])
+    }
+
+    /// Deletes the settings, and gives up the mails that wait. People keep their addresses.
+    package func turnOff(by who: Administrator) async throws {
+        try await replaceSettings(by: who, [.auditEntry("mail", who.name, "", "off")])
+        try await queue.giveUp(.turnedOff)
+    }
+
+    private func replaceSettings(by who: Administrator, _ steps: [Transaction.Step]) async throws {
+        let former: [Transaction.Step] = [
+            .remove(credential: MailSettings.template),
+            .takeIfAny(space: BlogSpaces.settings, .init(exactly: MailSettings.marker)),
+        ]
+        try await database.commit(BlogTransaction(by: who, atLeast: .admin, former + steps))
+    }
+
+    package func clearFailures(by who: Administrator) async throws {
+        try await database.commit(
+            BlogTransaction(by: who, atLeast: .admin, [.auditEntry("mail", who.name, "", "clear")]))
+        try await database.takeAll(QueuedMail.failed(), BlogSpaces.credentials)
+    }
+
+    /// Queues a mail like any other, and returns when the mail server has accepted it.
+    /// - Throws: the reason why it has not.
+    package func sendTest(to address: String, in language: Language = Languages.english, by who: Administrator)
+        async throws
+    {
+        guard try await queue.storedSettings() != nil else { throw BlogError(.invalid, MailProblem.turnedOff.phrase) }
+        let mailbox = Mailbox(of: who.name, address: try MailAddress(entered: address).text, language: language.code)
+        let letter = Letter(subject: Phrase("Test mail"), paragraphs: [Phrase("This site can send e-mail.")])
+        var mail = try await queue.mail(letter, to: mailbox)
+        mail.isTest = true
+        try await database.commit(
+            BlogTransaction(
+                by: who, atLeast: .admin,
+                [.write(mail.fields, to: BlogSpaces.credentials), .auditEntry("mail", who.name, "", "test")]))
+        let end = ContinuousClock.now + .seconds(25)
+        while try await !queue.read(QueuedMail.waiting(mail.number)).isEmpty {
+            guard ContinuousClock.now < end, await Task.pause(for: transport.interval / 5) else {
+                throw BlogError(.notReady, "The test mail is still waiting. Look at the queue again in a minute.")
+            }
+        }
+        let failed = try await queue.read(QueuedMail.failed(mail.number)).first.flatMap { QueuedMail($0) }
+        guard let problem = failed?.problem else { return }
+        // The admin learns of this failure now, so the list need not keep it.
+        try await database.takeAll(QueuedMail.failed(mail.number), BlogSpaces.credentials)
+        throw BlogError(.conflict, problem.phrase)
+    }
+
+    /// Queues and sends mails until the task is cancelled. While mail is off, it reads only the index.
+    package func run() async {
+        let delivery = MailDelivery(database: database, transport: transport)
+        var reports = ReportMails(database: database)
+        var hasSent = false
+        var lastLook = ContinuousClock.now
+        while await Task.pause(for: hasSent ? .zero : transport.interval), !Task.isCancelled {
+            hasSent = false
+            // Until a restore is finished, the cluster may have addresses that were removed and mails that were sent.
+            guard isOn, index.read({ $0.settings.origin.value?.restored ?? .epoch }) >= restored ?? .epoch else { continue }
+            await log.attempt(to: "mail password links") { try await resets.answerRequests() }
+            await log.attempt(to: "mail moderators") { try await reports.announce() }
+            if .now - lastLook > .seconds(300) {
+                lastLook = .now
+                await log.attempt(to: "mail missed mentions") {
+                    try await missed.announce(olderThan: clock.now - MissedMails.delay)
+                }
+            }
+            hasSent = await log.attempt(to: "send a mail") { try await delivery.sendNext() } ?? false
+        }
+    }
+}

@@ -1,0 +1,132 @@
+import BlogModel
+import BlogSignIn
+import BlogStore
+import BlogText
+import Localization
+import SMTP
+import TupleSpace
+
+/// People add, confirm and remove their e-mail address. Whoever reads that mailbox can choose a new password, so changes need the present one.
+package struct MailboxService: BlogService {
+    package let database: BlogDatabase
+    let sessions: SessionService
+
+    static let linkLifetime = TimeSpan.days(1)
+
+    private var queue: MailQueue { MailQueue(database: database) }
+
+    package func confirmed(of name: AccountName) async throws -> Mailbox? {
+        try await queue.mailbox(Mailbox.template(of: name), .local)
+    }
+
+    package func unconfirmed(of name: AccountName) async throws -> Mailbox? {
+        try await queue.mailbox(Mailbox.unconfirmed(of: name), .local)
+    }
+
+    /// The person who has confirmed an address; nil if nobody has, or several have.
+    package func owner(of address: String) async throws -> AccountName? {
+        guard address.dropFirst().contains("@"), address.utf8.count <= MailAddress.maximumLength else { return nil }
+        let owners = try await queue.read(Mailbox.template(address: address.trimmed), .local).compactMap { Mailbox($0) }
+        return owners.count == 1 ? owners[0].name : nil
+    }
+
+    /// Mails a link to a new address. The former address stays in use until the user opens that link.
+    package func add(_ address: String, language: Language, password: String, for user: SignedInUser) async throws {
+        guard try await queue.storedSettings() != nil else { throw BlogError(.invalid, MailProblem.turnedOff.phrase) }
+        var mailbox = Mailbox(of: user.name, address: try MailAddress(entered: address).text, language: language.code)
+        if let former = try await confirmed(of: user.name) {
+            mailbox.getsStaffMail = former.getsStaffMail
+            mailbox.getsMissedMail = former.getsMissedMail
+        }
+        let proof = try await sessions.checkPassword(password, of: user.name)
+        guard var steps = try await queue.steps(toUse: .daily("confirmation"), of: user.name) else {
+            throw BlogError(
+                .tooMany, "You can ask for \(BlogLimits.mailedLinksPerDay) such mails a day. Try again tomorrow.")
+        }
+        let code = Secret(prefix: "")
+        let letter = Letter(
+            subject: Phrase("Confirm your e-mail address"),
+            paragraphs: [
+                Phrase(
+                    "Open this link within a day to confirm your address. If this is not your account, ignore this mail."
+                )
+            ],
+            path: "\(Mailbox.settingsPath)/confirm?code=\(code.text)")
+        steps += [
+            proof.step, .remove(credential: Mailbox.unconfirmed(of: user.name)),
+            .write(
+                mailbox.fields(confirmedBy: code), to: BlogSpaces.credentials,
+                lease: .lasting(Self.linkLifetime)),
+        ]
+        try await commit(steps + queue.steps(toSend: letter, to: mailbox), by: .user(user))
+    }
+
+    /// The address that a link confirms. Only its own user can use it, so a mistyped address gives the account to nobody.
+    package func mailbox(confirmedBy code: String, for user: SignedInUser) async throws -> Mailbox {
+        guard let mailbox = try await queue.mailbox(Mailbox.unconfirmed(of: user.name, code: code)) else {
+            throw BlogError(
+                .invalid,
+                "This link is used, too old, or for another account. Ask for a new one in your e-mail settings.")
+        }
+        return mailbox
+    }
+
+    package func confirm(_ code: String, for user: SignedInUser) async throws {
+        let mailbox = try await mailbox(confirmedBy: code, for: user)
+        var steps: [Transaction.Step] = [
+            .take(space: BlogSpaces.credentials, .init(Mailbox.unconfirmed(of: user.name, code: code)))
+        ]
+        steps += try await removal(of: user.name, by: user.name, for: mailbox.address)
+        try await commit(steps + [.write(mailbox.fields, to: BlogSpaces.credentials)], by: .user(user))
+    }
+
+    package func remove(password: String, for user: SignedInUser) async throws {
+        let proof = try await sessions.checkPassword(password, of: user.name)
+        try await commit([proof.step] + removal(of: user.name, by: user.name), by: .user(user))
+    }
+
+    /// Removes an address that its user has lost, or that an intruder has added.
+    package func remove(of name: AccountName, byOperator who: AccountName) async throws {
+        guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
+        try await commit(removal(of: account.name, by: who), by: .operator(who))
+    }
+
+    /// Nil leaves a choice unchanged.
+    package func choose(_ language: Language, getsStaffMail: Bool?, getsMissedMail: Bool?, for user: SignedInUser)
+        async throws
+    {
+        guard var mailbox = try await queue.mailbox(Mailbox.template(of: user.name)) else {
+            throw BlogError.justChanged
+        }
+        (mailbox.language, mailbox.getsStaffMail) = (language.code, getsStaffMail ?? mailbox.getsStaffMail)
+        mailbox.getsMissedMail = getsMissedMail ?? mailbox.getsMissedMail
+        try await commit(mailbox.stepsToStore, by: .user(user))
+    }
+
+    /// The steps that remove an address, end the links that were mailed to it, and send it a notice.
+    private func removal(of name: AccountName, by who: AccountName, for new: String? = nil) async throws -> [Transaction
+        .Step]
+    {
+        let steps: [Transaction.Step] = [
+            .remove(credential: Mailbox.template(of: name)), .remove(credential: Mailbox.unconfirmed(of: name)),
+            PasswordLink.removal(mailedTo: name), .auditEntry("mail address", who, name),
+        ]
+        guard let former = try await queue.mailbox(Mailbox.template(of: name)), former.address != new,
+            try await queue.storedSettings() != nil
+        else { return steps }
+        let letter = Letter(
+            subject: Phrase("Your e-mail address was changed"),
+            paragraphs: [
+                Phrase(
+                    "Your account no longer uses this address. If you did not want that, change your password and tell an admin."
+                )
+            ])
+        return try await steps + queue.steps(toSend: letter, to: former)
+    }
+
+    private func commit(_ steps: [Transaction.Step], by who: Administrator) async throws {
+        do {
+            try await database.commit(BlogTransaction(by: who, atLeast: .user, steps).essential)
+        } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
+    }
+}

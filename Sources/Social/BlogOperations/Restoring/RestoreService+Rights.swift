@@ -1,0 +1,169 @@
+import BlogIndexing
+import BlogModel
+import BlogStore
+import Federation
+import Synchronization
+import TupleSpace
+
+/// Carries out the `RestoreRule`s that take tuples from the latest state, and repeats its policies.
+extension RestoreService {
+    /// The difference between a restored site and its latest state.
+    struct RightsChanges {
+        var removed: [(id: TupleID, record: CarriedRights.Record)] = []
+        var added: [CarriedRights.Record] = []
+        /// Nil for a space whose policy was removed. The default policy may be stricter.
+        var policies: [String: Policy?] = [:]
+
+        /// The lines for the admins' page: one for each policy, topic and person.
+        var actions: [UndoneAction] {
+            var topics: Set<String> = []
+            var people: Set<AccountName> = []
+            for record in removed.map(\.record) + added {
+                let stored = StoredTuple(id: .zero, tuple: Tuple(record.fields))
+                if record.space == BlogSpaces.topics, let topic = TopicRight.topic(of: stored) {
+                    topics.insert(TopicTable.key(topic))
+                } else if [BlogSpaces.own, BlogSpaces.relations].contains(record.space),
+                    let owner = OwnedLayout.owner(of: stored)
+                {
+                    people.insert(owner)
+                }
+            }
+            var actions = policies.keys.sorted().map { UndoneAction(.policy, "", detail: $0) }
+            actions += topics.sorted().map { UndoneAction(.topicRights, "", detail: $0) }
+            return actions + people.sorted().map { UndoneAction(.personalChoices, $0) }
+        }
+    }
+
+    /// - Parameter isLarge: whether the site has too many posts to read all their quote policies.
+    func carriedRights(isLarge: Bool) async throws -> CarriedRights {
+        var rights = CarriedRights()
+        rights.policies = try await policies()
+        let programs = programRights(under: rights.policies)
+        try await forEachGrant(programs) { id, _ in rights.grants.append(id) }
+        rights.grants = Set(rights.grants).sorted()
+        let whole = kinds(.addedFromLatestState) + kinds(.replacedFromLatestState) + programs.restrictions
+        let quotePolicies = ProgramRights.Kind(space: BlogSpaces.relations, template: FactKind.quotePolicy.template())
+        var shares = CarriedShares(index)
+        try await forEach(of: whole.filter { $0 != quotePolicies }) { _, record in
+            if shares.admits(record) { rights.records.add(record) }
+        }
+        var late = saved.quotePolicies.withLock { $0 }
+        try await CarriedQuotePolicies(database: database).add(to: &rights, isLarge: isLarge, late: &late)
+        saved.quotePolicies.withLock { $0 = late }
+        rights.federation = index.read { $0.federation.setting }
+        rights.names = index.read { Set($0.accounts.all.map(\.name).filter { $0.text != $0.key }) }
+        return rights
+    }
+
+    /// - Parameter time: that of the latest state. Newer tuples stay, because it cannot know them.
+    func changes(toReach later: CarriedRights, at time: WallTime) async throws -> RightsChanges {
+        var changes = RightsChanges()
+        let (granted, programs) = (Set(later.grants), programRights(under: later.policies))
+        try await forEachGrant(programs) { id, record in
+            if !granted.contains(id) { changes.removed.append((id, record.heading)) }
+        }
+        let quotePolicies = CarriedQuotePolicies(database: database)
+        var (present, choices) = (CarriedRecords(), [(id: TupleID, subject: CarriedRights.Record)]())
+        try await forEach(of: kinds(.replacedFromLatestState)) { id, record in
+            guard !quotePolicies.ignores(record, toReach: later), let subject = present.add(record) else { return }
+            choices.append((id, subject))
+        }
+        for (id, subject) in choices {
+            if let record = present[subject], record != later.records[subject] { changes.removed.append((id, record)) }
+        }
+        changes.removed.removeAll { clock.time(of: $0.id) > time }
+        try await forEach(of: kinds(.addedFromLatestState) + programs.restrictions) { _, record in present.add(record) }
+        let spaces = Set(shapes.map(\.space) + programs.restrictions.map(\.space))
+        changes.added = later.records.all.filter {
+            present[$0.subject] != $0 && spaces.contains($0.space) && !quotePolicies.ignores($0, toReach: later)
+        }
+        let current = try await policies()
+        let changed = later.policies.filter { space, policy in
+            // `renewPolicies` upgrades these, and must first add tuples that today's policies look for.
+            guard !BlogPolicies.former.contains(where: { $0.space == space && $0.policy == current[space] }) else {
+                return false
+            }
+            // The servers choose among their own policies by themselves.
+            let isOwn = [policy, current[space]].allSatisfy { BlogPolicies.isBuiltIn($0, of: space) }
+            return policy != current[space] && !isOwn
+        }
+        changes.policies = changed.mapValues { Optional($0) }
+        for (space, policy) in current where later.policies[space] == nil && !BlogPolicies.isBuiltIn(policy, of: space)
+        {
+            changes.policies.updateValue(nil, forKey: space)
+        }
+        return changes
+    }
+
+    /// Removes first, so that no follow counts under a restriction that is newer than the follow.
+    func apply(_ changes: RightsChanges, _ later: CarriedRights, _ writer: RestoreWriter) async throws {
+        try await changes.removed.forEachConcurrently { id, record in
+            let (kind, owner) = LeftOutRecords.describe(record.fields, in: record.space)
+            try await writer.write(kind, of: owner) { _ = try await server.take(id, from: record.space) }
+        }
+        try await writer.write(changes.added) { [.write($0.fields, to: $0.space)] }
+        for (space, policy) in changes.policies {
+            try await writer.write("policy", of: nil) {
+                _ = try await admin.setPolicy(policy, of: space.isEmpty ? nil : space)
+            }
+        }
+        guard let strictest = later.federation,
+            let setting = try await database.federationSetting(.linearizable)?.setting,
+            setting.narrowed(by: strictest) != setting
+        else { return }
+        var transaction = BlogTransaction()
+        transaction.replace(
+            FederationSetting.template, in: BlogSpaces.settings, with: setting.narrowed(by: strictest).fields)
+        try await database.commit(transaction)
+    }
+
+    /// Until the site federates, the spaces of federation may belong to programs.
+    private var shapes: [RecordShape] {
+        let federates = index.read { $0.federation.setting != nil }
+        return Records.all.filter { federates || !FederationSpaces.all.contains($0.space) }
+    }
+
+    private func kinds(_ rule: RestoreRule) -> [ProgramRights.Kind] {
+        shapes.filter { $0.afterRestore == rule }.map { .init(space: $0.space, template: Template($0.templateFields)) }
+    }
+
+    private func programRights(under policies: [String: Policy]) -> ProgramRights {
+        ProgramRights(policies, beside: Set(shapes.map(\.space)))
+    }
+
+    /// A tuple is visited once for each kind that finds it.
+    private func forEach(of kinds: [ProgramRights.Kind], _ visit: (TupleID, CarriedRights.Record) -> Void) async throws
+    {
+        for kind in kinds {
+            try await database.forEach(kind.template, in: kind.space) {
+                visit($0.id, .init(space: kind.space, fields: $0.tuple.fields))
+            }
+        }
+    }
+
+    private func forEachGrant(_ programs: ProgramRights, _ visit: (TupleID, CarriedRights.Record) -> Void) async throws
+    {
+        try await forEach(of: kinds(.ifInLatestState) + programs.grants, visit)
+        // Rules for instances share one layout, and only some of them let anybody in.
+        let rules = index.read { $0.federation.rulesInForce }
+        for stored in rules.all where [.allow, .accept].contains(stored.rule.kind) {
+            visit(stored.id, .init(space: FederationSpaces.rules, fields: stored.rule.fields))
+        }
+    }
+
+    private func policies() async throws -> [String: Policy] {
+        var policies: [String: Policy] = [:]
+        policies[""] = try await admin.policy(of: nil, consistency: .local).policy
+        var last: String?
+        while case .spaces(let spaces, let more) = try await admin.ask(
+            .spaces(after: last, limit: Limits.pageTuples), consistency: .local
+        ).reply {
+            for space in spaces where space.hasPolicy {
+                policies[space.name] = try await admin.policy(of: space.name, consistency: .local).policy
+            }
+            guard more else { break }
+            last = spaces.last?.name
+        }
+        return policies
+    }
+}

@@ -1,0 +1,60 @@
+import BlogActions
+import BlogIndexing
+import BlogModel
+import BlogSignIn
+import BlogStore
+import Federation
+import TupleSpace
+
+/// Carries the rules for visitors, for sign-up and against spam, the staff's need for a second factor, and the subscriptions to blocklists across a restore.
+extension RestoreService {
+    private static let blocklistKind = "blocklist"
+
+    func safeguards() async throws -> [[Value]] {
+        // An earlier release could not read the state, and a server may still go back to one.
+        guard database.offers(.safeguardsInLatestState) else { return [] }
+        let signUp = SignUpSetting.layout.fields(choice: .string(try await accounts.signUpRule().rawValue))
+        let (spam, needsFactor) = index.read { ($0.settings.spam, $0.settings.factors.isRequired) }
+        let settings = [signUp, spam?.rules.fields, needsFactor ? StaffFactorRule.requirement : nil].compactMap { $0 }
+        let lists = try await subscriptions()?.all ?? []
+        return settings + lists.map { [Value.string(Self.blocklistKind), .string($0.address)] }
+    }
+
+    /// Closes the site before its index is built, because visitors could read its tuples meanwhile. In case of doubt, the restore decides later.
+    func repeatAccessEarly(of later: LatestState, restoredAt restored: WallTime) async throws {
+        guard later.access != .open else { return }
+        // If the backup is newer than the state, an admin may have opened the site in between.
+        let newest = try await auditLog.entries(limit: 1, before: clock.firstID(at: restored)).first
+        if let newest, clock.time(of: newest.id) > later.time { return }
+        // Closing changes the policies, and `renewPolicies` upgrades only unchanged ones.
+        for (space, former) in BlogPolicies.former where try await admin.policy(of: space).policy == former { return }
+        try await AccessService(database: database).restore(later.access)
+    }
+
+    func repeatSafeguards(of later: LatestState, beside now: LatestState, _ writer: RestoreWriter) async throws {
+        for fields in later.safeguards where !now.safeguards.contains(fields) {
+            guard let kind = fields.first else { continue }
+            guard kind.text == Self.blocklistKind else {
+                let former = Transaction.Step.takeIfAny(
+                    space: BlogSpaces.settings, .init(Template([.literal(kind), .any])))
+                try await writer.write(kind.text ?? "", of: nil) {
+                    try await database.commit(BlogTransaction([former, .write(fields, to: BlogSpaces.settings)]))
+                }
+                continue
+            }
+            // The list's rules are repeated with all others. Without the subscription, nobody could take them back.
+            guard var lists = try await subscriptions(), let address = fields.last?.text else { continue }
+            lists.all.append(BlocklistSubscription(address: address))
+            try await writer.write(Self.blocklistKind, of: nil) {
+                try await database.commit(BlogTransaction(lists.steps))
+            }
+        }
+    }
+
+    /// Nil if the site has never federated. Until then, any member can write to the space.
+    private func subscriptions() async throws -> BlocklistSubscriptions? {
+        guard index.read({ $0.federation.setting != nil }) else { return nil }
+        let stored = try await database.readAll(BlocklistSubscriptions.template, from: FederationSpaces.hosts)
+        return BlocklistSubscriptions(stored.first?.tuple.fields)
+    }
+}

@@ -1,0 +1,65 @@
+import BlogModel
+import BlogStore
+import Localization
+import RecordCoding
+import TupleSpace
+
+/// Links for people who forgot their password. By a link they choose a new one: once, within a day. Nobody else ever knows that password.
+extension SessionService {
+    private static let passwordLinkLifetime = TimeSpan.days(1)
+
+    static func passwordLink(digest: String? = nil, of name: AccountName? = nil) -> Template {
+        PasswordLink.layout.template([.digest: digest.map { .string($0) }, .user: name.map { .name($0) }])
+    }
+
+    /// Makes a link for an admin. Earlier links for the same person end.
+    /// - Returns: the code in the link.
+    package func makePasswordLink(for name: AccountName, by user: SignedInUser) async throws -> String {
+        try user.checkIsNot(name)
+        guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
+        let code = Secret(prefix: "")
+        try await database.commit(
+            BlogTransaction(
+                for: user, atLeast: .admin,
+                [
+                    PasswordLink.removal(mailedTo: account.name),
+                    .takeIfAny(space: BlogSpaces.credentials, .init(Self.passwordLink(of: account.name))),
+                    .write(
+                        PasswordLink.fields(digest: .string(code.digest.text), user: .name(account.name), maker: .name(user.name)),
+                        to: BlogSpaces.credentials, lease: .lasting(Self.passwordLinkLifetime)),
+                    .auditEntry("password link", user.name, account.name),
+                ]))
+        await database.tell(account.name, of: .passwordLink)
+        return code.text
+    }
+
+    private static let usedLink = BlogError(
+        .notAllowed, "This link has already been used, or is older than a day. Ask for a new one.")
+
+    /// The account for which a link was made.
+    /// - Throws: `notAllowed` if the link is not valid any more.
+    package func account(choosingPasswordBy code: String) async throws -> Account {
+        let found = try await server.read(
+            Self.passwordLink(digest: Secret.digest(code).text), from: BlogSpaces.credentials, timeout: .none,
+            consistency: .linearizable)
+        guard let link = PasswordLink.layout.row(found.tuple), let name = link[.user].name,
+            let host = link[.maker].name,
+            let account = try await database.currentAccount(name), let admin = try await database.currentAccount(host),
+            // A former admin must not get into other accounts by old links. A mailed link names its owner as its maker.
+            admin.role == .admin || host == name, admin.standing == .active
+        else { throw Self.usedLink }
+        return account
+    }
+
+    /// Sets the new password, and signs the user out everywhere.
+    package func choosePassword(_ password: String, by code: String) async throws -> Account {
+        let account = try await account(choosingPasswordBy: code)
+        let change = try await passwordChange(to: password, of: account.name, by: account.name)
+        let link = Transaction.Guard.take(
+            space: BlogSpaces.credentials, .init(Self.passwordLink(digest: Secret.digest(code).text)))
+        let old = Transaction.Step.take(space: BlogSpaces.credentials, .init(Self.credential(of: account.name)))
+        guard try await database.submit(BlogTransaction(if: link, [old] + change)) != nil else { throw Self.usedLink }
+        try await endSessions(of: account.name)
+        return account
+    }
+}

@@ -1,0 +1,311 @@
+import Base64Coding
+import BlogIndexing
+import BlogModel
+import BlogStore
+import Localization
+import RecordCoding
+import Sodium
+import TupleSpace
+
+/// A new session, with the secret that its browser or application must send from then on.
+package struct NewSession: Sendable {
+    package var user: SignedInUser
+    package var secret: String
+}
+
+/// The number of sessions and tokens that were ended.
+package struct Revocation: Equatable, Sendable, CustomStringConvertible {
+    /// Browsers, applications and keys for programs.
+    package var sessions = 0
+    /// Tokens without a session, such as those that operators make by `starling admin token create`.
+    package var tokens = 0
+
+    package init(sessions: Int = 0, tokens: Int = 0) {
+        self.sessions = sessions
+        self.tokens = tokens
+    }
+
+    package var isNothing: Bool { self == Revocation() }
+    /// For example `2 sign-ins and 1 token`.
+    package var description: String {
+        [(sessions, "sign-in"), (tokens, "token")].filter { $0.0 > 0 }
+            .map { "\($0.0) \($0.1)\($0.0 == 1 ? "" : "s")" }.joined(separator: " and ")
+    }
+}
+
+extension SessionService {
+    /// Signs in with name and password: a browser, or an application in which the user has just signed up.
+    /// - Returns: the session with its secret.
+    /// - Throws: `codeNeeded` if the account has a second factor: see `beginSignIn`.
+    package func signIn(
+        name: AccountName, password: String, application: String, as kind: SessionRecord.Kind = .browser,
+        scopes: Scopes = .all
+    ) async throws -> NewSession {
+        let proof = try await checkPassword(password, of: name)
+        let steps = try await authorization(by: proof, code: nil, for: kind)
+        return try await open(proof.account, kind, application: application, scopes: scopes, asking: steps)
+    }
+
+    /// Makes a key for programs. It is also valid at the tuplespace's own interfaces, until it is revoked.
+    /// - Parameter code: the second factor, if the account has one.
+    package func makeKey(name: AccountName, password: String, code: String? = nil, application: String) async throws
+        -> NewSession
+    {
+        let proof = try await checkPassword(password, of: name)
+        let steps = try await authorization(by: proof, code: code, for: .key)
+        let (account, secret) = (proof.account, Secret())
+        let roles = account.role == .user ? [] : [account.role.rawValue]
+        // Add the token first, while nobody has its secret. If the account loses its rights after this, the token is found and removed. If it lost
+        // them before, no session is opened.
+        _ = try await admin.setToken(TokenRecord(digest: secret.digest, user: account.name.text, roles: roles))
+        do {
+            return try await open(account, .key, application: application, secret: secret, asking: steps)
+        } catch {
+            await log.attempt(to: "remove an unused token") { try await admin.removeToken(secret.digest) }
+            throw error
+        }
+    }
+
+    /// Opens a session for an account, unless the account has changed since it was read.
+    /// - Parameters:
+    ///   - guarded: something that can be used only once, such as a code.
+    ///   - steps: further steps that must succeed in the same transaction.
+    func open(
+        _ account: Account, _ kind: SessionRecord.Kind, application: String, scopes: Scopes = .all, origin: String = "",
+        secret: Secret = Secret(), authorizedBy guarded: Transaction.Guard = .always,
+        asking steps: [Transaction.Step] = []
+    ) async throws -> NewSession {
+        try scopes.checkSize()
+        let replaced = try await SessionQuota(database: database).admit(kind, of: account.name)
+        var record = SessionRecord(
+            digest: secret.digest, name: account.name, kind: kind,
+            application: SessionRecord.shortened(application: application),
+            scopes: scopes, origin: origin)
+        let same = Account.template(of: account, as: account.role)
+        var transaction = BlogTransaction(if: guarded, [.read(space: BlogSpaces.accounts, .init(same))] + steps)
+            .charged(to: account.name).essential
+        transaction.add(.auditEntry("sign-in", account.name, kind.rawValue, record.application))
+        let written = transaction.add(.write(record.fields, to: BlogSpaces.sessions, lease: record.lease))
+        do {
+            guard let receipt = try await database.submit(transaction) else { throw Self.usedCode }
+            record.id = try receipt.id(of: written)
+        } catch let failure as Failure where failure.code == .statementFailed {
+            throw BlogError(.notAllowed, "This account has just been changed. Sign in again.")
+        }
+        if let replaced { await log.attempt(to: "sign out the oldest browser") { try await end(replaced) } }
+        return NewSession(user: SignedInUser(account: account, session: record), secret: secret.text)
+    }
+
+    /// The user whose session has a token with this digest, if this server knows of it. It never asks the cluster.
+    package func knownUser(by digest: TokenDigest) -> SignedInUser? { index.user(by: digest) }
+
+    /// The user whose session has this secret, or nil if there is no such session.
+    package func user(showing secret: String) async throws -> SignedInUser? {
+        guard (16...256).contains(secret.utf8.count) else { return nil }
+        let digest = Secret.digest(secret)
+        if let known = index.user(by: digest) { return known }
+        // The session may be so new that this server's index does not know it.
+        let template = SessionRecord.template(digest: digest)
+        let found = try await server.read(
+            template, from: BlogSpaces.sessions, timeout: .none, consistency: .linearizable
+        ).tuple
+        if found == nil { try checkApproval(ofToken: digest) }
+        guard let record = found.flatMap(SessionRecord.init),
+            let account = try await database.currentAccount(record.name),
+            account.standing == .active
+        else { return nil }
+        var user = SignedInUser(account: account, session: record)
+        if record.kind == .browser { user.lacksSecondFactor = try await secondFactors.isMissing(for: account) }
+        return user
+    }
+
+    /// The user's sessions, newest first.
+    package func sessions(of user: SignedInUser) async throws -> [SessionRecord] {
+        var found: [StoredTuple] = []
+        // Many sessions of one kind must not hide the others.
+        for kind in [SessionRecord.Kind.browser, .application, .key] {
+            found += try await server.readAll(
+                SessionRecord.template(of: user.name, kind: kind), from: BlogSpaces.sessions,
+                page: Page(limit: BlogLimits.sessionsPerKind, order: .newest)
+            ).tuples
+        }
+        return found.sorted { $0.id > $1.id }.compactMap(SessionRecord.init)
+    }
+
+    /// The member who made a key; nil for a token that an operator has made.
+    package func owner(ofKey digest: TokenDigest) async throws -> AccountName? {
+        try await server.read(
+            SessionRecord.template(digest: digest), from: BlogSpaces.sessions, timeout: .none, consistency: .local
+        ).tuple.flatMap(SessionRecord.init)?.name
+    }
+
+    /// - Returns: false if the user has no such session.
+    package func endSession(_ id: TupleID, of user: SignedInUser) async throws -> Bool {
+        guard let record = try await sessions(of: user).first(where: { $0.id == id }) else { return false }
+        try await end(record)
+        return true
+    }
+
+    package func signOut(_ user: SignedInUser) async throws { try await end(user.session) }
+
+    /// Ends the session whose secret has this digest, or removes the token if there is no such session.
+    package func endSession(_ digest: TokenDigest) async throws {
+        if let record = index.read({ $0.accounts.session(for: digest) }) { return try await end(record) }
+        _ = try await admin.removeToken(digest)
+    }
+
+    private func end(_ record: SessionRecord) async throws {
+        // Remove the token first. If the server crashes here, the session is still in the user's list.
+        if record.kind == .key { _ = try await admin.removeToken(record.digest) }
+        let taken = try await server.take(record.id, from: BlogSpaces.sessions)
+        // If the session was already gone, there is no event to wait for.
+        if taken.tuple != nil { await index.wait(for: taken.position) }
+        try await endPush(of: record)
+    }
+
+    /// Deletes the push subscription of an ended session, which is not used any more.
+    private func endPush(of record: SessionRecord) async throws {
+        guard record.kind != .key else { return }
+        try await database.endPush(of: record.digest, by: record.name)
+    }
+
+    /// Ends all sessions and tokens of a user, except perhaps the current session. Codes for applications end, too.
+    @discardableResult
+    package func endSessions(of name: AccountName, but kept: SessionRecord? = nil) async throws -> Revocation {
+        try await endCodes(of: name)
+        let sessions = try await end(SessionRecord.template(of: name), but: kept)
+        return Revocation(sessions: sessions, tokens: try await endTokens(of: name, but: kept))
+    }
+
+    func endBrowserSessions(of name: AccountName, but kept: SessionRecord? = nil) async throws {
+        _ = try await end(SessionRecord.template(of: name, kind: .browser), but: kept)
+    }
+
+    /// Signs a user's apps out if the new role is higher. Their tokens were given to a person with fewer rights, perhaps for a stolen password.
+    /// Call this before the role changes, in case the server crashes, and again afterwards.
+    /// - Returns: the number of apps.
+    package func endApplications(of account: Account, beforeRole role: Account.Role) async throws -> Int {
+        guard role > account.role else { return 0 }
+        try await endCodes(of: account.name)
+        return try await end(SessionRecord.template(of: account.name, kind: .application))
+    }
+
+    private func endCodes(of name: AccountName) async throws {
+        let codes = AuthorizationCode.layout.template([.user: .name(name)])
+        while try await server.takeAll(codes, from: BlogSpaces.sessions, page: Page(limit: 100)).more {}
+    }
+
+    /// Ends a user's keys and tokens, because their rights have changed.
+    @discardableResult
+    package func endKeys(of name: AccountName) async throws -> Revocation {
+        let keys = SessionRecord.template(of: name, kind: .key)
+        return Revocation(sessions: try await end(keys), tokens: try await endTokens(of: name))
+    }
+
+    private func end(_ template: Template, but kept: SessionRecord? = nil) async throws -> Int {
+        var count = 0
+        while true {
+            let page = try await server.readAll(template, from: BlogSpaces.sessions, page: Page(limit: 100))
+            let records = page.tuples.compactMap(SessionRecord.init).filter { $0.digest != kept?.digest }
+            if records.isEmpty { return count }
+            for record in records { try await end(record) }
+            count += records.count
+        }
+    }
+
+    /// Ends all tokens of a user, whoever made them and however they spell the name. Otherwise they would keep rights that the user has lost.
+    private func endTokens(of name: AccountName, but kept: SessionRecord? = nil) async throws -> Int {
+        var count = 0
+        for token in try await admin.allTokens()
+        where AccountName(token.user).key == name.key && token.digest != kept?.digest {
+            if try await admin.removeToken(token.digest).wasThere { count += 1 }
+        }
+        return count
+    }
+
+    // MARK: - Applications that act for somebody (RFC 6749)
+
+    /// - Returns: the code that the application exchanges for a token: once, within ten minutes.
+    package func grant(_ grant: ApplicationGrant, by user: SignedInUser) async throws -> String {
+        if user.lacksSecondFactor { throw BlogError.staffNeedFactor }
+        try grant.scopes.checkSize()
+        let quota = SessionQuota(database: database)
+        // The user reads this refusal, but an app may not show the one that it gets for the code.
+        _ = try await quota.admit(.application, of: user.name)
+        let code = Secret(prefix: "")
+        let fields = AuthorizationCode(for: grant, by: user.name).fields(digest: code.digest)
+        var transaction = try await BlogTransaction(for: user, atLeast: .user, quota.steps(toAdmitCodeOf: user.name))
+        transaction.add(.write(fields, to: BlogSpaces.sessions, lease: .lasting(BlogLimits.codeLifetime)))
+        try await database.commit(transaction.essential)
+        return code.text
+    }
+
+    private static let usedCode = BlogError(.notAllowed, "This code is wrong or has expired.")
+
+    /// - Parameter verifier: the text from which the challenge was made; nil if the application has proved its identity by its secret.
+    /// - Throws: `notAllowed` if the code is another application's, expired or used. If it was used, the session that it opened ends.
+    package func redeem(
+        _ code: String, client: String, redirect: String, verifier: String?, hasShownSecret: Bool
+    ) async throws -> NewSession {
+        let digest = Secret.digest(code).text
+        let template = AuthorizationCode.layout.template([.digest: .string(digest)])
+        let found = try await server.read(
+            template, from: BlogSpaces.sessions, timeout: .none, consistency: .linearizable)
+        guard let issued = AuthorizationCode(found.tuple) else {
+            try await takeBack(whatWasGivenFor: digest)
+            throw Self.usedCode
+        }
+        let grant = issued.grant
+        let isRight =
+            grant.challenge.isEmpty
+            ? hasShownSecret : verifier.map { Base64URL.encode(SHA256.hash($0)) == grant.challenge } ?? false
+        guard isRight, grant.client == client, grant.redirect == redirect,
+            let account = try await database.currentAccount(issued.user)
+        else {
+            // A wrong attempt uses up the code.
+            _ = try await server.takeAll(template, from: BlogSpaces.sessions, page: Page(limit: 1))
+            throw Self.usedCode
+        }
+        do {
+            // The transaction that opens the session takes the code. So signing out everywhere ends either the code or the session.
+            return try await open(
+                account, .application, application: grant.application, scopes: grant.scopes, origin: digest,
+                authorizedBy: .take(space: BlogSpaces.sessions, .init(template)))
+        } catch let problem as BlogError where problem == Self.usedCode {
+            try await takeBack(whatWasGivenFor: digest)
+            throw problem
+        }
+    }
+
+    private func takeBack(whatWasGivenFor digest: String) async throws {
+        let template = SessionRecord.layout.template([.origin: .string(digest)])
+        let taken = try await server.takeAll(template, from: BlogSpaces.sessions, page: Page(limit: 10))
+        if !taken.tuples.isEmpty { await index.wait(for: taken.position) }
+        for record in taken.tuples.compactMap(SessionRecord.init) { try await endPush(of: record) }
+    }
+
+    /// Whether the user is still signed in. This usually asks only this server's index, so it costs the cluster nothing.
+    package func isSignedIn(_ user: SignedInUser) async -> Bool {
+        if index.user(by: user.session.digest) != nil { return true }
+        // The session may be so new that this server's index does not know it.
+        do {
+            try await database.check(user)
+            return true
+        } catch {
+            if (error as? BlogError)?.kind != .signedOut { log.record(error, failingTo: "check a session") }
+            return false
+        }
+    }
+}
+
+extension TupleStore {
+    /// All tokens that the cluster knows, ascending by digest. Only operators and admins may read them.
+    package func allTokens(consistency: Consistency = .linearizable) async throws(Failure) -> [TokenRecord] {
+        var found: [TokenRecord] = []
+        while true {
+            let page = try await tokens(after: found.last?.digest, consistency: consistency)
+            found += page.tokens
+            guard page.more else { return found }
+        }
+    }
+}

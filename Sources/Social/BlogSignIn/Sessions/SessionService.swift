@@ -1,0 +1,14 @@
+import BlogStore
+
+/// Signing in and out, passwords, and applications that act for people.
+package struct SessionService: BlogService {
+    package let database: BlogDatabase
+    package let passwords: PasswordHasher
+    package let secondFactors: SecondFactorService
+
+    package init(database: BlogDatabase, passwords: PasswordHasher, secondFactors: SecondFactorService) {
+        self.database = database
+        self.passwords = passwords
+        self.secondFactors = secondFactors
+    }
+}

@@ -1,0 +1,56 @@
+import BlogModel
+import Localization
+import RecordCoding
+import TupleSpace
+
+/// The space for posts that not every client may receive. It opens as soon as all servers hide such posts from other users.
+extension BlogDatabase {
+    private static let mark = LimitedSpaceMark.layout.template([.choice: .string("closed")])
+
+    /// Keeps users from writing tuples that servers would take for posts. Servers of any version obey this policy.
+    package func closeLimited() async throws {
+        guard try await admin.policy(of: BlogSpaces.limited).policy == nil,
+            let closed = BlogPolicies.all.first(where: { $0.space == BlogSpaces.limited })
+        else { return }
+        _ = try await admin.setPolicy(closed.policy, of: BlogSpaces.limited)
+    }
+
+    /// - Throws: `notReady` while a server of an earlier version is a member.
+    package func openLimited() async throws {
+        if limitedIsOpen.value { return }
+        // The first account resets the policy and deletes the mark. If the space counted as open by then, the next server to start would write a
+        // new mark, and delete all posts before it.
+        guard try await isSetUp(.linearizable) else { return }
+        try require(.limitedPosts)
+        if try await admin.policy(of: BlogSpaces.limited).policy != BlogPolicies.limited {
+            _ = try await admin.setPolicy(BlogPolicies.limited, of: BlogSpaces.limited)
+        }
+        try await clearLimited()
+        limitedIsOpen.set()
+    }
+
+    /// Like `openLimited`, for callers that can do without the space.
+    package func canUseLimited() async -> Bool {
+        await log.attempt(to: "open the space for limited posts") { try await openLimited() } != nil
+    }
+
+    /// Deletes what anybody could write before the space had its policy. The first server writes a mark, and all real posts are newer than that.
+    private func clearLimited() async throws {
+        let steps: [Transaction.Step] = [
+            .absent(space: BlogSpaces.settings, .init(Self.mark)),
+            .write(LimitedSpaceMark.layout.fields(choice: .string("closed")), to: BlogSpaces.settings),
+        ]
+        do throws(Failure) {
+            try await submit(BlogTransaction(steps))
+        } catch {
+            guard error.code == .statementFailed else { throw error }
+        }
+        let found = try await server.read(
+            Self.mark, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable)
+        guard let closed = found.tuple?.id else { throw BlogError(.notReady, "Try again in a moment.") }
+        let older = Page(limit: 1_000, before: closed)
+        for template in [LimitedPost.template, LimitedPost.deletedTemplate] {
+            while try await server.takeAll(template, from: BlogSpaces.limited, page: older).more {}
+        }
+    }
+}

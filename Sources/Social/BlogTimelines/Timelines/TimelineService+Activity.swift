@@ -1,0 +1,36 @@
+import BlogIndexing
+import BlogModel
+import BlogStore
+
+extension TimelineService {
+    /// The topics and authors of the newest posts, most recent first.
+    package func activity(inNewest count: Int, for reader: Reader?) -> Activity {
+        index.read { state in
+            let isListed = state.listings.isListed(for: reader)
+            var (topics, people) = (Tally<ListedTopic>(), Tally<PersonID>())
+            for id in state.topicLists.newestLocal(count, for: reader.name) {
+                guard isListed(id), let place = state.posts[id] else { continue }
+                topics.add(place.topic == .notPublic ? state.topicLists.listedTopics(of: id, at: place)[0] : .public(place.topic))
+                people.add(place.author)
+            }
+            return Activity(
+                topics: topics.counts.map { .init(name: state.topicLists.topic($0.number).name, posts: $0.posts) },
+                users: people.counts.map { .init(name: state.people.name(of: $0.number).text, posts: $0.posts) })
+        }
+    }
+
+    /// Counts by the index's numbers instead of names, which take much longer. Every page counts hundreds of posts.
+    private struct Tally<ID: Hashable> {
+        private(set) var counts: [(number: ID, posts: Int)] = []
+        private var places: [ID: Int] = [:]
+
+        mutating func add(_ number: ID) {
+            if let place = places[number] {
+                counts[place].posts += 1
+            } else {
+                places[number] = counts.count
+                counts.append((number, 1))
+            }
+        }
+    }
+}

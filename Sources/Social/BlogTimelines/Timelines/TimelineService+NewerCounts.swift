@@ -1,0 +1,25 @@
+import BlogIndexing
+import BlogModel
+import BlogStore
+import TupleSpace
+
+/// The numbers of new posts, as the reader would see them.
+extension TimelineService {
+    /// The number of newer posts in a list, up to one page.
+    package func countNewer(than newest: TupleID, in selection: PostSelection, for reader: Reader?) async throws
+        -> Int
+    {
+        let page = StatusPage(limit: StatusPage.limits.upperBound, sinceID: newest)
+        // Filters need the text of posts, which the index does not have.
+        if hasFilters(reader.name) { return try await statuses(selection, page, for: reader).statuses.count }
+        return try ids(of: selection, page, for: reader).ids.count
+    }
+
+    /// The number of replies below a post, in the whole thread, that others wrote after `newest`, up to one page.
+    package func countAnswers(to post: TupleID, newerThan newest: TupleID, for reader: Reader?) async throws -> Int {
+        let ids = index.read { $0.threads.newReplies(below: post, after: newest, for: reader) }
+        return ids.isEmpty || !hasFilters(reader.name) ? ids.count : try await inThread(ids, for: reader).count
+    }
+
+    private func hasFilters(_ reader: AccountName?) -> Bool { reader.map { !filters(of: $0).isEmpty } ?? false }
+}

@@ -1,0 +1,136 @@
+import BlogModel
+import ByteCoding
+import Glibc
+import Synchronization
+import TupleSpace
+
+/// Keeps one user's programs from writing faster than this server's index follows.
+///
+/// Each post waits until the index has applied everything before it, and the log commits much more than the index can apply. So a server answers
+/// the commands of the user who causes a backlog with `busy`, before they enter the log. As long as the index keeps up, nobody is refused.
+package final class IndexShares: Sendable {
+    /// The bytes of a user's commands that may be on their way to the index, and one command more.
+    static let pendingBytes = 256 << 10
+    /// A command that fails never reaches the index, so this many pending bytes are forgotten in a second.
+    private static let forgottenBytes = 4.0 * Double(pendingBytes)
+    /// The index charges a command only when it is done with it. So the admission already costs this many seconds for each byte.
+    private static let advance = 2e-7
+    /// A user who takes more than this part of the index's time runs into debt.
+    private static let share = 0.1
+    /// In seconds: the debt from which a user counts as the cause of a backlog, and the highest debt.
+    private static let debts = 0.03...0.5
+    static let toleratedLag = Duration.milliseconds(200)
+    /// The table is emptied when it has this many users. A flood fills its own entry again at once.
+    private static let userLimit = 10_000
+
+    private struct Use {
+        var bytes = 0.0
+        var debt = 0.0
+        var lastCommand: (session: SessionID, sequence: UInt64)?
+        var time: ContinuousClock.Instant
+    }
+
+    private let uses = Mutex<[String: Use]>([:])
+    private let index = Mutex<(progress: IndexProgress, log: FailureLog)?>(nil)
+    private let now: @Sendable () -> ContinuousClock.Instant
+
+    package init(now: @escaping @Sendable () -> ContinuousClock.Instant = { .now }) { self.now = now }
+
+    package func watch(_ progress: IndexProgress, log: FailureLog) { index.withLock { $0 = (progress, log) } }
+
+    /// Screens a program's command. Operators and callers without a name have no limit.
+    /// - Parameter further: the other checks. A command that they refuse does not count.
+    package func refusal(
+        of operation: UnsafeRawBufferPointer, under header: CommandHeader, in machine: StateMachine,
+        further: () -> Failure?
+    ) -> Failure? {
+        guard !header.caller.isEmpty, !Credential.isServer(header.caller), header.caller != Credential.operator.text,
+            Self.namesIndexedSpace(operation), let (progress, log) = index.withLock({ $0 })
+        else { return further() }
+        var writer = ByteWriter()
+        header.encode(into: &writer)
+        writer.write(raw: UnsafeRawBufferPointer(rebasing: operation.prefix(1)))
+        let user = String(decoding: writer.bytes.withUnsafeBytes(machine.sender(ofCommand:)), as: UTF8.self)
+        func isApplied(_ session: SessionID, _ sequence: UInt64) -> Bool {
+            if session == header.session, sequence < header.acknowledgedBelow || header.acknowledged.contains(sequence)
+            {
+                return true
+            }
+            var earlier = header
+            (earlier.session, earlier.sequence) = (session, sequence)
+            return machine.isRepetition(operation, under: earlier)
+        }
+        func lag() -> Duration { progress.lag(behind: machine.lastPosition, at: now()) }
+        if let failure = refusal(for: user, isApplied: isApplied, lag: lag) {
+            log.record(failure, failingTo: "accept a program's write")
+            return failure
+        }
+        let failure = further()
+        if failure == nil { admit((header.session, header.sequence), bytes: operation.count, for: user) }
+        return failure
+    }
+
+    func refusal(for user: String, isApplied: (SessionID, UInt64) -> Bool, lag: () -> Duration) -> Failure? {
+        let use = change(user) { _ in }
+        // The bytes may be those of failed commands. So a user who waits for each response goes on while the index is close behind.
+        let isAhead =
+            use.bytes > Double(Self.pendingBytes)
+            && (use.lastCommand.map(isApplied) == false || lag() > Self.toleratedLag / 4)
+        guard isAhead || use.debt > Self.debts.lowerBound && lag() > Self.toleratedLag
+        else { return nil }
+        return Failure(
+            .busy,
+            "this server's index of posts is behind the writes of \(user) by more than 256 KiB or 200 ms, which is the limit; try again"
+        )
+    }
+
+    func admit(_ command: (SessionID, UInt64), bytes: Int, for user: String) {
+        change(user) { use in
+            use.bytes = min(Self.forgottenBytes, use.bytes + Double(bytes))
+            use.debt = min(Self.debts.upperBound, use.debt + Double(bytes) * Self.advance)
+            use.lastCommand = command
+        }
+    }
+
+    /// Notes that the index has applied changes of a user.
+    package func charge(_ user: String, bytes: Int, time: Duration) {
+        change(user) { use in
+            use.bytes = max(0, use.bytes - Double(bytes))
+            use.debt = min(Self.debts.upperBound, use.debt + time / .seconds(1))
+        }
+    }
+
+    @discardableResult
+    private func change(_ user: String, _ body: (inout Use) -> Void) -> Use {
+        uses.withLock { uses in
+            let now = now()
+            var use = uses[user] ?? Use(time: now)
+            let seconds = (now - use.time) / .seconds(1)
+            use.bytes = max(0, use.bytes - seconds * Self.forgottenBytes)
+            use.debt = max(0, use.debt - seconds * Self.share)
+            use.time = now
+            body(&use)
+            if uses.count >= Self.userLimit { uses.removeAll() }
+            uses[user] = use
+            return use
+        }
+    }
+
+    /// The indexed spaces in which members can write or take many tuples.
+    private static let spaces = [BlogSpaces.posts, BlogSpaces.relations, BlogSpaces.own].map { Array($0.utf8) }
+
+    /// Needs no decoding. The byte before a name is its length, or 0 if a client has padded that number.
+    private static func namesIndexedSpace(_ operation: UnsafeRawBufferPointer) -> Bool {
+        guard let start = operation.baseAddress else { return false }
+        return spaces.contains { name in
+            var rest = 1
+            while rest < operation.count, let found = memchr(start + rest, Int32(name[0]), operation.count - rest) {
+                rest = start.distance(to: UnsafeRawPointer(found))
+                let length = Int(operation[rest - 1])
+                if length == name.count || length == 0, operation[rest...].starts(with: name) { return true }
+                rest += 1
+            }
+            return false
+        }
+    }
+}
