@@ -98,8 +98,10 @@ package struct RuleImport: Sendable {
     private static let rulesPerPart = 450
     private static let bytesPerPart = 300_000
 
+    /// Reads a part of an import, or of a downloaded blocklist.
     package static func rules(inPart fields: [Value]) -> [HostRule] {
-        guard case .list(let list)? = partLayout.row(fields)?[.rules] else { return [] }
+        let rules = partLayout.row(fields)?[.rules] ?? BlocklistSubscription.Version.layout.row(fields)?[.rules]
+        guard case .list(let list)? = rules else { return [] }
         return list.compactMap { if case .list(let fields) = $0 { HostRule(fields) } else { nil } }
     }
 }
