@@ -44,7 +44,11 @@ package struct OutboxService: BlogService {
         // An index that is being built anew does not know the people whom new posts mention.
         guard index.isServing else { throw BlogError.reading }
         let start = try await index.position(of: server, .local)
-        let stored = try await database.readAll(OutboxEntry.template, from: FederationSpaces.out)
+        var (entries, last) = ([OutboxEntry](), TupleID.zero)
+        try await database.forEach(OutboxEntry.template, in: FederationSpaces.out) { stored in
+            last = stored.id
+            if let entry = OutboxEntry(stored) { entries.append(entry) }
+        }
         let hosts = try await hostRecords()
         let late = try await database.readAll(LateRecord.template, from: FederationSpaces.hosts).compactMap {
             LateRecord($0.tuple.fields)
@@ -52,7 +56,7 @@ package struct OutboxService: BlogService {
         try await database.catchUp(.local)
         let (news, continuation) = AsyncStream.makeStream(
             of: OutgoingChange.self, bufferingPolicy: .bufferingOldest(Self.unreadChangeLimit))
-        let newest = stored.last?.id ?? TupleID.zero
+        let newest = last
         let listening = Task {
             await withTaskGroup(of: Void.self) { group in
                 group.addTask {
@@ -71,12 +75,12 @@ package struct OutboxService: BlogService {
             continuation.finish()
         }
         continuation.onTermination = { _ in listening.cancel() }
-        return (stored.compactMap(entry), hosts, late, news)
+        return (entries.map(withoutForgedSeal), hosts, late, news)
     }
 
-    /// The entry in a tuple, without a seal that a user's program has made up.
-    private func entry(in stored: StoredTuple) -> OutboxEntry? {
-        guard var entry = OutboxEntry(stored) else { return nil }
+    /// The entry without a seal that a user's program has made up.
+    private func withoutForgedSeal(_ entry: OutboxEntry) -> OutboxEntry {
+        var entry = entry
         if entry.seal != nil, entry.seal != index.read({ OutboxSteps(state: $0).seal }) { entry.seal = nil }
         return entry
     }
@@ -97,8 +101,8 @@ package struct OutboxService: BlogService {
                     guard Self.isHeard(news.yield(.removed(event.tuple.id))) else { return }
                     continue
                 }
-                guard event.tuple.id > newest, let entry = entry(in: event.tuple) else { continue }
-                guard Self.isHeard(news.yield(.written(entry))) else { return }
+                guard event.tuple.id > newest, let entry = OutboxEntry(event.tuple) else { continue }
+                guard Self.isHeard(news.yield(.written(withoutForgedSeal(entry)))) else { return }
             }
         }
     }

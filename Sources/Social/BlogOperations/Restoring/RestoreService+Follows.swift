@@ -34,8 +34,9 @@ extension RestoreService {
     /// The backup's outbox has activities that the original site has sent since. A second delivery would undo what followed them.
     private func dropActivities(contradicting carried: CarriedFollows) async throws {
         let incoming = Set(carried.incoming.keys.map { RemoteFollow(of: $0.followed, by: $0.follower, id: "") })
-        for stored in try await database.readAll(OutboxEntry.template, from: FederationSpaces.out) {
-            guard let entry = OutboxEntry(stored), let other = entry.to.first else { continue }
+        var outdated: [TupleID] = []
+        try await database.forEach(OutboxEntry.template, in: FederationSpaces.out) { stored in
+            guard let entry = OutboxEntry(stored), let other = entry.to.first else { return }
             let isFollowed = carried.outgoing.contains(RemoteFollow(of: other, by: entry.person, id: ""))
             let isFollower = incoming.contains(RemoteFollow(of: entry.person, by: other, id: ""))
             let isOutdated =
@@ -46,8 +47,9 @@ extension RestoreService {
                 case .block: isFollowed || isFollower
                 default: false
                 }
-            if isOutdated { _ = try await server.take(stored.id, from: FederationSpaces.out) }
+            if isOutdated { outdated.append(stored.id) }
         }
+        for id in outdated { _ = try await server.take(id, from: FederationSpaces.out) }
     }
 
     /// The next activity of such an actor, or a look at the profile, fetches the whole document.
