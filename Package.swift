@@ -252,6 +252,11 @@ let testSupport = folder(
             "HTTPServer", "Microblog", "OutgoingHTTP", "Raft", "Repository", "ServerLogging", "StarlingSockets",
             "TestKeys", "TestReceiver", "TupleJSON", "TupleSpace", "Waiting", "WebBasics", "ZeroMQ"),
         module("TestIDs", imports: "TupleSpace"),
+        module("IndexFixtures", imports: "BlogIndexing", "BlogModel", "TestIDs", "TupleSpace"),
+        module(
+            "MicroblogFixtures", imports: "BlogActions", "BlogFederation", "BlogIndexing", "BlogJobs", "BlogMedia",
+            "BlogModel", "BlogStore", "Federation", "FileSystems", "IndexRuntime", "InputFiles", "Microblog",
+            "Simulation", "TestIDs", "TestKeys", "TupleJSON", "TupleSpace", "Waiting"),
     ])
 
 let baseTests = folder(
@@ -331,17 +336,28 @@ let socialTests = folder(
         tests("RichTextTests", imports: "HTMLTemplates", "RichText"),
         tests("WebPushTests", imports: "OutgoingHTTP", "StarlingCrypto", "TestReceiver", "WebPush"),
         tests(
-            "AccountArchivesTests", imports: "AccountArchives", "Federation", "Localization", "Microblog", "RichText",
-            "TupleJSON", "WebBasics"),
+            "AccountArchivesTests", imports: "AccountArchives", "BlogModel", "Federation", "Localization", "Microblog",
+            "RichText", "TupleJSON", "WebBasics"),
         tests(
-            "MicroblogTests", imports: "AccountArchives", "Base64Coding", "Blobs", "ByteCoding", "Federation",
-            "FileSystems", "HTMLTemplates", "InputFiles", "Localization", "Microblog", "Pictures", "RecordCoding",
+            "MicroblogTests", imports: "AccountArchives", "Base64Coding", "Blobs", "BlogActions", "BlogFederation",
+            "BlogIndexing", "BlogJobs", "BlogMedia", "BlogModel", "BlogOperations", "BlogSignIn", "BlogStore",
+            "BlogText", "BlogTimelines", "ByteCoding", "Federation", "FileSystems", "HTMLTemplates", "IndexFixtures",
+            "IndexRuntime", "InputFiles", "Localization", "Microblog", "MicroblogFixtures", "Pictures", "RecordCoding",
             "Repository", "RichText", "Semaphores", "Simulation", "Sodium", "StarlingCollections", "StarlingCrypto",
-            "Storage", "TestIDs", "TestKeys", "TestPlan", "Threads", "Timeouts", "TupleJSON", "TupleSpace", "Waiting",
-            "WebBasics"),
+            "Storage", "TestIDs", "TestPlan", "Threads", "Timeouts", "TupleJSON", "TupleSpace", "Waiting"),
         tests(
             "FederationTests", imports: "Federation", "Raft", "Replica", "RichText", "Simulation", "Sodium",
             "StarlingCrypto", "TestIDs", "TestPlan", "TupleJSON", "TupleSpace"),
+        tests(
+            "BlogFederationTests", imports: "BlogActions", "BlogFederation", "BlogIndexing", "BlogModel",
+            "BlogOperations", "BlogStore", "ByteCoding", "Federation", "IndexFixtures", "IndexRuntime", "InputFiles",
+            "Microblog", "MicroblogFixtures", "RichText", "StarlingCollections", "TestIDs", "TupleJSON", "TupleSpace",
+            "Waiting", "WebBasics"),
+        tests(
+            "BlogIndexingTests", imports: "BlogIndexing", "BlogModel", "ByteCoding", "FileSystems", "IndexFixtures",
+            "IndexRuntime", "Simulation", "StarlingCollections", "TestIDs", "Timeouts", "TupleSpace", "Waiting"),
+        tests("BlogModelTests", imports: "BlogModel", "RecordCoding", "TupleSpace"),
+        tests("BlogTextTests", imports: "BlogText", "ByteCoding", "Waiting"),
     ])
 
 /// Most of these tests send their requests to a whole gateway, which `TestGateway` starts.
@@ -364,18 +380,18 @@ let webTests = folder(
             "TupleAPITests", imports: "ClusterStatus", "HTTPMessages", "HTTPServer", "Raft", "Sodium", "TestGateway",
             "TupleAPI", "TupleJSON", "TupleSpace"),
         tests(
-            "WebPagesTests", imports: "Base64Coding", "Blobs", "ClusterStatus", "Federation", "Gateways",
-            "HTMLTemplates", "HTTPMessages", "HTTPServer", "Localization", "Microblog", "MicroblogHTTP", "Repository",
-            "SMTP", "Sodium", "StaffPages", "TestGateway", "TestPlan", "TestReceiver", "TupleJSON", "TupleSpace",
-            "WebBasics", "WebPages"),
+            "WebPagesTests", imports: "Base64Coding", "Blobs", "BlogIndexing", "BlogModel", "BlogOperations",
+            "BlogSignIn", "BlogStore", "ClusterStatus", "Federation", "Gateways", "HTMLTemplates", "HTTPMessages",
+            "HTTPServer", "Localization", "Microblog", "MicroblogHTTP", "Repository", "SMTP", "Sodium", "StaffPages",
+            "TestGateway", "TestPlan", "TestReceiver", "TupleJSON", "TupleSpace", "WebBasics", "WebPages"),
         tests(
-            "MastodonAPITests", imports: "ByteCoding", "Federation", "Gateways", "HTTPMessages", "HTTPServer",
-            "MastodonAPI", "Microblog", "OutgoingHTTP", "TestGateway", "TestReceiver", "TupleJSON", "TupleSpace",
-            "Waiting", "WebBasics", "WebPush", "ZeroMQ"),
+            "MastodonAPITests", imports: "BlogModel", "ByteCoding", "Federation", "Gateways", "HTTPMessages",
+            "HTTPServer", "MastodonAPI", "Microblog", "OutgoingHTTP", "TestGateway", "TestReceiver", "TupleJSON",
+            "TupleSpace", "Waiting", "WebBasics", "WebPush", "ZeroMQ"),
         tests(
-            "FederationHTTPTests", imports: "ByteCoding", "Federation", "FederationHTTP", "Gateways", "HTTPServer",
-            "Microblog", "OutgoingHTTP", "Pictures", "Repository", "Sodium", "TestGateway", "TestPlan", "TestReceiver",
-            "Threads", "Timeouts", "TupleJSON", "TupleSpace", "WebBasics"),
+            "FederationHTTPTests", imports: "BlogIndexing", "BlogOperations", "BlogStore", "ByteCoding", "Federation",
+            "FederationHTTP", "Gateways", "HTTPServer", "Microblog", "OutgoingHTTP", "Pictures", "Repository", "Sodium",
+            "TestGateway", "TestPlan", "TestReceiver", "Threads", "Timeouts", "TupleJSON", "TupleSpace", "WebBasics"),
         tests(
             "LegacyClientsTests", imports: "Gateways", "HTTPServer", "LegacyClients", "Microblog", "ServerLogging",
             "TestGateway", "TupleJSON", "TupleSpace", exclude: "calls.py"),
@@ -399,11 +415,11 @@ let verificationTests = folder(
         tests("ChaosTests", imports: "chaos-clients"),
         tests("SanitizerTests", imports: "CStarlingSockets"),
         tests(
-            "FuzzingTests", imports: "Base64Coding", "Blobs", "ByteCoding", "Certificates", "ClientProtocol", "Cluster",
-            "CStarlingSockets", "Federation", "HTMLTemplates", "HTTPMessages", "HTTPServer", "LegacyClients",
-            "LinkPreviews", "Microblog", "OutgoingHTTP", "PeerTransport", "Pictures", "Raft", "Replica", "Repository",
-            "RichText", "Simulation", "StarlingClient", "StarlingCrypto", "StarlingSockets", "TupleJSON", "TupleSpace",
-            "WebBasics", "WriteAheadLog", "YAMLNodes", "ZeroMQ"),
+            "FuzzingTests", imports: "Base64Coding", "Blobs", "BlogIndexing", "ByteCoding", "Certificates",
+            "ClientProtocol", "Cluster", "CStarlingSockets", "Federation", "HTMLTemplates", "HTTPMessages",
+            "HTTPServer", "IndexRuntime", "LegacyClients", "LinkPreviews", "Microblog", "OutgoingHTTP", "PeerTransport",
+            "Pictures", "Raft", "Replica", "Repository", "RichText", "Simulation", "StarlingClient", "StarlingCrypto",
+            "StarlingSockets", "TupleJSON", "TupleSpace", "WebBasics", "WriteAheadLog", "YAMLNodes", "ZeroMQ"),
     ])
 
 let otherTests: [Target] = [
@@ -411,11 +427,12 @@ let otherTests: [Target] = [
     program("picture-trial", imports: "Pictures", path: "Tests/Support/PictureTrial"),
     .executableTarget(name: "service-filter", path: "Tests/Support/ServiceFilter"),
     tests(
-        "CommandTests", imports: "Blobs", "Certificates", "Cluster", "ClusterStatus", "CommandArguments", "Gateways",
-        "HTTPServer", "InputFiles", "Microblog", "OutgoingHTTP", "Raft", "Replica", "Repository", "ServerLogging",
-        "starling", "StarlingSockets", "TestPlan", "TestReceiver", "Threads", "TupleJSON", "TupleSpace", "Waiting",
-        "WebBasics", "WriteAheadLog", "ZeroMQ", path: "Tests/CommandTests", exclude: "Admin/mail_server.py",
-        "Adaptor/conversation.py", "Adaptor/first_design.py", "Adaptor/last_version.py", "Microblog/conversation.py",
+        "CommandTests", imports: "Blobs", "BlogModel", "BlogOperations", "BlogStore", "Certificates", "Cluster",
+        "ClusterStatus", "CommandArguments", "Gateways", "HTTPServer", "InputFiles", "Microblog", "OutgoingHTTP",
+        "Raft", "Replica", "Repository", "ServerLogging", "starling", "StarlingSockets", "TestPlan", "TestReceiver",
+        "Threads", "TupleJSON", "TupleSpace", "Waiting", "WebBasics", "WriteAheadLog", "ZeroMQ",
+        path: "Tests/CommandTests", exclude: "Admin/mail_server.py", "Adaptor/conversation.py",
+        "Adaptor/first_design.py", "Adaptor/last_version.py", "Microblog/conversation.py",
         "Microblog/mastodon_arrangements.py", "Microblog/mastodon_daily.py", "Microblog/mastodon_functions.py",
         "Microblog/mastodon_py.py", "Microblog/people.py", "Microblog/streams.py", "Microblog/support.py",
         "Microblog/toot_cli.py", "Browser/journey.py", "Browser/browsing.py", "Browser/outages.py",
@@ -448,11 +465,12 @@ let package = Package(
 if Context.environment["STARLING_TESTS"] == "starling-fuzz" {
     package.targets += [
         module(
-            "Fuzzing", imports: "Base64Coding", "Blobs", "ByteCoding", "Certificates", "ClientProtocol", "Cluster",
-            "CStarlingSockets", "Federation", "HTMLTemplates", "HTTPMessages", "HTTPServer", "LegacyClients",
-            "LinkPreviews", "Microblog", "OutgoingHTTP", "PeerTransport", "Pictures", "Raft", "Replica", "RichText",
-            "Simulation", "StarlingClient", "StarlingCrypto", "StarlingSockets", "TupleJSON", "TupleSpace", "WebBasics",
-            "WriteAheadLog", "YAMLNodes", "ZeroMQ", path: "Tests/Verification/FuzzingTests/Targets"),
+            "Fuzzing", imports: "Base64Coding", "Blobs", "BlogIndexing", "ByteCoding", "Certificates", "ClientProtocol",
+            "Cluster", "CStarlingSockets", "Federation", "HTMLTemplates", "HTTPMessages", "HTTPServer", "IndexRuntime",
+            "LegacyClients", "LinkPreviews", "Microblog", "OutgoingHTTP", "PeerTransport", "Pictures", "Raft",
+            "Replica", "RichText", "Simulation", "StarlingClient", "StarlingCrypto", "StarlingSockets", "TupleJSON",
+            "TupleSpace", "WebBasics", "WriteAheadLog", "YAMLNodes", "ZeroMQ",
+            path: "Tests/Verification/FuzzingTests/Targets"),
         cModule("AllocationMeter", path: "Fuzz/AllocationMeter"),
         program("starling-fuzz", imports: "AllocationMeter", "Fuzzing", path: "Fuzz/Runner"),
     ]

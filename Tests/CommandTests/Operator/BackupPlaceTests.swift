@@ -1,10 +1,10 @@
 import Blobs
+@testable import BlogOperations
 import Foundation
+import Microblog
 import Raft
 import Synchronization
 import Testing
-
-@testable import Microblog
 @testable import WriteAheadLog
 @testable import starling
 

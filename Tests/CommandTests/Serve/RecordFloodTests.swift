@@ -1,12 +1,13 @@
+@testable import BlogModel
+import BlogStore
 import Foundation
+import Microblog
 import OutgoingHTTP
 import TestPlan
 import Testing
 import TupleJSON
 import TupleSpace
 import Waiting
-
-@testable import Microblog
 @testable import starling
 
 @Suite("A member who writes every kind of record") struct RecordFloodTests {

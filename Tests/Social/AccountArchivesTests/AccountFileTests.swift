@@ -1,8 +1,9 @@
 @testable import AccountArchives
-@testable import Microblog
-import RichText
+@testable import BlogModel
 import Federation
 import Localization
+@testable import Microblog
+import RichText
 import Testing
 import TupleJSON
 import WebBasics

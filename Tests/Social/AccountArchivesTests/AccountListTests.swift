@@ -1,5 +1,5 @@
 @testable import AccountArchives
-@testable import Microblog
+import Microblog
 import Testing
 
 @Suite("Mastodon's lists, as people save them")

@@ -1,10 +1,14 @@
 import Base64Coding
+import BlogIndexing
+@testable import BlogSignIn
+import BlogStore
+@testable import Microblog
+@testable import MicroblogFixtures
 import Sodium
 import TestIDs
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 @Suite("Accounts")
 struct AccountTests {

@@ -1,9 +1,14 @@
+@testable import BlogActions
+import BlogIndexing
+import BlogStore
 import Federation
+@testable import IndexFixtures
+@testable import Microblog
+@testable import MicroblogFixtures
 import Synchronization
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 @Suite("Automatic deletion of old posts")
 struct AutoDeletionTests {

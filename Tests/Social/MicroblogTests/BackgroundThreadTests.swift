@@ -1,7 +1,8 @@
+import BlogModel
+@testable import BlogSignIn
 import Glibc
+import IndexRuntime
 import Testing
-
-@testable import Microblog
 
 @Suite("Background threads")
 struct BackgroundThreadTests {

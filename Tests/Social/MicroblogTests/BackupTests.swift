@@ -1,9 +1,14 @@
 import AccountArchives
 import Blobs
+import BlogIndexing
+@testable import BlogOperations
+@testable import IndexFixtures
 @testable import Microblog
+@testable import MicroblogFixtures
 import Synchronization
 import Testing
 import TupleSpace
+import Waiting
 
 /// Backups that are only counted.
 final class CountedBackups: SiteBackups {

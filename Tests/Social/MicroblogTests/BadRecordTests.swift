@@ -1,9 +1,16 @@
+@testable import BlogFederation
+@testable import BlogIndexing
+@testable import BlogModel
+@testable import BlogOperations
+import BlogStore
 import ByteCoding
 @testable import Microblog
+@testable import MicroblogFixtures
 import Sodium
 import TestIDs
 import Testing
 @testable import TupleSpace
+import Waiting
 
 @Suite("Bad records in restores and background work")
 struct BadRecordTests {

@@ -1,8 +1,7 @@
 import Blobs
+import BlogMedia
 import Testing
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("References to blobs")
 struct BlobReferenceTests {

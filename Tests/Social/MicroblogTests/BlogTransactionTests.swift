@@ -1,4 +1,8 @@
+@testable import BlogActions
+@testable import BlogModel
+@testable import BlogStore
 @testable import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
 

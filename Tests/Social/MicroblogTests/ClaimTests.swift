@@ -1,4 +1,6 @@
-@testable import Microblog
+@testable import IndexFixtures
+import Microblog
+@testable import MicroblogFixtures
 import Synchronization
 import TestIDs
 import Testing

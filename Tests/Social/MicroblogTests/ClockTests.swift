@@ -1,4 +1,7 @@
+import BlogIndexing
+@testable import IndexFixtures
 @testable import Microblog
+@testable import MicroblogFixtures
 import Synchronization
 import TestIDs
 import Testing

@@ -1,7 +1,10 @@
+@testable import BlogIndexing
 @testable import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("Conversations of direct posts")
 struct ConversationTests {

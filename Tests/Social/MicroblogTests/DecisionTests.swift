@@ -1,9 +1,14 @@
-import Localization
+import BlogIndexing
+@testable import BlogModel
+@testable import BlogOperations
+import BlogStore
 import Federation
-
+import Localization
 @testable import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("Moderators' decisions")
 struct DecisionTests {

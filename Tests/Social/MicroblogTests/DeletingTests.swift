@@ -1,8 +1,10 @@
+@testable import BlogActions
+import BlogStore
+@testable import Microblog
+@testable import MicroblogFixtures
 import RecordCoding
 import Testing
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("Deleted posts")
 struct DeletingTests {

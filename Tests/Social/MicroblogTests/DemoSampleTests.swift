@@ -1,7 +1,12 @@
+import BlogIndexing
+@testable import BlogModel
+import BlogStore
 @testable import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("The guest and the sample of a demo")
 struct DemoSampleTests {

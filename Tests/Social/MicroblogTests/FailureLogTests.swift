@@ -1,11 +1,17 @@
+@testable import BlogActions
+import BlogIndexing
+@testable import BlogModel
 import Federation
+@testable import IndexFixtures
 import Localization
 @testable import Microblog
+@testable import MicroblogFixtures
 import Synchronization
 import TestIDs
 import Testing
 import Timeouts
 import TupleSpace
+import Waiting
 
 @Suite("Logging errors that no caller sees")
 struct FailureLogTests {

@@ -1,7 +1,11 @@
-import Testing
-
+import BlogIndexing
+@testable import BlogModel
+import BlogStore
 @testable import Microblog
+@testable import MicroblogFixtures
+import Testing
 @testable import TupleSpace
+import Waiting
 
 /// Before there are accounts anybody may write anything anywhere. Afterwards none of that may count.
 @Suite("The first account")

@@ -1,9 +1,12 @@
+@testable import BlogIndexing
 import ByteCoding
 import Federation
-@testable import Microblog
+import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("Follows that wait for approval")
 struct FollowRequestTests {

@@ -1,9 +1,13 @@
+@testable import BlogIndexing
+import BlogStore
 import Foundation
 @testable import Microblog
+@testable import MicroblogFixtures
 import StarlingCollections
 import Synchronization
 import Testing
 import TupleSpace
+import Waiting
 
 /// A store whose streams end after each batch, as they do for a slow reader. Counts how often everything is read.
 struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {

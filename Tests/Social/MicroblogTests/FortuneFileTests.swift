@@ -1,4 +1,5 @@
-import Microblog
+import BlogActions
+import BlogText
 import Testing
 
 @Suite("A file of fortunes")

@@ -1,4 +1,5 @@
-import Microblog
+import BlogActions
+import BlogModel
 import Testing
 
 @Suite("The language of a post that declares none")

@@ -1,4 +1,7 @@
-@testable import Microblog
+@testable import BlogIndexing
+import BlogModel
+@testable import BlogTimelines
+@testable import IndexFixtures
 import Storage
 import TestIDs
 import Testing

@@ -1,4 +1,5 @@
 import Microblog
+@testable import MicroblogFixtures
 import Synchronization
 import Testing
 import TupleSpace

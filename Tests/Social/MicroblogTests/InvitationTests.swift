@@ -1,4 +1,5 @@
-@testable import Microblog
+import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
 

@@ -1,9 +1,15 @@
+@testable import BlogActions
+@testable import BlogJobs
+@testable import BlogOperations
+import BlogStore
 import Foundation
+@testable import IndexFixtures
+@testable import Microblog
+@testable import MicroblogFixtures
 import Synchronization
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 @Suite("Work that cannot be undone")
 struct IrreversibleJobTests {

@@ -1,12 +1,15 @@
 import Blobs
+@testable import BlogIndexing
+@testable import BlogMedia
 import InputFiles
+@testable import Microblog
+@testable import MicroblogFixtures
 import Pictures
 import Synchronization
 import TestIDs
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 /// Blobs in memory that write down what they are told.
 private final class NotedBlobs: BlobStore {

@@ -1,8 +1,12 @@
+@testable import BlogActions
+import BlogIndexing
+import BlogStore
+@testable import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 @Suite("Deleted accounts")
 struct LeavingTests {

@@ -1,6 +1,12 @@
+import BlogIndexing
+@testable import BlogModel
+import BlogStore
+@testable import IndexFixtures
 @testable import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("Link previews shared among servers")
 struct LinkPreviewTests {

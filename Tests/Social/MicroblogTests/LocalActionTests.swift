@@ -1,4 +1,8 @@
+@testable import BlogModel
+import BlogStore
+@testable import IndexFixtures
 @testable import Microblog
+@testable import MicroblogFixtures
 import Synchronization
 import TestIDs
 import Testing

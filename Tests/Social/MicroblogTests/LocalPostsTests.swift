@@ -1,8 +1,12 @@
+@testable import BlogIndexing
+@testable import BlogOperations
+@testable import IndexFixtures
+import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 @Suite("The posts of the latest state")
 struct LocalPostsTests {

@@ -1,6 +1,8 @@
+@testable import BlogIndexing
 import ByteCoding
 import InputFiles
 @testable import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace

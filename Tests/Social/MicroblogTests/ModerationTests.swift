@@ -1,9 +1,12 @@
+import BlogStore
 import InputFiles
 @testable import Microblog
+@testable import MicroblogFixtures
 import Synchronization
 import TestIDs
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("Moderation")
 struct ModerationTests {

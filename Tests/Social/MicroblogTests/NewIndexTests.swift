@@ -1,8 +1,14 @@
+import BlogIndexing
+@testable import BlogModel
+import BlogStore
 import ByteCoding
+@testable import IndexFixtures
 @testable import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("A server that has just started")
 struct NewIndexTests {

@@ -1,7 +1,13 @@
+@testable import BlogActions
+@testable import BlogIndexing
+@testable import BlogModel
+@testable import IndexFixtures
 @testable import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("The numbers by which apps know notifications")
 struct NotificationNumberTests {

@@ -1,8 +1,13 @@
+@testable import BlogActions
+import BlogIndexing
+import BlogStore
 @testable import Microblog
+@testable import MicroblogFixtures
 import StarlingCollections
 import TestIDs
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("Notifications")
 struct NotificationTests {

@@ -1,8 +1,10 @@
+import BlogIndexing
+import BlogStore
 import Federation
+@testable import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
-
-@testable import Microblog
 
 /// Admin commands run the services without an index, and a read of it is an internal error. These tests call what the commands call, on a
 /// site that federates and has people with sessions, posts and followers.

@@ -1,9 +1,10 @@
 import Blobs
 import InputFiles
+import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 /// Each picture here has some hundred bytes, and the disk has space for some of them beside the part of moderators and
 /// admins.

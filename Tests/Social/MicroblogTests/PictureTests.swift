@@ -1,9 +1,12 @@
 import Blobs
+import BlogIndexing
 @testable import Microblog
+@testable import MicroblogFixtures
 import Pictures
 import TestIDs
 import Testing
 import TupleSpace
+import Waiting
 
 /// A picture's id contains the time of its upload, so somebody who knows that time has few ids to try.
 @Suite("Who sees a picture")

@@ -1,6 +1,9 @@
-@testable import Microblog
+@testable import IndexFixtures
+import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("Pictures of deleted and resent posts")
 struct PicturesOfPostsTests {

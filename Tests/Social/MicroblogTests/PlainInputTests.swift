@@ -1,7 +1,11 @@
+import BlogIndexing
+@testable import BlogModel
+@testable import IndexFixtures
+@testable import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 @Suite("Input from users")
 struct PlainInputTests {

@@ -1,7 +1,13 @@
+@testable import BlogIndexing
+@testable import BlogModel
+import BlogStore
+@testable import IndexFixtures
 @testable import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
+import Waiting
 
 /// Attempts to exceed one's rights through the tuplespace's own interfaces. None of the microblog's code runs there,
 /// only the policies.

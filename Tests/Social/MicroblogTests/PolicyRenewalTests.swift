@@ -1,7 +1,9 @@
+@testable import BlogStore
+import Microblog
+@testable import MicroblogFixtures
 import Testing
-
-@testable import Microblog
 @testable import TupleSpace
+import Waiting
 
 @Suite("Policies of earlier releases")
 struct PolicyRenewalTests {

@@ -1,9 +1,14 @@
-@testable import Microblog
 import AccountArchives
+@testable import BlogIndexing
+@testable import BlogModel
+@testable import IndexFixtures
+@testable import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleJSON
 import TupleSpace
+import Waiting
 
 @Suite("Polls")
 struct PollTests {

@@ -1,9 +1,10 @@
+import BlogModel
+import BlogText
+@testable import BlogTimelines
 import Localization
 import TestIDs
 import Testing
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("Parsing a search query")
 struct PostQueryTests {

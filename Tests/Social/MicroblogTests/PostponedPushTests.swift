@@ -1,4 +1,6 @@
-@testable import Microblog
+@testable import IndexFixtures
+import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace

@@ -1,7 +1,11 @@
+import BlogIndexing
+@testable import IndexFixtures
 @testable import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("Who gets push notifications")
 struct PushTests {

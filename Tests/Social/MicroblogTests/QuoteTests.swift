@@ -1,9 +1,12 @@
+@testable import AccountArchives
+@testable import BlogIndexing
+@testable import IndexFixtures
+@testable import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
-
-@testable import AccountArchives
-@testable import Microblog
+import Waiting
 
 @Suite("Quotes")
 struct QuoteTests {

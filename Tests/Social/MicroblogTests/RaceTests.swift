@@ -1,7 +1,12 @@
+import BlogIndexing
+@testable import BlogModel
+import BlogStore
 @testable import Microblog
+@testable import MicroblogFixtures
 import Synchronization
 import Testing
 import TupleSpace
+import Waiting
 
 /// An action must fail if its precondition changes before it commits.
 @Suite("At the same moment")

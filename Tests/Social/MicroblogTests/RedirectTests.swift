@@ -1,4 +1,5 @@
-import Microblog
+import BlogModel
+import BlogSignIn
 import Testing
 
 @Suite("Redirect URIs of apps")

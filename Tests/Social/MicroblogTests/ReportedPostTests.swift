@@ -1,8 +1,13 @@
 import Blobs
+@testable import BlogActions
+import BlogIndexing
+@testable import BlogModel
+@testable import IndexFixtures
+@testable import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 @Suite("Reported posts")
 struct ReportedPostTests {

@@ -1,10 +1,12 @@
+import BlogStore
+@testable import BlogTimelines
+@testable import Microblog
+@testable import MicroblogFixtures
 import Semaphores
 import TestIDs
 import Testing
 import TupleSpace
 import Waiting
-
-@testable import Microblog
 
 @Suite("The size of responses")
 struct ResponseLimitTests {

@@ -1,10 +1,15 @@
+import BlogIndexing
+@testable import BlogOperations
+@testable import BlogStore
 import Federation
-
+@testable import IndexFixtures
 @testable import Microblog
+@testable import MicroblogFixtures
 import Synchronization
 import TestIDs
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("A restored site")
 struct RestoringTests {

@@ -1,6 +1,13 @@
+@testable import BlogIndexing
+@testable import BlogModel
+@testable import BlogOperations
+import BlogStore
+@testable import IndexFixtures
 @testable import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("A site whose restore is not finished")
 struct RunningRestoreTests {

@@ -1,8 +1,12 @@
 @testable import AccountArchives
+import BlogStore
+@testable import IndexFixtures
 @testable import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleJSON
 import TupleSpace
+import Waiting
 
 @Suite("Scheduled posts")
 struct SchedulingTests {

@@ -1,12 +1,15 @@
+@testable import BlogIndexing
+import BlogModel
+@testable import BlogTimelines
 import FileSystems
+@testable import IndexFixtures
 import Simulation
 import Storage
 import Synchronization
 import TestIDs
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 @Suite("The file of the search index")
 struct SearchFileTests {

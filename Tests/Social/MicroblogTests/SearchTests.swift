@@ -1,9 +1,11 @@
+@testable import BlogTimelines
 import Localization
+import Microblog
+@testable import MicroblogFixtures
 import Storage
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 @Suite("Searching posts")
 struct SearchTests {

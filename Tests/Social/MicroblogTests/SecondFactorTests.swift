@@ -1,7 +1,13 @@
-import StarlingCrypto
+@testable import BlogOperations
+@testable import BlogSignIn
+import BlogStore
+@testable import IndexFixtures
 @testable import Microblog
+@testable import MicroblogFixtures
+import StarlingCrypto
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("Second factors")
 struct SecondFactorTests {

@@ -1,7 +1,10 @@
+@testable import BlogIndexing
+import BlogStore
+@testable import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 @Suite("The site's own pictures, texts and announcements")
 struct SiteLookTests {

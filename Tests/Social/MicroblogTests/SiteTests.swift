@@ -1,6 +1,9 @@
-@testable import Microblog
+@testable import IndexFixtures
+import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("The site as a whole")
 struct SiteTests {

@@ -1,10 +1,12 @@
 import Blobs
+@testable import BlogMedia
+import Microblog
+@testable import MicroblogFixtures
 import Pictures
 import Synchronization
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 /// A store that takes blobs, but responds only when the test says so.
 private final class SlowBlobs: BlobStore {

@@ -1,8 +1,10 @@
+import BlogIndexing
+@testable import IndexFixtures
+@testable import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("Spellings of one name")
 struct SpellingTests {

@@ -1,11 +1,11 @@
 import Base64Coding
 import Foundation
+import Microblog
+@testable import MicroblogFixtures
 import Sodium
 import StarlingCrypto
 import TupleJSON
 import TupleSpace
-
-@testable import Microblog
 
 /// An authenticator with one passkey, and the browser that talks to it.
 struct TestAuthenticator {

@@ -1,7 +1,9 @@
 import ByteCoding
-@testable import Microblog
+import Microblog
+@testable import MicroblogFixtures
 import Testing
 @testable import TupleSpace
+import Waiting
 
 /// The tuples of a site at one moment.
 struct TestBackup {

@@ -1,6 +1,9 @@
+@testable import IndexFixtures
 import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("Timelines")
 struct TimelineTests {

@@ -1,9 +1,12 @@
+@testable import BlogModel
+@testable import IndexFixtures
+import Microblog
+@testable import MicroblogFixtures
 import Synchronization
 import TestIDs
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 @Suite("With servers of the first releases in the cluster")
 struct UpgradeTests {

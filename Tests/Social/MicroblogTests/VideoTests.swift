@@ -1,14 +1,19 @@
 import Blobs
+import BlogIndexing
+@testable import BlogMedia
+import BlogStore
 import Federation
 import Foundation
+@testable import IndexFixtures
 import InputFiles
+import Microblog
+@testable import MicroblogFixtures
 import Pictures
 import Repository
 import TestPlan
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 @Suite("Video and audio", .serialized)
 struct VideoTests {

@@ -1,7 +1,10 @@
+@testable import IndexFixtures
 import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("Who may read a post")
 struct VisibilityTests {

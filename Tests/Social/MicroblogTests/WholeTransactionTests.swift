@@ -1,4 +1,6 @@
+@testable import BlogIndexing
 @testable import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
 

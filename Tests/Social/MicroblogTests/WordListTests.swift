@@ -1,6 +1,6 @@
+import BlogFederation
+import BlogModel
 import Testing
-
-@testable import Microblog
 
 @Suite("Lists of refused words")
 struct WordListTests {

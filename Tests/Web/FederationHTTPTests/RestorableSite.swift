@@ -1,12 +1,14 @@
+import BlogIndexing
+@testable import BlogOperations
+import BlogStore
 import ByteCoding
 import Federation
 import FederationHTTP
 import Gateways
-import Synchronization
-import Testing
-
 @testable import Microblog
+import Synchronization
 @testable import TestGateway
+import Testing
 @testable import TupleSpace
 
 /// A federating site with Ada and Bob, whose time a test moves forward, and which can be restored from a backup.

@@ -1,7 +1,8 @@
-import OutgoingHTTP
-@testable import Microblog
-@testable import TestGateway
+@testable import BlogModel
 import Gateways
+import Microblog
+import OutgoingHTTP
+@testable import TestGateway
 import TestReceiver
 import Testing
 import TupleJSON

@@ -1,8 +1,7 @@
+@testable import MastodonAPI
+import Microblog
 import Testing
 import TupleSpace
-
-@testable import MastodonAPI
-@testable import Microblog
 
 @Suite("Cached texts")
 struct TextCacheTests {

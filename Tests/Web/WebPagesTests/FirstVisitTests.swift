@@ -1,10 +1,10 @@
+import BlogIndexing
 import HTMLTemplates
-import Testing
-import TupleSpace
-
 @testable import Microblog
 @testable import MicroblogHTTP
 @testable import TestGateway
+import Testing
+import TupleSpace
 
 /// People on slow lines see the site only if little has to come first. `BrowserTests` weighs a whole visit in a
 /// browser.

@@ -1,12 +1,15 @@
+import BlogIndexing
+@testable import BlogModel
+@testable import BlogOperations
+import BlogStore
 import HTTPServer
 import Localization
+@testable import Microblog
 import SMTP
 import Synchronization
+@testable import TestGateway
 import Testing
 import TupleSpace
-
-@testable import Microblog
-@testable import TestGateway
 
 @Suite("E-mail")
 struct MailTests {

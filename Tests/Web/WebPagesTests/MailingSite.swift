@@ -1,13 +1,14 @@
+@testable import BlogModel
+import BlogStore
 import Foundation
 import Gateways
 import HTTPServer
+@testable import Microblog
 import SMTP
 import Synchronization
+@testable import TestGateway
 import Testing
 import TupleSpace
-
-@testable import Microblog
-@testable import TestGateway
 
 /// A site whose mails end in a list. Ada is its admin, and Bob a member.
 struct MailingSite {

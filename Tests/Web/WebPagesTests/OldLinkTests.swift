@@ -1,8 +1,10 @@
-import Testing
-import TupleSpace
-
+import BlogIndexing
+@testable import BlogModel
+import BlogStore
 @testable import Microblog
 @testable import TestGateway
+import Testing
+import TupleSpace
 
 @Suite("Old addresses of imported posts")
 struct OldLinkTests {

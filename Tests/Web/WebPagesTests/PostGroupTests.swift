@@ -1,10 +1,9 @@
 import HTMLTemplates
+import Microblog
 import MicroblogHTTP
+@testable import TestGateway
 import Testing
 import TupleSpace
-
-@testable import Microblog
-@testable import TestGateway
 @testable import WebPages
 
 @Suite("Grouping of posts in lists")

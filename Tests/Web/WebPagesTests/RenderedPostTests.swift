@@ -1,13 +1,13 @@
+import BlogIndexing
 import Foundation
 import Gateways
 import HTMLTemplates
 import Localization
-import Testing
-import TupleSpace
-
 @testable import Microblog
 @testable import MicroblogHTTP
 @testable import TestGateway
+import Testing
+import TupleSpace
 @testable import WebPages
 
 @Suite("Posts that are rendered once")

@@ -1,6 +1,7 @@
+@testable import BlogSignIn
 import Foundation
 import HTTPServer
-@testable import Microblog
+import Microblog
 @testable import TestGateway
 import Testing
 

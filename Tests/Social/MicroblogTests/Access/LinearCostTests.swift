@@ -1,4 +1,6 @@
-@testable import Microblog
+import BlogActions
+@testable import BlogModel
+import BlogText
 import HTMLTemplates
 import RichText
 import Testing

@@ -1,7 +1,10 @@
+@testable import BlogModel
+@testable import BlogSignIn
+import BlogStore
+@testable import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("What servers store for a member")
 struct MemberShareTests {

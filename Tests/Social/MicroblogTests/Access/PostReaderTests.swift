@@ -1,5 +1,11 @@
+@testable import BlogActions
+import BlogIndexing
+@testable import BlogModel
+import BlogStore
+@testable import IndexFixtures
 import Localization
 @testable import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
 

@@ -1,8 +1,9 @@
+import BlogStore
+@testable import Microblog
+@testable import MicroblogFixtures
 import Synchronization
 import Testing
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("The key for the tokens of apps")
 struct PushTokenKeyTests {

@@ -1,9 +1,16 @@
+@testable import BlogActions
+import BlogIndexing
+@testable import BlogOperations
+@testable import BlogSignIn
+@testable import BlogStore
 import ByteCoding
 import Localization
 @testable import Microblog
+@testable import MicroblogFixtures
 import Synchronization
 import Testing
 @testable import TupleSpace
+import Waiting
 
 @Suite("A restore and access")
 struct RestoredAccessTests {

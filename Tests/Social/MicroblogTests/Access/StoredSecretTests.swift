@@ -1,5 +1,9 @@
-import StarlingCrypto
+import BlogIndexing
+@testable import BlogSignIn
+@testable import BlogStore
 @testable import Microblog
+@testable import MicroblogFixtures
+import StarlingCrypto
 import Testing
 import TupleSpace
 

@@ -1,17 +1,18 @@
-import Pictures
-import Repository
-import RichText
+@testable import AccountArchives
 import Blobs
 import Federation
 import Foundation
+@testable import IndexFixtures
 import InputFiles
 import Localization
+import Microblog
+@testable import MicroblogFixtures
+import Pictures
+import Repository
+import RichText
 import Testing
 import TupleJSON
 import TupleSpace
-
-@testable import AccountArchives
-@testable import Microblog
 
 @Suite("Archives that Starling writes")
 struct ArchiveExportTests: ArchiveSuite {

@@ -1,12 +1,12 @@
-import Pictures
+@testable import AccountArchives
 import Foundation
 import Localization
+import Microblog
+@testable import MicroblogFixtures
+import Pictures
 import Testing
 import TupleJSON
 import TupleSpace
-
-@testable import AccountArchives
-@testable import Microblog
 
 @Suite("Archives from other services")
 struct ArchiveImportTests: ArchiveSuite {

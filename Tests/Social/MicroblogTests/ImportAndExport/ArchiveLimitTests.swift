@@ -1,13 +1,14 @@
-import Pictures
+@testable import AccountArchives
 import Blobs
 import Foundation
+@testable import IndexFixtures
 import InputFiles
 import Localization
+import Microblog
+@testable import MicroblogFixtures
+import Pictures
 import Testing
 import TupleSpace
-
-@testable import AccountArchives
-@testable import Microblog
 
 @Suite("Large and damaged archives")
 struct ArchiveLimitTests: ArchiveSuite {

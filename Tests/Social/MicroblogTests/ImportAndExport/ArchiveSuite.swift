@@ -1,10 +1,9 @@
-import RichText
+@testable import AccountArchives
 import Foundation
 import InputFiles
+import Microblog
+import RichText
 import Testing
-
-@testable import AccountArchives
-@testable import Microblog
 
 /// A suite that needs archives as services write them. Python's zipfile and tarfile make these.
 protocol ArchiveSuite {

@@ -1,5 +1,7 @@
 @testable import AccountArchives
-@testable import Microblog
+@testable import IndexFixtures
+import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleJSON
 import TupleSpace

@@ -1,12 +1,15 @@
 import Blobs
+@testable import BlogIndexing
+import BlogStore
 import Federation
+@testable import IndexFixtures
 import InputFiles
+@testable import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import Threads
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("The tables of background tasks in the index file")
 struct BackgroundTablesTests {

@@ -1,12 +1,17 @@
+@testable import BlogIndexing
+import BlogStore
 import ByteCoding
 import Federation
 import FileSystems
+import IndexRuntime
 import InputFiles
 @testable import Microblog
+@testable import MicroblogFixtures
 import Simulation
 import Synchronization
 import Testing
 import TupleSpace
+import Waiting
 
 @Suite("The index file")
 struct IndexFileTests {

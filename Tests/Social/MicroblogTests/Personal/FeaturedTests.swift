@@ -1,8 +1,11 @@
+import BlogIndexing
+@testable import IndexFixtures
+@testable import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 @Suite("Profiles")
 struct FeaturedTests {

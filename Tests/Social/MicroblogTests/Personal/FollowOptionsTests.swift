@@ -1,8 +1,9 @@
+@testable import BlogIndexing
+@testable import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("Options for followed and muted people")
 struct FollowOptionsTests {

@@ -1,8 +1,10 @@
+import BlogIndexing
+@testable import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
-
-@testable import Microblog
+import Waiting
 
 @Suite("Collections of people")
 struct PeopleCollectionTests {

@@ -1,9 +1,11 @@
+@testable import BlogModel
+@testable import IndexFixtures
+import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
 import Waiting
-
-@testable import Microblog
 
 @Suite("Filters of posts")
 struct PostFilterTests {

@@ -1,7 +1,9 @@
+@testable import BlogModel
+import BlogStore
+@testable import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("The table of preferences")
 struct PreferenceFlagTests {

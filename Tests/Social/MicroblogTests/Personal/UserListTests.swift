@@ -1,7 +1,7 @@
+import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("Lists of people")
 struct UserListTests {

@@ -1,11 +1,15 @@
+@testable import BlogModel
+@testable import BlogOperations
+import BlogStore
 import Federation
 import Foundation
+@testable import IndexFixtures
+@testable import Microblog
+@testable import MicroblogFixtures
 import Repository
 import TestIDs
 import Testing
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("The declared records")
 struct RecordTests {

@@ -1,10 +1,12 @@
+import BlogStore
 import ByteCoding
+@testable import Microblog
+@testable import MicroblogFixtures
 import Synchronization
 import TestIDs
 import Testing
-
-@testable import Microblog
 @testable import TupleSpace
+import Waiting
 
 @Suite("The rules for posts that programs write")
 struct PostScreenTests {

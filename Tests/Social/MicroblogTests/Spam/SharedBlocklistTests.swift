@@ -1,8 +1,10 @@
+@testable import BlogFederation
+import BlogStore
 import Federation
+import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("Shared blocklists")
 struct SharedBlocklistTests {

@@ -1,9 +1,9 @@
 import Federation
+import Microblog
+@testable import MicroblogFixtures
 import TestIDs
 import Testing
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("Rules against spam")
 struct SpamRuleTests {

@@ -1,8 +1,9 @@
+@testable import BlogIndexing
 import Federation
+import Microblog
+@testable import MicroblogFixtures
 import Testing
 import TupleSpace
-
-@testable import Microblog
 
 @Suite("Spam waves and held accounts")
 struct SpamWaveTests {

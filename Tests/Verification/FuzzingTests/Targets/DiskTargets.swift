@@ -1,6 +1,7 @@
+@testable import BlogIndexing
 import ByteCoding
-
-@testable import Microblog
+import IndexRuntime
+import Microblog
 @testable import TupleSpace
 
 /// The formats that say what a server's tuple file and index file contain.
@@ -16,7 +17,7 @@ extension FuzzTarget {
             factor: 2_048, base: 512 << 20, seeds: thinSeeds
         ) { bytes, tamper in try checkRewriting(bytes, tamper, by: rewriteThinImage) },
         FuzzTarget(
-            "index-head", decoders: ["Microblog.StoredTotal.open(_:)", "Microblog.StoredTable.open(_:)"],
+            "index-head", decoders: ["BlogIndexing.StoredTotal.open(_:)", "BlogIndexing.StoredTable.open(_:)"],
             seeds: { [headSeed] },
             check: { bytes, tamper in try checkRewriting(bytes, tamper, by: rewriteHead) }),
     ]

@@ -41,7 +41,7 @@ extension FuzzTarget {
             ],
             factor: 2_048, base: 1 << 20, seeds: callSeeds, check: checkCall),
         FuzzTarget(
-            "fortune-file", decoders: ["Microblog.FortuneFile.init(name:bytes:)"], factor: 2_048, base: 1 << 20,
+            "fortune-file", decoders: ["BlogActions.FortuneFile.init(name:bytes:)"], factor: 2_048, base: 1 << 20,
             seeds: fortuneSeeds, check: checkFortunes),
     ]
 

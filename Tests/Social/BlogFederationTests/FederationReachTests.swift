@@ -1,0 +1,102 @@
+import BlogStore
+@testable import Federation
+@testable import Microblog
+@testable import MicroblogFixtures
+import Testing
+import TupleSpace
+
+@Suite("Whom an action reaches")
+struct FederationReachTests {
+    private typealias Site = FederatedMicroblog
+
+    @Test("the hourly limit drops only the entries that a user's programs write")
+    func seal() async throws {
+        try await Site.use { site in
+            var forged = OutboxEntry(.like, by: "bob")
+            forged.seal = 1
+            // The hour may end in between.
+            for _ in 1...3 {
+                try await site.blog.database.commit(BlogTransaction(Array(repeating: forged.step(), count: 600)))
+            }
+            _ = try await site.post("hello")
+            let entries = try await site.outbox.outgoing().entries
+            var queue = OutboxQueue()
+            for entry in entries { queue.add(entry) }
+            #expect(entries.suffix(2).map { queue[$0.id]?.action } == [nil, .post])
+        }
+    }
+
+    @Test("an edit reaches the instances that reacted to the post or were mentioned before")
+    func edits() async throws {
+        try await Site.use { site in
+            try await site.federation.remember(Site.person("eve", at: "e.example"))
+            let post = try await site.post("@eve@e.example call 555 0100")
+            await site.receive(.post(try Site.note("ok"), answers: try site.known(post)))
+            await site.receive(.like(try site.known(post)), by: Site.person("cy", at: "c.example"))
+            await site.receive(.boost(try site.known(post)), by: Site.person("di", at: "d.example"))
+            try await site.blog.posts.edit(post, "removed", PostDetails(), as: site.bob)
+            let edit = try #require(try await site.takeEntries().last)
+            #expect(site.outbox.hosts(for: edit) == ["b.example", "c.example", "d.example", "e.example"])
+        }
+    }
+
+    @Test("an instance cannot aim many deliveries at another host")
+    func foreignInboxes() async throws {
+        try await Site.use { site in
+            for number in 1...30 {
+                var person = Site.person("p\(number)")
+                person.sharedInbox = "https://victim.example/\(number)"
+                await site.receive(.follow("bob"), by: person)
+            }
+            _ = try await site.post("hello")
+            #expect(
+                site.outbox.addressees(of: try #require(try await site.takeEntries().last), at: "b.example").count == 20
+            )
+        }
+    }
+
+    @Test("only followers see a followers-only boost")
+    func closedBoost() async throws {
+        try await Site.use { site in
+            let post = try await site.post("strike on Monday")
+            try await site.letFollow(Site.person("bea"), as: site.alice)
+            var activity = VerifiedActivity(
+                .boost(try site.known(post)), by: Site.person("bea"), id: "https://b.example/a/1", digest: [1])
+            activity.isClosed = true
+            #expect(await site.inbox.apply(activity) == .done)
+            let boost = try #require(try await site.home(of: "alice").first)
+            for reader: AccountName? in [nil, "bob", "carol"] {
+                #expect(try await site.blog.timelines.statuses([boost], for: reader.map(Reader.member)).isEmpty)
+                #expect(
+                    site.blog.timelines.accounts(who: .boost, post, StatusPage(), for: reader.map(Reader.member))
+                        .accounts.isEmpty)
+                #expect(
+                    try await site.blog.timelines.status(post, for: reader.map(Reader.member)).original.post.boosts == 0
+                )
+            }
+            #expect(try await site.notifications(of: site.bob).isEmpty)
+        }
+    }
+
+    @Test("the author learns of a message that waits for an hour, until it is delivered")
+    func delayed() async throws {
+        try await Site.use { site in
+            try await site.federation.remember(Site.person("bea"))
+            _ = try await site.post("@bea@b.example hello", .direct)
+            var record = HostRecord(host: "b.example")
+            record.silentSince = 1
+            try await site.blog.database.commit(
+                BlogTransaction([
+                    .write(
+                        space: FederationSpaces.hosts, .init(record.fields.map { Transaction.Field.value($0) }),
+                        lease: .forever)
+                ]))
+            for (days, count): (UInt64, Int) in [(0, 0), (1, 1), (2, 1)] {
+                try await site.prune(afterDays: days)
+                #expect(try await site.notifications(of: site.bob).count == count)
+            }
+            await site.outbox.noteDelivered(try #require(try await site.takeEntries().last), to: "b.example")
+            #expect(try await site.notifications(of: site.bob).isEmpty)
+        }
+    }
+}
