@@ -31,7 +31,7 @@ extension ConvergenceWorld {
         let (now, step) = (site.clock.now, FederationLimits.dependencyMilliseconds)
         let settled = try await site.tuples(SettledRecord.template, in: FederationSpaces.hosts).first
             .flatMap { SettledRecord($0.tuple.fields) }
-        if try await site.hasActivity(after: settled?.entry ?? 0) { return step }
+        if try await site.hasActivity(after: settled?.entry ?? TupleID(0)) { return step }
         if let next = settled?.nextTry, next > 0 { return max(next, now + step) - now }
         if mock.use({ !$0.jobs.isEmpty || !$0.requests.isEmpty }) { return step }
         // A claim that a later change has overtaken is never confirmed.

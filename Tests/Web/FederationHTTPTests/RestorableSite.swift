@@ -66,9 +66,9 @@ final class RestorableSite {
         try await store.acting(as: .user(BlogSpaces.server)).readAllPages(template, from: space)
     }
 
-    func hasActivity(after entry: UInt64) async throws -> Bool {
+    func hasActivity(after entry: TupleID) async throws -> Bool {
         let found = try await store.acting(as: .user(BlogSpaces.server)).readAll(
-            OutboxEntry.template, from: FederationSpaces.out, page: Page(limit: 1, after: TupleID(entry)),
+            OutboxEntry.template, from: FederationSpaces.out, page: Page(limit: 1, after: entry),
             consistency: .local)
         return !found.tuples.isEmpty
     }
