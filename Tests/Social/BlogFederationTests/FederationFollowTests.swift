@@ -93,7 +93,7 @@ struct FederationFollowTests {
             // The servers may also do this by themselves meanwhile.
             try await eventually("both are accepted") {
                 accepted += try await site.takeEntries().filter { $0.action == .accept }
-                return accepted.count >= 3 && site.blog.index.read(\.requests.acceptingByOwner).isEmpty
+                return accepted.count >= 3 && site.blog.index.read(\.requests.acceptingRecords).isEmpty
             }
             #expect(accepted.compactMap(\.uri).sorted() == ["9", "bea", "ben"].map { "https://b.example/f/\($0)" })
             #expect(site.blog.accounts.counts(of: "bob").followers == 4)

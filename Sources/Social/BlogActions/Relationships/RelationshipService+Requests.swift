@@ -51,7 +51,7 @@ extension RelationshipService {
     /// new one. See `FollowRequests.mustRenew`.
     package func renewFollows() async {
         while !Task.isCancelled {
-            for id in index.read(\.requests.followsToRenew) {
+            for id in index.read(\.requests.followsToRenew).sorted() {
                 do {
                     try await renewFollow(in: id)
                 } catch {

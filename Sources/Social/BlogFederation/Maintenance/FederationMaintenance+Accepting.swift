@@ -12,7 +12,7 @@ extension FederationMaintenance {
     /// Sends an `Accept` to waiting remote followers, because the local user now accepts everybody.
     func acceptWaitingFollowers() async throws {
         // Each member gets one turn, in random order, so that nobody waits behind another one's records.
-        let byOwner = index.read(\.requests.acceptingByOwner)
+        let byOwner = Dictionary(grouping: index.read(\.requests.acceptingRecords), by: \.value.by).values
         for (id, record) in byOwner.shuffled().prefix(10).compactMap({ $0.min { $0.key < $1.key } }) {
             try await log.leftOut.skipIfRefused(record.kind.rawValue, of: record.by, id: id, from: .job) {
                 try await acceptFollowers(by: record, id)

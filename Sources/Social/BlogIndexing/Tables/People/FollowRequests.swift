@@ -50,10 +50,8 @@ package final class FollowRequests: IndexTable {
     func request(to other: AccountName, by name: AccountName) -> TupleID? { waiting[other]?[name] }
     package func hasAsked(_ name: AccountName, toFollow other: AccountName) -> Bool { request(to: other, by: name) != nil }
 
-    /// For each person who no longer approves followers, the records that say so, each under the id of its tuple.
-    package var acceptingByOwner: [[(key: TupleID, value: PersonalRecord)]] {
-        Array(Dictionary(grouping: accepting, by: \.value.by).values)
-    }
+    /// The records of people who no longer approve followers. There may be many, so go through them outside the lock.
+    package var acceptingRecords: [TupleID: PersonalRecord] { accepting }
 
     /// Whether the person approves each new follower.
     package func approves(_ name: AccountName) -> Bool { !approving.isEmpty && approving[name] != nil }
@@ -110,8 +108,8 @@ package final class FollowRequests: IndexTable {
 
     // MARK: - Old tuples
 
-    /// The follows for which `mustRenew` was true, oldest first.
-    package var followsToRenew: [TupleID] { inOldTuples.sorted() }
+    /// The follows for which `mustRenew` was true.
+    package var followsToRenew: Set<TupleID> { inOldTuples }
 
     /// Whether a follow must be written anew, because the id of its tuple does not tell since when there is the follow.
     ///
