@@ -104,52 +104,56 @@ let social = folder(
         module(
             "Federation", imports: "Base64Coding", "HexCoding", "RecordCoding", "RichText", "Sodium", "StarlingCrypto",
             "TupleJSON", "TupleSpace", "WebBasics"),
-        module("BlogText", imports: "Localization", "TupleJSON", "TupleSpace", "WebBasics", "WebResources"),
+        module(
+            "BlogText", imports: "Localization", "TupleJSON", "TupleSpace", "WebBasics", "WebResources",
+            exclude: "README.md"),
         module(
             "BlogModel", imports: "Base64Coding", "Blobs", "BlogText", "ByteCoding", "Federation", "Localization",
             "Pictures", "RecordCoding", "RichText", "Semaphores", "SMTP", "Sodium", "StarlingCrypto", "TupleJSON",
-            "TupleSpace", "WebBasics"),
+            "TupleSpace", "WebBasics", exclude: "README.md"),
         module(
             "IndexRuntime", imports: "BlogModel", "ByteCoding", "FileSystems", "StarlingCollections", "Storage",
-            "Timeouts", "TupleSpace"),
+            "Timeouts", "TupleSpace", exclude: "README.md"),
         module(
             "BlogIndexing", imports: "Base64Coding", "Blobs", "BlogModel", "BlogText", "ByteCoding", "Federation",
             "FileSystems", "IndexRuntime", "RecordCoding", "RichText", "Sodium", "StarlingCollections", "Storage",
-            "Timeouts", "TupleSpace"),
+            "Timeouts", "TupleSpace", exclude: "README.md"),
         module(
             "BlogStore", imports: "BlogIndexing", "BlogModel", "ByteCoding", "Federation", "Localization",
-            "RecordCoding", "RichText", "Sodium", "TupleSpace"),
+            "RecordCoding", "RichText", "Sodium", "TupleSpace", exclude: "README.md"),
         module(
             "BlogJobs", imports: "BlogIndexing", "BlogModel", "BlogStore", "FileSystems", "InputFiles", "Threads",
-            "Timeouts", "TupleSpace"),
+            "Timeouts", "TupleSpace", exclude: "README.md"),
         module(
             "BlogMedia", imports: "Blobs", "BlogIndexing", "BlogJobs", "BlogModel", "BlogStore", "BlogText",
             "Federation", "InputFiles", "Localization", "Pictures", "RecordCoding", "RichText", "Semaphores", "Sodium",
-            "Timeouts", "TupleSpace"),
+            "Timeouts", "TupleSpace", exclude: "README.md"),
         module(
             "BlogSignIn", imports: "Base64Coding", "BlogIndexing", "BlogModel", "BlogStore", "BlogText", "IndexRuntime",
-            "Localization", "RecordCoding", "Sodium", "StarlingCrypto", "TupleJSON", "TupleSpace", "WebResources"),
+            "Localization", "RecordCoding", "Sodium", "StarlingCrypto", "TupleJSON", "TupleSpace", "WebResources",
+            exclude: "README.md"),
         module(
             "BlogTimelines", imports: "BlogIndexing", "BlogModel", "BlogStore", "BlogText", "Federation", "FileSystems",
             "IndexRuntime", "Localization", "RecordCoding", "Semaphores", "StarlingCollections", "Storage", "Timeouts",
-            "TupleSpace"),
+            "TupleSpace", exclude: "README.md"),
         module(
             "BlogActions", imports: "BlogIndexing", "BlogJobs", "BlogMedia", "BlogModel", "BlogSignIn", "BlogStore",
             "BlogText", "BlogTimelines", "ByteCoding", "Federation", "Localization", "RecordCoding", "RichText",
-            "Sodium", "Timeouts", "TupleJSON", "TupleSpace"),
+            "Sodium", "Timeouts", "TupleJSON", "TupleSpace", exclude: "README.md"),
         module(
             "BlogFederation", imports: "BlogActions", "BlogIndexing", "BlogJobs", "BlogModel", "BlogSignIn",
             "BlogStore", "BlogText", "BlogTimelines", "Federation", "IndexRuntime", "InputFiles", "Localization",
-            "RecordCoding", "RichText", "Sodium", "Threads", "Timeouts", "TupleJSON", "TupleSpace"),
+            "RecordCoding", "RichText", "Sodium", "Threads", "Timeouts", "TupleJSON", "TupleSpace",
+            exclude: "README.md"),
         module(
             "BlogOperations", imports: "Blobs", "BlogActions", "BlogIndexing", "BlogJobs", "BlogModel", "BlogSignIn",
             "BlogStore", "BlogText", "BlogTimelines", "ByteCoding", "Federation", "InputFiles", "Localization",
-            "RecordCoding", "SMTP", "Sodium", "Timeouts", "TupleSpace"),
+            "RecordCoding", "SMTP", "Sodium", "Timeouts", "TupleSpace", exclude: "README.md"),
         module(
             "Microblog", imports: "Blobs", "BlogActions", "BlogFederation", "BlogIndexing", "BlogJobs", "BlogMedia",
             "BlogModel", "BlogOperations", "BlogSignIn", "BlogStore", "BlogText", "BlogTimelines", "Federation",
             "IndexRuntime", "InputFiles", "Localization", "Pictures", "RecordCoding", "RichText", "Semaphores",
-            "StarlingCollections", "Timeouts", "TupleSpace", "WebResources"),
+            "StarlingCollections", "Timeouts", "TupleSpace", "WebResources", exclude: "README.md"),
         module(
             "AccountArchives", imports: "Blobs", "Federation", "InputFiles", "Localization", "Microblog", "Pictures",
             "RichText", "Threads", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
@@ -474,8 +478,10 @@ if Context.environment["STARLING_TESTS"] == "starling-fuzz" {
         cModule("AllocationMeter", path: "Fuzz/AllocationMeter"),
         program("starling-fuzz", imports: "AllocationMeter", "Fuzzing", path: "Fuzz/Runner"),
     ]
-    // The targets use little of this module, and optimising it would take minutes.
-    package.targets.first { $0.name == "Microblog" }?.swiftSettings = strictSwift() + [.unsafeFlags(["-Onone"])]
+    // The targets use little of the microblog, and optimising it would take minutes.
+    for target in social where target.name.starts(with: "Blog") || ["IndexRuntime", "Microblog"].contains(target.name) {
+        target.swiftSettings = strictSwift() + [.unsafeFlags(["-Onone"])]
+    }
 }
 
 // STARLING_TESTS limits the package to some targets and their dependencies. Commas separate the names. See script/try.

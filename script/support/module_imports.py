@@ -13,7 +13,7 @@ from pathlib import Path
 # The folders of Sources, lowest first. Tests and examples are above them all.
 LAYERS = ("Base", "Engine", "Social", "Web", "Verification", "Command")
 # The modules that a folder may not import, although they are below it. Pages and APIs call the microblog's services instead.
-HIDDEN = {"Sources/Web/": ("BlogIndexing", "BlogStore")}
+HIDDEN = {"Sources/Web/": ("IndexRuntime", "BlogIndexing", "BlogStore")}
 
 DECLARATION = re.compile(r'\b(folder|module|program|tests|system|cModule)\(\s*"([^"]+)"((?:[^()]*\))?)')
 IMPORT = re.compile(r"\n *(?:@\w+(?:\(\w+\))? +)*(?:\w+ +)?import +(?:\w+ +(?=\w+\.))?(\w+)")

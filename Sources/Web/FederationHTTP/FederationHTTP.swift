@@ -9,7 +9,7 @@ import OutgoingHTTP
 
 /// ActivityPub over HTTP: documents for other instances, inboxes, and deliveries.
 ///
-/// `Federation` decides, `Microblog` stores, and this module makes and serves the requests.
+/// `Federation` decides, `BlogFederation` stores, and this module makes and serves the requests.
 package final class FederationHTTP: Sendable {
     package struct Times: Sendable {
         /// The interval at which this server checks whether the site federates.

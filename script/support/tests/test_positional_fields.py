@@ -4,7 +4,7 @@ import unittest
 
 from positional_fields import problems
 
-SERVICE = "Sources/Social/Microblog/Sessions/SessionService.swift"
+SERVICE = "Sources/Social/BlogSignIn/Sessions/SessionService.swift"
 
 
 def check(line, path=SERVICE):
@@ -32,7 +32,7 @@ class PositionalFieldTests(unittest.TestCase):
         self.assertEqual(check("let record = PersonalRecord(kind, by: name, [.map: row[.map]])"), [])
 
     def test_the_latest_state_has_no_layouts(self):
-        self.assertEqual(check("let kind = fields[0]", "Sources/Social/Microblog/Restoring/LatestState.swift"), [])
+        self.assertEqual(check("let kind = fields[0]", "Sources/Social/BlogOperations/Restoring/LatestState.swift"), [])
 
     def test_the_fields_of_forms_are_not_tuples(self):
         self.assertEqual(check('let text = fields["q"]'), [])

@@ -3,7 +3,7 @@ import WebBasics
 
 /// Names and rules that all ActivityStreams documents share (https://www.w3.org/TR/activitystreams-core/). This module
 /// implements ActivityPub federation (https://www.w3.org/TR/activitypub/), with WebFinger and HTTP signatures. It does
-/// no I/O: `FederationHTTP` makes the requests, and `Microblog` stores the results.
+/// no I/O: `FederationHTTP` makes the requests, and `BlogFederation` stores the results.
 package enum Documents {
     /// The media type of our documents.
     package static let mediaType = "application/activity+json"

@@ -4,7 +4,7 @@ import WebBasics
 
 /// A post of another service, as an ActivityStreams document describes it: https://www.w3.org/TR/activitystreams-vocabulary/#dfn-note
 package struct Note: Sendable {
-    /// The people who may read a note. The raw values are those of `Visibility` in `Microblog`.
+    /// The people who may read a note. The raw values are those of `Visibility` in `BlogModel`.
     package enum Audience: String, Sendable, CaseIterable {
         case `public`, unlisted, `private`, direct
     }

@@ -88,7 +88,7 @@ package struct KnownPost: Hashable, Sendable {
     }
 }
 
-/// A verified activity of a remote actor. `Microblog` applies it in one transaction.
+/// A verified activity of a remote actor. `BlogFederation` applies it in one transaction.
 package struct VerifiedActivity: Sendable {
     package indirect enum Kind: Sendable {
         /// Follows the local user with this user name.
