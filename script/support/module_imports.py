@@ -14,6 +14,8 @@ from pathlib import Path
 LAYERS = ("Base", "Engine", "Social", "Web", "Verification", "Command")
 # The modules that a folder may not import, although they are below it. Pages and APIs call the microblog's services instead.
 HIDDEN = {"Sources/Web/": ("IndexRuntime", "BlogIndexing", "BlogStore")}
+# The index and the sign-in make users from sessions. Swift cannot open that to two modules and hide it from the routes.
+MAKES_USER = re.compile(r"\bSignedInUser(?:\(|\.init)|\.lacksSecondFactor = ")
 
 DECLARATION = re.compile(r'\b(folder|module|program|tests|system|cModule)\(\s*"([^"]+)"((?:[^()]*\))?)')
 IMPORT = re.compile(r"\n *(?:@\w+(?:\(\w+\))? +)*(?:\w+ +)?import +(?:\w+ +(?=\w+\.))?(\w+)")
@@ -59,6 +61,8 @@ def imports(text: str) -> Iterator[tuple[int, str]]:
 def problems(target: Target, files: dict[str, str], targets: dict[str, Target]) -> Iterator[str]:
     unused = set(target.imports)
     for path, text in files.items():
+        if path.startswith("Sources/Web/") and MAKES_USER.search(text):
+            yield f"{path}: this layer may not make or change a SignedInUser: ask SessionService"
         for line, module in imports(text):
             if not (imported := targets.get(module)):
                 continue

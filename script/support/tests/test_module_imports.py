@@ -44,6 +44,11 @@ class ModuleImportsTests(unittest.TestCase):
     def test_a_higher_layer_is_refused(self):
         self.assertEqual(found("Microblog", "import HTTPServer"), ["A.swift:1: HTTPServer is in a higher layer than Microblog"])
 
+    def test_only_services_make_users(self):
+        code = "let user = SignedInUser(account: admin, session: session)"
+        self.assertEqual(found("Microblog", code), [])
+        self.assertIn("may not make or change a SignedInUser", found("WebPages", code)[0])
+
     def test_pages_may_not_import_the_store_even_if_it_is_listed(self):
         (problem,) = found("WebPages", "import BlogStore\nimport Microblog")
         self.assertIn("may not import BlogStore", problem)

@@ -159,7 +159,7 @@ package struct SignedInUser: Equatable, Sendable {
         (session.scopes.allow("admin") || isModerating) && !lacksSecondFactor ? account.role : .user
     }
 
-    /// Other modules get a user only by showing a session's secret, so no route can make one with more rights.
+    /// Routes get a user only by showing a session's secret. `script/lint` refuses this initializer in `Sources/Web`.
     package init(account: Account, session: SessionRecord) {
         self.account = account
         self.session = session
