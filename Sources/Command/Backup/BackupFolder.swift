@@ -92,7 +92,8 @@ struct BackupFolder: BackupLocation {
         let code = stat("\(path)/\(name)", &status) == 0 ? 0 : errno
         let time = SavedBackup.time(ofName: name)
         let backup = SavedBackup(
-            name: name, time: time ?? WallTime(seconds: UInt64(max(0, status.st_mtim.tv_sec))), byteCount: Int(status.st_size))
+            name: name, time: time ?? WallTime(seconds: UInt64(max(0, status.st_mtim.tv_sec))),
+            byteCount: Int(status.st_size))
         guard code == 0 else { return (backup, code == ENOENT ? .stowed : .backup) }
         guard status.st_mode & S_IFMT == S_IFREG else { return nil }
         guard time == nil, let start = try? OptionalFile.contents("\(path)/\(name)", upTo: 8),

@@ -65,7 +65,9 @@ final class ServerBackups: SiteBackups {
     var searchPause: Duration { location is BackupBucket ? .seconds(15) : .seconds(2) }
 
     private var search: BackupSearch {
-        BackupSearch(location: location, status: server.status.cluster, restored: WallTime(milliseconds: server.origin?.time ?? 0))
+        BackupSearch(
+            location: location, status: server.status.cluster,
+            restored: WallTime(milliseconds: server.origin?.time ?? 0))
     }
 
     func find(_ last: Backup) async throws -> BackupFinding { try await search.find(last) }

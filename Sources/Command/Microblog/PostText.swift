@@ -30,7 +30,8 @@ struct PostText {
             user: AccountName(status["account"]?.member("acct") ?? ""), topic: status.member("topic") ?? "",
             // Older servers send the text only as HTML, followed by the topic.
             message: status.member("message") ?? Self.plain(status.member("content") ?? ""))
-        time = status.member("created_at").flatMap(WallTime.init(written:)) ?? WallTime(milliseconds: post.id.milliseconds)
+        time =
+            status.member("created_at").flatMap(WallTime.init(written:)) ?? WallTime(milliseconds: post.id.milliseconds)
         warning = status.member("spoiler_text") ?? ""
         visibility = status.member("visibility").flatMap(Visibility.init) ?? .public
         isMembersOnly = status["local_only"]?.isTrue == true

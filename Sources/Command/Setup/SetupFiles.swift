@@ -40,7 +40,8 @@ struct SetupFiles {
         if plan.start == .plan, former[.plan] == nil {
             former[.setupSecret] = former[.setupSecret] ?? secret
             let placement = ServerPlacement(
-                name: plan.name, host: plan.address, peerPort: ServiceDefaults.peerPort, clientPort: ServiceDefaults.clientPort,
+                name: plan.name, host: plan.address, peerPort: ServiceDefaults.peerPort,
+                clientPort: ServiceDefaults.clientPort,
                 httpPort: plan.httpAddress.port)
             let cluster = try ClusterPlan([placement])
             files = [

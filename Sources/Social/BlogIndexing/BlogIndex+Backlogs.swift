@@ -4,12 +4,16 @@ import TupleSpace
 /// The index notes work for tasks in the background. Taking that work changes a table, but nothing that readers see.
 extension BlogIndex {
     /// Decides which remote posts stay: see `RetentionSweep`. It blocks its thread.
-    package func planRetention(within limits: RetentionPlan.Limits, swept: WallTime, now: WallTime) throws -> RetentionPlan {
+    package func planRetention(within limits: RetentionPlan.Limits, swept: WallTime, now: WallTime) throws
+        -> RetentionPlan
+    {
         try RetentionSweep(IndexedRemotePosts(index: self), limits, swept: swept, now: now).plan()
     }
 
     /// The ends of the local polls whose final totals must be sent, by post; nil if there are none.
-    package func takeEndedPolls() -> [TupleID: WallTime]? { read(\.polls.hasEnded) ? write { $0.polls.takeEnded() } : nil }
+    package func takeEndedPolls() -> [TupleID: WallTime]? {
+        read(\.polls.hasEnded) ? write { $0.polls.takeEnded() } : nil
+    }
 
     /// See `LocalPosts.trackRemovals`.
     package func trackRemovals(from now: WallTime) -> WallTime { write { $0.localPosts.trackRemovals(from: now) } }

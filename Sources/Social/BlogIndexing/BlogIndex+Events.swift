@@ -130,7 +130,9 @@ extension BlogIndex.State {
         let hidden = federation.suspensions.hiddenCount
         federation.change(event.space, event.tuple, isPresent: isPresent, settings.secret)
         if federation.suspensions.hiddenCount != hidden { knownConversations.forgetAll() }
-        if event.space == FederationSpaces.people { followIndexer.decide(byRemoteTuple: fields, id, isPresent: isPresent) }
+        if event.space == FederationSpaces.people {
+            followIndexer.decide(byRemoteTuple: fields, id, isPresent: isPresent)
+        }
     }
 
     func change(_ card: PreviewCard, _ id: TupleID, isPresent: Bool) -> BlogChange? {

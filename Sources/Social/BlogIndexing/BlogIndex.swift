@@ -53,7 +53,9 @@ import TupleSpace
     /// Changes the state without an event. No stream or cache hears of it.
     func write<Result: Sendable>(_ body: (State) -> Result) -> Result { lock.writing { body(state) } }
 
-    @usableFromInline package func read<Result: Sendable>(file: StaticString = #fileID, line: UInt = #line, _ body: (State) -> Result) -> Result {
+    @usableFromInline package func read<Result: Sendable>(
+        file: StaticString = #fileID, line: UInt = #line, _ body: (State) -> Result
+    ) -> Result {
         onAbsentRead?("\(file):\(line)")
         return lock.reading { body(state) }
     }

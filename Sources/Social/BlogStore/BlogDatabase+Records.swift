@@ -24,7 +24,9 @@ extension BlogDatabase {
     }
 
     /// Adds or deletes a record. Adding it twice leaves one.
-    package func set(_ record: PersonalRecord, _ isSet: Bool, as user: SignedInUser, federating action: LocalAction = .nothing)
+    package func set(
+        _ record: PersonalRecord, _ isSet: Bool, as user: SignedInUser, federating action: LocalAction = .nothing
+    )
         async throws
     {
         guard isSet else {
@@ -73,7 +75,9 @@ extension BlogDatabase {
 
     /// - Returns: the deleted record.
     @discardableResult
-    package func delete<Thing: ChangeableRecord>(_: Thing.Type, _ id: TupleID, as user: SignedInUser) async throws -> Thing {
+    package func delete<Thing: ChangeableRecord>(_: Thing.Type, _ id: TupleID, as user: SignedInUser) async throws
+        -> Thing
+    {
         try await update(id, as: user) { record, _, transaction in
             transaction.add(.take(space: record.kind.space, .init(record.template)))
         }

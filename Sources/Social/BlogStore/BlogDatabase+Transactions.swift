@@ -8,7 +8,9 @@ extension BlogDatabase {
     /// Runs all steps or none, and waits until this server's index has applied them.
     /// - Throws: `signedOut` if the guard, which is usually the user's session, finds nothing.
     @discardableResult
-    package func commit(_ transaction: BlogTransaction, key: IdempotencyKey? = nil) async throws -> BlogTransaction.Receipt {
+    package func commit(_ transaction: BlogTransaction, key: IdempotencyKey? = nil) async throws
+        -> BlogTransaction.Receipt
+    {
         guard let receipt = try await commitIfMatched(transaction, key: key) else { throw BlogError.signedOut }
         return receipt
     }

@@ -38,7 +38,9 @@ package final class RestoreWriter: BlogService {
     }
 
     /// Writes many records in few transactions. Other instances have learned of them from the original site, so nothing is sent.
-    package func write(_ records: [CarriedRights.Record], by steps: (CarriedRights.Record) -> [Transaction.Step]) async throws {
+    package func write(_ records: [CarriedRights.Record], by steps: (CarriedRights.Record) -> [Transaction.Step])
+        async throws
+    {
         // If the memory runs out, that should hit the member with the most records.
         let byOwner = Dictionary(grouping: records) { LeftOutRecords.describe($0.fields, in: $0.space).owner }
         let ordered = byOwner.values.sorted { $0.count < $1.count }.flatMap { $0 }

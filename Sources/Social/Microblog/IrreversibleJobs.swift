@@ -100,7 +100,8 @@ struct IrreversibleJobs: BlogService {
     private func maintainFederation() async {
         await runner.run("run the maintenance of federation", every: .seconds(1), if: hasFederated) { permit in
             try await blog.federationMaintenance.runMaintenance(permit)
-            let isBusy = blog.federation.setting?.state == .on || index.read { !$0.federation.follows.followedUsers.isEmpty }
+            let isBusy =
+                blog.federation.setting?.state == .on || index.read { !$0.federation.follows.followedUsers.isEmpty }
             if !isBusy { await Task.pause(for: .seconds(9)) }
         }
     }
@@ -114,7 +115,9 @@ struct IrreversibleJobs: BlogService {
     // MARK: - Pictures and videos
 
     private func deleteUnusedFiles() async {
-        await runner.run("delete unused files", every: BlobDeletionWindow.renewal) { index.blobDeletion.open(permittedAt: $0.instant) }
+        await runner.run("delete unused files", every: BlobDeletionWindow.renewal) {
+            index.blobDeletion.open(permittedAt: $0.instant)
+        }
     }
 
     private func prunePreviews() async {

@@ -16,7 +16,8 @@ package struct MastodonAPI: Sendable {
         let cache = CallCache(view: blog.view, bytes: caches.responses)
         let pager = TimelinePager(timelines: blog.timelines, view: blog.view)
         let drafts = DraftReader(accounts: blog.accounts, posts: blog.posts, pictures: blog.pictures, clock: blog.clock)
-        let resolver = AddressResolver(accounts: blog.accounts, timelines: blog.timelines, federation: blog.federation, clock: blog.clock)
+        let resolver = AddressResolver(
+            accounts: blog.accounts, timelines: blog.timelines, federation: blog.federation, clock: blog.clock)
         let subscriber = PushSubscriber(microblog: blog)
         let pushTokens = PushTokens(microblog: blog)
         // The first matching route answers. So areas with fixed paths, such as `accounts/search`, come before the area

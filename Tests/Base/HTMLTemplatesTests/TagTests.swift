@@ -37,7 +37,8 @@ import Testing
     @Test(
         "A tag writes a field",
         arguments: [
-            ("{{title}}", "A &amp; B"), ("{{{title}}}", "A &amp; B"), ("{{{markup}}}", "A & B"), ("{{owner.name}}", "Ada"), ("{{colour}}", "dark red"),
+            ("{{title}}", "A &amp; B"), ("{{{title}}}", "A &amp; B"), ("{{{markup}}}", "A & B"),
+            ("{{owner.name}}", "Ada"), ("{{colour}}", "dark red"),
             ("{{zero}} {{large}} {{share}}", "0 18446744073709551615 0.5"), ("{{yes}} {{no}}", "true false"),
             ("[{{missing}}{{unknown}}{{owner.unknown}}{{title.unknown}}{{hidden}}{{owner}}{{people}}]", "[]"),
             ("a { b } c }} ü {", "a { b } c }} ü {"), ("{{zero}}}", "0}"), ("", ""),

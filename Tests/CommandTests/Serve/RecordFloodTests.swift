@@ -148,7 +148,8 @@ private struct FloodingMember {
         var fields = shape.fields.enumerated().map { position, field -> Value in
             switch field {
             case .tag(let text), .prefix(let text): .string(text)
-            case .column(let name): position < 2 ? .string("bob") : value(of: OwnedColumn.allCases.first { $0.label == name }, number)
+            case .column(let name):
+                position < 2 ? .string("bob") : value(of: OwnedColumn.allCases.first { $0.label == name }, number)
             }
         }
         guard let bytes else { return fields }

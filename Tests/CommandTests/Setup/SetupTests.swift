@@ -137,7 +137,8 @@ import Testing
         ]
         let plan = try #require(SetupPlan(name: "a", settings: former))
         let values = plan.settings(former: former)
-        #expect(plan.pages == .acme && values[.acmeServer] == ServiceDefaults.letsEncrypt && values[.webCertificate] == nil)
+        #expect(
+            plan.pages == .acme && values[.acmeServer] == ServiceDefaults.letsEncrypt && values[.webCertificate] == nil)
     }
 
     @Test("Further servers are called by the next letters")

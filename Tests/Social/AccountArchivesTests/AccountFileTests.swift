@@ -275,7 +275,8 @@ struct AccountFileTests {
         var export = AccountExport()
         export.profile.displayName = "Ann"
         export.profile.fields = [.init(name: "Home", value: "here")]
-        var post = AccountExport.Post(time: WallTime(milliseconds: 1_700_000_000_007), topic: "tea", message: "Earl \"Grey\"\n[{,")
+        var post = AccountExport.Post(
+            time: WallTime(milliseconds: 1_700_000_000_007), topic: "tea", message: "Earl \"Grey\"\n[{,")
         post.id = "12"
         post.visibility = .direct
         post.audience = ["bob"]

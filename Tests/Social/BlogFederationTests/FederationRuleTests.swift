@@ -43,8 +43,10 @@ struct FederationRuleTests {
             await site.receive(.post(try Site.note("hi @bob"), answers: post))
             let reply = try #require(site.federation.post(uri: "https://b.example/p/1"))
             func isShown(to name: AccountName?) -> Bool {
-                !blog.index.read { $0.threads.replies(to: post.id, before: nil, upTo: 9, for: name.map(Reader.member)).ids }
-                    .isEmpty
+                !blog.index.read {
+                    $0.threads.replies(to: post.id, before: nil, upTo: 9, for: name.map(Reader.member)).ids
+                }
+                .isEmpty
             }
             #expect(isShown(to: "bob") && isShown(to: nil))
             #expect(try await site.notifications(of: site.bob).count == 1)
@@ -122,7 +124,9 @@ struct FederationRuleTests {
             let id = try #require(found.id)
             let confirmed = RuleImport.confirmed(id)
             try await site.blog.database.commit(BlogTransaction([.write(confirmed, to: FederationSpaces.rules)]))
-            try await eventually("the import is known") { !site.blog.index.read(\.federation.rules.unfinishedImports).isEmpty }
+            try await eventually("the import is known") {
+                !site.blog.index.read(\.federation.rules.unfinishedImports).isEmpty
+            }
             try? await site.federationMaintenance.runMaintenance()
             try await eventually("all rules are there") { try await site.federationAdmin.storedRules().count == 1_003 }
             try await eventually("nothing of the import is left") {

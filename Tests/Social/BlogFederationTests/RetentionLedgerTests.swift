@@ -55,7 +55,9 @@ struct RetentionLedgerTests {
         func plan(_ limits: RetentionPlan.Limits, swept: UInt64 = 0, now: UInt64) throws -> RetentionPlan {
             lookedAt = 0
             ledger.begin(accounts: accounts, corrections: ClockCorrections())
-            return try RetentionSweep(self, limits, swept: WallTime(milliseconds: swept), now: WallTime(milliseconds: now)).plan()
+            return try RetentionSweep(
+                self, limits, swept: WallTime(milliseconds: swept), now: WallTime(milliseconds: now)
+            ).plan()
         }
     }
 
@@ -89,7 +91,8 @@ struct RetentionLedgerTests {
         let (swept, now) = (20 * Self.day, 21 * Self.day)
         for id in TupleID(1)...5_000 {
             // The first 4,000 were kept beyond their time. One of the others expires each millisecond.
-            let active = WallTime(milliseconds: id <= 4_000 ? 0 : now - FederationLimits.postMilliseconds + id.rawValue - 4_000)
+            let active = WallTime(
+                milliseconds: id <= 4_000 ? 0 : now - FederationLimits.postMilliseconds + id.rawValue - 4_000)
             posts[id] = Post(
                 tuple: id, bytes: 100, active: active, claim: .init(host: "b.example", isAddressed: id <= 4_000))
         }
@@ -115,8 +118,13 @@ struct RetentionLedgerTests {
                 let id = TupleID.random(in: 1...120, using: &random)
                 tuple = tuple.next
                 var post =
-                    posts[id] ?? Post(tuple: tuple, bytes: 100, active: WallTime(milliseconds: now), claim: .init(host: "\(id.rawValue % 3).example"))
-                if chance(6) { (post.active, post.bytes) = (WallTime(milliseconds: now), .random(in: 50...300, using: &random)) }
+                    posts[id]
+                    ?? Post(
+                        tuple: tuple, bytes: 100, active: WallTime(milliseconds: now),
+                        claim: .init(host: "\(id.rawValue % 3).example"))
+                if chance(6) {
+                    (post.active, post.bytes) = (WallTime(milliseconds: now), .random(in: 50...300, using: &random))
+                }
                 if chance(2) { post.parent = id - min(id.rawValue, .random(in: 1...3, using: &random)) }
                 if chance(3) { post.claim.isAddressed.toggle() }
                 if chance(4) { post.claim.isFollowed.toggle() }
@@ -132,7 +140,9 @@ struct RetentionLedgerTests {
                 continue
             }
             let plan = try posts.plan(limits, swept: swept, now: now)
-            let model = RetentionModel(posts.all, limits, swept: WallTime(milliseconds: swept), now: WallTime(milliseconds: now), fingerprint: posts.ledger.fingerprint)
+            let model = RetentionModel(
+                posts.all, limits, swept: WallTime(milliseconds: swept), now: WallTime(milliseconds: now),
+                fingerprint: posts.ledger.fingerprint)
             #expect(plan == model.plan)
             for id in plan.doomed.keys.sorted() where !chance(10) { posts[id] = nil }
             if plan.keepsMore { swept = now }

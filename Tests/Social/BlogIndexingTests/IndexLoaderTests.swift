@@ -66,7 +66,9 @@ struct IndexLoaderTests {
     private func compare(_ loaded: BlogIndex.State, _ followed: BlogIndex.State) throws {
         for name in Self.people {
             let (one, other) = (try #require(loaded.person(name)), try #require(followed.person(name)))
-            #expect(one.notifications.map(loaded.notificationFeed.notification) == other.notifications.map(followed.notificationFeed.notification))
+            #expect(
+                one.notifications.map(loaded.notificationFeed.notification)
+                    == other.notifications.map(followed.notificationFeed.notification))
             #expect(ids(one.favourites) == ids(other.favourites) && ids(one.boosts) == ids(other.boosts))
         }
         #expect(ids(loaded.allReplies) == ids(followed.allReplies))

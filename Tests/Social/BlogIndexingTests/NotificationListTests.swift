@@ -19,7 +19,8 @@ struct NotificationListTests {
         let (limit, ids) = (BlogLimits.notifications, Array(1...UInt64(3 * BlogLimits.notifications)))
         for id in isReversed ? ids.reversed() : ids {
             let sender = state.people.register(AccountName("fan\(id % 50)"))
-            state.notifier.notify(person, .init(id: NotificationID(rawValue: id), kind: .favourite, from: sender, post: 1, pollEnd: nil))
+            state.notifier.notify(
+                person, .init(id: NotificationID(rawValue: id), kind: .favourite, from: sender, post: 1, pollEnd: nil))
         }
         #expect(state.people[person].notifications.suffix(limit).map(\.id.rawValue) == Array(ids.suffix(limit)))
         #expect(state.people[person].notifications.count <= limit * 17 / 16)
@@ -36,7 +37,9 @@ struct NotificationListTests {
             if Int.random(in: 0..<10, using: &random) > 1 {
                 let isNew =
                     list.insert(
-                        .init(id: NotificationID(rawValue: id), kind: .favourite, from: PersonID(index: step), post: TupleID(id), pollEnd: nil)) != nil
+                        .init(
+                            id: NotificationID(rawValue: id), kind: .favourite, from: PersonID(index: step),
+                            post: TupleID(id), pollEnd: nil)) != nil
                 #expect(isNew == !model.contains { $0.id == id })
                 if isNew { model.insert(Entry(id: id, from: Int32(step)), at: model.count { $0.id < id }) }
                 let gone = model.count > limit ? model.indices.filter { _ in Bool.random(using: &random) } : []
@@ -48,7 +51,9 @@ struct NotificationListTests {
                 model.remove(at: gone)
             }
             #expect(list.count == model.count)
-            if step.isMultiple(of: 50) { #expect(list.map { Entry(id: $0.id.rawValue, from: $0.from.rawValue) } == model) }
+            if step.isMultiple(of: 50) {
+                #expect(list.map { Entry(id: $0.id.rawValue, from: $0.from.rawValue) } == model)
+            }
         }
     }
 }

@@ -10,7 +10,8 @@ struct ReadAccessTests {
         var index = FedIndex()
         let post = index.message(to: "bob", from: "ann")
         let readers: [Reader?] = [.member("ann"), .member("bob"), .member("carol"), nil]
-        #expect(readers.map { index.state.access(for: $0).verdict(on: post) } == [.allowed, .allowed, .denied, .denied])
+        #expect(
+            readers.map { index.state.access(for: $0).verdict(on: post) } == [.allowed, .allowed, .denied, .denied])
         #expect(!index.state.commonAccess(amongMembers: true).allows(post))
     }
 

@@ -74,7 +74,10 @@ struct BadRecordTests {
                 let (stage, leftOut) = (try await blog.restoring.stage(), try await listed(.leftOutRecord, blog))
                 #expect(stage == nil && leftOut == ["bob block", "bob notification-policy", "bob preferences"])
                 #expect(blog.index.read { $0.accounts["mallory"]?.standing } == .suspended)
-                #expect(blog.index.read { !$0.preferences(of: "bob").isIndexable && $0.blocks.areApartOrHostBlocked("bob", "carol") })
+                #expect(
+                    blog.index.read {
+                        !$0.preferences(of: "bob").isIndexable && $0.blocks.areApartOrHostBlocked("bob", "carol")
+                    })
                 #expect(blog.index.read { $0.person("bob")?.attention.policies.current[.notFollowing] } == .drop)
             }
         }

@@ -20,7 +20,9 @@ struct DecisionTests {
             let blog = test.microblog
             _ = try await blog.posts.post(.init(message: "hello"), as: try await test.signIn("bob"))
             try await blog.relationships.relate("bob", .follow, true, as: try await test.signIn("carol"))
-            func publicPosts() -> Int { blog.index.read { $0.timelines.everything(for: nil, StatusPage(limit: 9)).ids.count } }
+            func publicPosts() -> Int {
+                blog.index.read { $0.timelines.everything(for: nil, StatusPage(limit: 9)).ids.count }
+            }
             for name in ["bob", "mallory"] as [AccountName] {
                 try await blog.decisions.decide(Measure(.suspension, days: 3), about: name, by: staff)
             }
@@ -69,7 +71,9 @@ struct DecisionTests {
             try await blog.decisions.decide(Measure(.limit, days: 1), about: "mallory", by: staff)
             func check(_ blog: Microblog, isLimited: Bool) {
                 let seen = ([nil, "bob", "carol", "mallory"] as [AccountName?]).map { reader in
-                    blog.index.read { !$0.timelines.everything(for: reader.map(Reader.member), StatusPage(limit: 9)).ids.isEmpty }
+                    blog.index.read {
+                        !$0.timelines.everything(for: reader.map(Reader.member), StatusPage(limit: 9)).ids.isEmpty
+                    }
                 }
                 #expect(seen == [!isLimited, !isLimited, true, true])
                 #expect(blog.index.read { $0.notificationFeed.notifications(of: "bob").isEmpty } == isLimited)

@@ -15,7 +15,9 @@ struct HiddenPostTests {
             try await blog.site.change("board", .isPrivate(true), by: "a test")
             try await blog.site.change("board", .reader("alice", true), by: "a test")
             try await eventually("the topic is private") {
-                blog.index.read { $0.topicRules.isVisible("board", to: "alice") && !$0.topicRules.isVisible("board", to: nil) }
+                blog.index.read {
+                    $0.topicRules.isVisible("board", to: "alice") && !$0.topicRules.isVisible("board", to: nil)
+                }
             }
             _ = try await blog.posts.post(.init(message: "more #tea", topic: "board"), as: alice)
             _ = try await blog.posts.post(.init(message: "my #tea"), as: bob)

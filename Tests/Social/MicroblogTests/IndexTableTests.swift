@@ -39,7 +39,9 @@ struct IndexTableTests {
             let (last, expected) = (state.facts[id]?.fields.last, fact.fields.last)
             #expect(last.map { Array("\($0)".utf8) } == expected.map { Array("\($0)".utf8) })
         }
-        let edits = (["ann", "bob"] as [AccountName]).map { state.people.number(of: $0).map(state.facts.edits)?.map(\.message) }
+        let edits = (["ann", "bob"] as [AccountName]).map {
+            state.people.number(of: $0).map(state.facts.edits)?.map(\.message)
+        }
         #expect(edits == [["before"], []])
         for (id, fact) in zip(TupleID(100)..., facts) { state.factIndexer.change(fact, id, isPresent: false) }
         #expect(zip(TupleID(100)..., facts).allSatisfy { state.facts[$0.0] == nil })
@@ -154,7 +156,8 @@ struct LongListShareTests {
         let state = BlogIndex.State()
         let hour: UInt64 = 3_600_000 << 16
         func boost(_ post: UInt64, by name: AccountName, at time: UInt64) {
-            state.factIndexer.change(.boost(by: name, post: TupleID(post), author: "mallory"), TupleID(time), isPresent: true)
+            state.factIndexer.change(
+                .boost(by: name, post: TupleID(post), author: "mallory"), TupleID(time), isPresent: true)
         }
         for (id, name) in zip(TupleID(1)..., ["ann", "bob", "eve"] as [AccountName]) {
             state.factIndexer.change(.follow(by: "carol", name), id, isPresent: true)
@@ -169,8 +172,12 @@ struct LongListShareTests {
         boost(20 * hour, by: "bob", at: 21 * hour)
         let all = [21, 20, 17, 4, 3].map { TupleID($0 * hour) }
         #expect(state.homeTimeline.page(of: "carol", withRepeats: true, StatusPage()).ids == all)
-        #expect(state.homeTimeline.page(of: "carol", withRepeats: false, StatusPage()).ids == [20, 17, 3].map { TupleID($0 * hour) })
-        #expect(state.homeTimeline.contains(TupleID(3 * hour), by: "ann", of: "carol") && !state.homeTimeline.contains(TupleID(4 * hour), by: "bob", of: "carol"))
+        #expect(
+            state.homeTimeline.page(of: "carol", withRepeats: false, StatusPage()).ids
+                == [20, 17, 3].map { TupleID($0 * hour) })
+        #expect(
+            state.homeTimeline.contains(TupleID(3 * hour), by: "ann", of: "carol")
+                && !state.homeTimeline.contains(TupleID(4 * hour), by: "bob", of: "carol"))
     }
 
     @Test("a search does not wait for another one")

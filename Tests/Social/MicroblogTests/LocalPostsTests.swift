@@ -73,7 +73,9 @@ struct LocalPostsTests {
         #expect(posts.trackRemovals(from: .epoch) == .epoch)
         for id in 1...UInt64(LocalPosts.removalLimit + 1) { posts.remove(TupleID(id), at: WallTime(milliseconds: id)) }
         let forgotten = UInt64(LocalPosts.removalLimit / 4)
-        #expect(posts.knowsRemovalsSince.milliseconds == forgotten && posts.newestRemoved(.max, below: nil).suffix(1) == [TupleID(forgotten + 1)])
+        #expect(
+            posts.knowsRemovalsSince.milliseconds == forgotten
+                && posts.newestRemoved(.max, below: nil).suffix(1) == [TupleID(forgotten + 1)])
     }
 
     @Test("a large site carries only the quote policies that were changed, and a restore repeats these")

@@ -20,7 +20,9 @@ struct LongListTests {
             }
             return list
         }
-        let (above, below) = (TupleID.random(in: 0...100, using: &random), TupleID.random(in: 400...501, using: &random))
+        let (above, below) = (
+            TupleID.random(in: 0...100, using: &random), TupleID.random(in: 400...501, using: &random)
+        )
         let period = UInt64.random(in: 1...60, using: &random)
         var wanted: Set<TupleID> = []
         for list in lists {
@@ -62,7 +64,8 @@ struct LongListTests {
             let name = (500..<800).contains(step) ? names[8] : names.randomElement(using: &random) ?? "ann"
             let boosted = told.randomElement(using: &random)
             if let boosted, state.posts[boosted.id] != nil, Bool.random(using: &random) {
-                state.factIndexer.change(.boost(by: name, post: boosted.id, author: boosted.by), step << 16, isPresent: true)
+                state.factIndexer.change(
+                    .boost(by: name, post: boosted.id, author: boosted.by), step << 16, isPresent: true)
             } else {
                 state.postIndexer.add(Post(id: step << 16, user: name, topic: "tea", message: "hi"))
             }

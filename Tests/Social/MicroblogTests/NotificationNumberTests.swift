@@ -81,7 +81,9 @@ struct NotificationNumberTests {
         try await useOneSecond { test, _ in
             let (blog, first) = (test.microblog, await numbers(test.microblog))
             let id = blog.index.read { ($0.notificationFeed.notifications(of: "carol").first?.id ?? 0).previous }
-            blog.index.change { $0.notifier.notify("carol", Notification(id: id, kind: .poll, from: "carol", post: nil)) }
+            blog.index.change {
+                $0.notifier.notify("carol", Notification(id: id, kind: .poll, from: "carol", post: nil))
+            }
             var now = await numbers(blog)
             let poll = now.removeValue(forKey: "carol")
             #expect(now == first && poll.map(first.values.contains) == false)
@@ -94,7 +96,8 @@ struct NotificationNumberTests {
         // A thousand in one second, and one in each second after that.
         let times = Array(repeating: Self.noon, count: 1_000) + (1...1_000).map { Self.noon + $0 * 1_000 }
         for (number, time) in zip(UInt64(0)..., times) {
-            _ = person.notifications.insert(.init(id: NotificationID(rawValue: time << 16 | number), kind: .favourite, from: 0, post: 1))
+            _ = person.notifications.insert(
+                .init(id: NotificationID(rawValue: time << 16 | number), kind: .favourite, from: 0, post: 1))
         }
         let (all, new) = person.notificationNumbers
         let first = NotificationNumbers.second(of: NotificationID(rawValue: Self.noon << 16))
@@ -121,7 +124,8 @@ struct NotificationNumberTests {
         #expect(numbers.ids(StatusPage(maxID: TupleID(middle + 5))).maxID == ids[2].tuple)
         // All notifications came later.
         #expect(numbers.number(of: numbers.lastID(upTo: middle - 100)) == middle - 100)
-        #expect((middle...middle + 9).contains(numbers.number(of: NotificationID(rawValue: ids[1].rawValue + 5_000 << 16))))
+        #expect(
+            (middle...middle + 9).contains(numbers.number(of: NotificationID(rawValue: ids[1].rawValue + 5_000 << 16))))
     }
 
     @Test("dismiss a notification also by the rounded id that a browser has kept from an earlier release")
@@ -131,11 +135,14 @@ struct NotificationNumberTests {
             let post = try await blog.posts.post(.init(message: "@carol hello"), as: try await test.signIn("bob"))
             // Ids end in 16 bits that are mostly zero, so a double holds them. Those of polls do not.
             blog.index.change { state in
-                state.notifier.notify("carol", Notification(id: NotificationID(post + 9), kind: .follow, from: "bob", post: nil))
+                state.notifier.notify(
+                    "carol", Notification(id: NotificationID(post + 9), kind: .follow, from: "bob", post: nil))
             }
             let rounded = TupleID(UInt64(Double(post.rawValue + 9)))
             #expect(rounded != post + 9)
-            func left() -> [TupleID] { blog.index.read { Array($0.notificationFeed.notifications(of: "carol")) }.map(\.id.tuple) }
+            func left() -> [TupleID] {
+                blog.index.read { Array($0.notificationFeed.notifications(of: "carol")) }.map(\.id.tuple)
+            }
             try await blog.notifications.dismissNotification(NotificationID(rounded), of: carol)
             #expect(left() == [post])
             try await blog.notifications.dismissNotification(NotificationID(post), of: carol)

@@ -228,7 +228,8 @@ struct NotificationTests {
             let newest = try #require(
                 try await blog.notifications.notifications(of: carol, StatusPage()).first?.notification.id)
             // As a browser knows it.
-            let marker = try await blog.notifications.setMarker(.notifications, to: TupleID(UInt64(Double(newest.rawValue))), as: carol)
+            let marker = try await blog.notifications.setMarker(
+                .notifications, to: TupleID(UInt64(Double(newest.rawValue))), as: carol)
             #expect(marker.lastRead == newest.tuple && marker.version == 1)
             #expect(try await unread() == 0)
             #expect(try await blog.notifications.setMarker(.home, to: 7, as: carol).version == 1)

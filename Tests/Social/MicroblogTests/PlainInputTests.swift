@@ -123,7 +123,9 @@ struct PlainInputTests {
             // As earlier programs wrote it.
             let right = Tuple([TopicRight.isPrivate, "#board"].map { .string($0) })
             _ = try await test.raw(BlogSpaces.server).write(right, to: BlogSpaces.topics, key: nil)
-            try await eventually("the index has heard") { blog.index.read { $0.topicRights.name(ofKey: "#board") != nil } }
+            try await eventually("the index has heard") {
+                blog.index.read { $0.topicRights.name(ofKey: "#board") != nil }
+            }
             let id = try await blog.posts.post(.init(message: "salaries", topic: "#board"), as: bob)
             await expectProblem(.notFound) { _ = try await blog.timelines.status(id, for: nil) }
             try await blog.site.change("#board", .reader("carol", true), by: "a test")

@@ -201,7 +201,9 @@ struct PollTests {
                     .poll))
         }
         let state = BlogIndex.State()
-        for time: UInt64 in 1...2_500 { state.polls.schedule(end: WallTime(milliseconds: time), of: TupleID(time), isPresent: true) }
+        for time: UInt64 in 1...2_500 {
+            state.polls.schedule(end: WallTime(milliseconds: time), of: TupleID(time), isPresent: true)
+        }
         state.notifier.endPolls(upTo: 2_499)
         #expect(state.polls.due(at: 9_999).map(\.time) == [2_500])
     }

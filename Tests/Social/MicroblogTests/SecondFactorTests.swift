@@ -54,7 +54,9 @@ struct SecondFactorTests {
         try await withPasskey { test, bob, _, codes in
             let (blog, other, enrolment) = (test.microblog, otherServer(test), test.microblog.sessions.enrolment)
             let ticket = try await enrolment.begin(for: bob, password: password)
-            let (key, step) = (try await enrolment.appKey(for: bob, ticket: ticket), blog.clock.now.milliseconds / 30_000)
+            let (key, step) = (
+                try await enrolment.appKey(for: bob, ticket: ticket), blog.clock.now.milliseconds / 30_000
+            )
             _ = try await enrolment.addApp(for: bob, ticket: ticket, code: key.code(at: step) ?? "")
             for number in 0..<BlogLimits.wrongCodesPerDay {
                 await expectProblem(.notAllowed) { try await use("12345", at: number.isMultiple(of: 2) ? blog : other) }
@@ -76,7 +78,9 @@ struct SecondFactorTests {
         try await withPasskey { test, bob, _, codes in
             let (blog, other, enrolment) = (test.microblog, otherServer(test), test.microblog.sessions.enrolment)
             let ticket = try await enrolment.begin(for: bob, password: password)
-            let (key, step) = (try await enrolment.appKey(for: bob, ticket: ticket), blog.clock.now.milliseconds / 30_000)
+            let (key, step) = (
+                try await enrolment.appKey(for: bob, ticket: ticket), blog.clock.now.milliseconds / 30_000
+            )
             #expect(try await enrolment.addApp(for: bob, ticket: ticket, code: key.code(at: step) ?? "").isEmpty)
             await #expect(throws: BlogError.wrongCode) { try await use(key.code(at: step), at: other) }
             for code in [key.code(at: step + 1) ?? "", codes[0].lowercased()] {

@@ -14,7 +14,9 @@ extension BlogDatabase {
     /// A permit from a runner that has always had this time.
     func permit(at time: WallTime? = nil) async throws -> JobPermit {
         let now = time ?? clock.now
-        let runner = JobRunner(database: self, time: TrustedTime(BlogClock(ClusterClock { now.milliseconds }), directory: nil, log: log)) {
+        let runner = JobRunner(
+            database: self, time: TrustedTime(BlogClock(ClusterClock { now.milliseconds }), directory: nil, log: log)
+        ) {
             true
         }
         guard let permit = await runner.permit() else { throw BlogError.reading }
@@ -23,7 +25,9 @@ extension BlogDatabase {
 }
 
 extension PostService {
-    func postScheduled(upTo time: WallTime) async throws { await postScheduled(upTo: time, try await database.permit()) }
+    func postScheduled(upTo time: WallTime) async throws {
+        await postScheduled(upTo: time, try await database.permit())
+    }
 }
 
 extension DecisionService {

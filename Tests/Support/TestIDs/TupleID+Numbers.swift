@@ -11,7 +11,8 @@ extension TupleID: ExpressibleByIntegerLiteral, Strideable {
     package static func - (id: TupleID, distance: UInt64) -> TupleID { TupleID(id.rawValue - distance) }
     package static func << (id: TupleID, bits: Int) -> TupleID { TupleID(id.rawValue << bits) }
 
-    package static func random(in ids: ClosedRange<TupleID>, using random: inout some RandomNumberGenerator) -> TupleID {
+    package static func random(in ids: ClosedRange<TupleID>, using random: inout some RandomNumberGenerator) -> TupleID
+    {
         TupleID(UInt64.random(in: ids.lowerBound.rawValue...ids.upperBound.rawValue, using: &random))
     }
 }

@@ -22,7 +22,8 @@ struct ManualLimitTests {
         "bytes of each text of a shortened post": ResponseLimits.excerptBytes,
         "bytes of a thread for an app; its end is left out": ResponseLimits.threadBytes,
         "bytes of a post's earlier versions; the oldest are left out": ResponseLimits.historyBytes,
-        "bytes of the accounts in a response's lists without pages; their ends are left out": GatewayLimits.unpagedAccountBytes,
+        "bytes of the accounts in a response's lists without pages; their ends are left out": GatewayLimits
+            .unpagedAccountBytes,
         "bytes of events that an app has not read; then its stream ends": GatewayLimits.unreadEventBytes,
         "bytes of a post that a list shows": GatewayLimits.listedBytes,
         "announcements of the site": BlogLimits.announcements,
@@ -190,7 +191,8 @@ struct ManualLimitTests {
         "newest public local posts that a search for spam reads, and as many others": BlogLimits.examinedPosts,
         "shared blocklists": BlogLimits.blocklists,
         "bytes of a shared blocklist": Blocklist.maximumBytes,
-        "bytes of texts in such a tuple, with 64 more for each recipient; a larger one is not delivered": FederationLimits.entryBytes,
+        "bytes of texts in such a tuple, with 64 more for each recipient; a larger one is not delivered":
+            FederationLimits.entryBytes,
         "bytes of outgoing documents that are kept for further recipients": GatewayLimits.outgoingDocumentBytes,
         "bytes of a stored remote post": FederationLimits.postBytes,
         "its attachments": FederationLimits.attachments,

@@ -3,7 +3,9 @@ import Testing
 
 @Suite("The sizes of caches")
 struct CacheSizeTests {
-    @Test("add up to an eighth of the memory, within limits", arguments: [(100, 28), (448, 56), (1_792, 224), (24_000, 224)])
+    @Test(
+        "add up to an eighth of the memory, within limits",
+        arguments: [(100, 28), (448, 56), (1_792, 224), (24_000, 224)])
     func total(memory: Int, mebibytes: Int) {
         let sizes = GatewayMemory(bytes: memory << 20).caches
         let all: [Int] = [

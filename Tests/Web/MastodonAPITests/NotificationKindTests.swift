@@ -84,9 +84,11 @@ struct NotificationKindTests {
             case .poll:
                 // The API takes no poll as short as this.
                 var details = PostDetails()
-                details.poll = try Poll(options: ["a", "b"], lasting: 300, from: WallTime(milliseconds: store.clock.now + 200 - 300_000))
+                details.poll = try Poll(
+                    options: ["a", "b"], lasting: 300, from: WallTime(milliseconds: store.clock.now + 200 - 300_000))
                 let post = try #require(UInt64(try await post(alice)))
-                try await write(Fact.details(by: "alice", post: TupleID(post), details).fields, to: BlogSpaces.relations)
+                try await write(
+                    Fact.details(by: "alice", post: TupleID(post), details).fields, to: BlogSpaces.relations)
                 return "made a poll that has ended:"
             case .report:
                 try await send(bob, "reports", #"{"account_id":"\#(id(of: "carol"))","comment":"spam"}"#)

@@ -80,7 +80,8 @@ struct PushServicesTests {
     func missing() {
         var pushes = PushesInFlight()
         let (push, other) = (
-            PostponedPush(of: "bob", to: TupleID(1), NotificationID(rawValue: 2), due: .epoch), PostponedPush(of: "bob", to: TupleID(1), NotificationID(rawValue: 3), due: .epoch)
+            PostponedPush(of: "bob", to: TupleID(1), NotificationID(rawValue: 2), due: .epoch),
+            PostponedPush(of: "bob", to: TupleID(1), NotificationID(rawValue: 3), due: .epoch)
         )
         for _ in 1..<PushesInFlight.looks { #expect(pushes.isGone(push) == false) }
         #expect(pushes.isGone(other) == false)

@@ -16,7 +16,8 @@ struct ThreadRefreshTests {
         #expect(refresh.header[field] == "id=\"7-3-1000\", retry=5")
         #expect(ThreadRefresh(refresh.id) == refresh)
         func answer(_ count: Int, after milliseconds: UInt64) -> [String] {
-            let answer = refresh.answer(count: count, now: WallTime(milliseconds: 1_000 + milliseconds))["async_refresh"]
+            let answer = refresh.answer(count: count, now: WallTime(milliseconds: 1_000 + milliseconds))[
+                "async_refresh"]
             return [answer?["status"]?.string ?? "", "\(answer?["result_count"]?.integer ?? -1)"]
         }
         #expect(answer(3, after: 5_000) == ["running", "0"])
@@ -24,7 +25,8 @@ struct ThreadRefreshTests {
         // Posts may be deleted meanwhile.
         #expect(answer(2, after: ThreadRefresh.length.milliseconds) == ["finished", "0"])
         // The clock was set back.
-        #expect(refresh.answer(count: 3, now: WallTime(milliseconds: 0))["async_refresh"]?["status"]?.string == "finished")
+        #expect(
+            refresh.answer(count: 3, now: WallTime(milliseconds: 0))["async_refresh"]?["status"]?.string == "finished")
     }
 
     @Test(

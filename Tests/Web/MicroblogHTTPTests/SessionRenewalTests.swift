@@ -12,7 +12,9 @@ struct SessionRenewalTests {
     @Test("has its session renewed once a day, and anew if that failed")
     func steps() {
         let (renewals, session, start) = (SessionRenewals(), Secret.digest("a session"), 100 * Self.day)
-        func visit(_ time: UInt64) -> SessionRenewals.Step { renewals.visit(session, since: WallTime(milliseconds: start), at: WallTime(milliseconds: time)) }
+        func visit(_ time: UInt64) -> SessionRenewals.Step {
+            renewals.visit(session, since: WallTime(milliseconds: start), at: WallTime(milliseconds: time))
+        }
         #expect(visit(start) == .nothing && visit(start + Self.day - 1) == .nothing)
         let first = start + Self.day
         #expect(visit(first) == .renew && visit(first + 1_000) == .repeatCookie && visit(first + 60_000) == .nothing)

@@ -26,7 +26,8 @@ struct OldLinkTests {
         let user = try await blog.sessions.signIn(
             name: AccountName(owner.name), password: TestBrowser.password, application: "a test"
         ).user
-        var post = AccountExport.Post(time: WallTime(milliseconds: 1_600_000_000_000), topic: "general", message: "Once at \(id)")
+        var post = AccountExport.Post(
+            time: WallTime(milliseconds: 1_600_000_000_000), topic: "general", message: "Once at \(id)")
         (post.id, post.visibility) = (id, visibility)
         var export = AccountExport()
         export.posts = [post]

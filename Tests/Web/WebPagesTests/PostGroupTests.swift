@@ -86,7 +86,9 @@ struct PostGroupTests {
                 status(6, answers: 99),
             ],
             to: TupleID(1))
-        let html = tree.html(Languages.english) { status, isBelowParent in HTML(text: "\(status.id)\(isBelowParent ? "" : "?")") }.markup
+        let html = tree.html(Languages.english) { status, isBelowParent in
+            HTML(text: "\(status.id)\(isBelowParent ? "" : "?")")
+        }.markup
         #expect(html == ["245", "3", "6?"].map { "<li class=\"branch\">\($0)</li>\n" }.joined())
     }
 }

@@ -124,7 +124,9 @@ struct RenderedPostTests {
         }
         let id = try await blog.posts.post(Draft(message: "~tea~ & <b>"), as: users[0])
         // A fixed time keeps the post's age the same.
-        let status = try await blog.timelines.status(id, for: users[1].reader).changed { $0.written = WallTime(seconds: 1) }
+        let status = try await blog.timelines.status(id, for: users[1].reader).changed {
+            $0.written = WallTime(seconds: 1)
+        }
         try body(status) { PostSource($0, blog.clock, viewer: Viewer(user: users[$1], hasAccounts: true), in: .home) }
     }
 

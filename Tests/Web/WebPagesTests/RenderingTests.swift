@@ -134,7 +134,8 @@ struct RenderingTests {
     @Test("a user's avatar is the same every time and differs between users")
     func avatars() {
         #expect(
-            Avatar.svg(for: "alice").markup == Avatar.svg(for: "alice").markup && Avatar.svg(for: "alice").markup != Avatar.svg(for: "alicf").markup
+            Avatar.svg(for: "alice").markup == Avatar.svg(for: "alice").markup
+                && Avatar.svg(for: "alice").markup != Avatar.svg(for: "alicf").markup
         )
         #expect(Avatar.svg(for: "<").markup.contains("&lt;") && !Avatar.svg(for: "").markup.contains("nil"))
     }

@@ -50,7 +50,8 @@ struct Salvage {
             tuples: state.machine.tupleCount - state.losses.count, clock: state.machine.corrections)
         let site = SalvagedSite(state.machine)
         var (opening, later) = (SalvageReport.Opening.afterRestore, [UInt8]())
-        if let origin = log.origin, !site.hasFinished(restoreAt: WallTime(milliseconds: origin.time)), log.damage == nil {
+        if let origin = log.origin, !site.hasFinished(restoreAt: WallTime(milliseconds: origin.time)), log.damage == nil
+        {
             later = origin.later
         } else if log.damage != nil {
             later =
@@ -58,7 +59,9 @@ struct Salvage {
                 ?? []
         } else if site.hasAccounts {
             let doubt = doubt(about: state.losses)
-            try state.perform(site.steps(toFinishAt: WallTime(milliseconds: now), cluster: "\(log.identity.cluster)", closes: doubt != nil))
+            try state.perform(
+                site.steps(
+                    toFinishAt: WallTime(milliseconds: now), cluster: "\(log.identity.cluster)", closes: doubt != nil))
             opening = doubt.map { .byAdmin($0) } ?? .atOnce
         }
         if site.hasAccounts { report.opening = opening }

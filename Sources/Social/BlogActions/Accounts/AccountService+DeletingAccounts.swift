@@ -224,7 +224,9 @@ extension AccountService {
     }
 
     /// Replaces a reporter's name by a pseudonym in the tuples of one layout.
-    private func hideReporter<Column>(_ name: AccountName, in layout: RecordLayout<Column>, _ column: Column) async throws {
+    private func hideReporter<Column>(_ name: AccountName, in layout: RecordLayout<Column>, _ column: Column)
+        async throws
+    {
         let pseudonym = Report.pseudonym(of: name, try await database.clusterSecret())
         let template = layout.template([column: .name(name)])
         while true {

@@ -117,7 +117,9 @@ extension AccountService {
             state.people.posts(by: name).forEach(newestFirst: true) { id in
                 // Visitors see featured topics, so those of members-only posts are suggested only on a closed site.
                 if let header = state.posts[id], header.topic != .notPublic || state.members.access == .closed {
-                    for topic in Set(state.hashtags.listedHashtags(of: id, at: header)) { counts[topic, default: 0] += 1 }
+                    for topic in Set(state.hashtags.listedHashtags(of: id, at: header)) {
+                        counts[topic, default: 0] += 1
+                    }
                 }
                 rest -= 1
                 return rest > 0
@@ -157,7 +159,9 @@ extension AccountService {
     }
 
     /// The topic in its owner's spelling, with the number of the owner's posts there that everybody may read.
-    private static func featuredTopic(_ id: TupleID, _ key: String, of name: AccountName, in state: BlogIndex.State) -> FeaturedTopic? {
+    private static func featuredTopic(_ id: TupleID, _ key: String, of name: AccountName, in state: BlogIndex.State)
+        -> FeaturedTopic?
+    {
         guard case .record(let record)? = state.facts[id], let word = record[.hashtag].text else { return nil }
         var topic = FeaturedTopic(id: id, name: word)
         guard let posts = state.person(name)?.posts else { return topic }

@@ -35,7 +35,8 @@ extension AccountService {
                     .absent(space: BlogSpaces.settings, .init(SetupMark.template)),
                     .write(SetupMark.fields(founder: .name(name)), to: BlogSpaces.settings),
                     .write(
-                        SignUpSetting.layout.fields(choice: .string(SignUpRule.invitation.rawValue)), to: BlogSpaces.settings),
+                        SignUpSetting.layout.fields(choice: .string(SignUpRule.invitation.rawValue)),
+                        to: BlogSpaces.settings),
                 ]
             let founder = try await create(name, password, .admin, by: name, steps)
             await log.attempt(to: "delete the setup secrets") { try await forgetSetupSecrets() }

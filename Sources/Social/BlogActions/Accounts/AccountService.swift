@@ -20,7 +20,8 @@ package final class AccountService: BlogService {
     /// Whether `hasAccounts` has already found accounts at this server. Reading this costs no request.
     package var isKnownToHaveAccounts: Bool { accountsExist.value }
 
-    package init(database: BlogDatabase, pictures: PictureService, sessions: SessionService, timelines: TimelineService) {
+    package init(database: BlogDatabase, pictures: PictureService, sessions: SessionService, timelines: TimelineService)
+    {
         self.database = database
         self.pictures = pictures
         self.sessions = sessions

@@ -126,7 +126,10 @@ package struct AutoDeletionService: BlogService {
         }
     }
 
-    private static func keeps(_ post: TupleID, of author: BlogIndex.Person, by rule: AutoDeletionRule, at now: WallTime, in state: BlogIndex.State)
+    private static func keeps(
+        _ post: TupleID, of author: BlogIndex.Person, by rule: AutoDeletionRule, at now: WallTime,
+        in state: BlogIndex.State
+    )
         -> Bool
     {
         if rule.keepsPinned, state.personal.hasPinned(post, author.name) { return true }

@@ -40,7 +40,8 @@ package struct AutoDeletionWorker: BlogService {
         let stored = try await server.read(Self.horizon, from: BlogSpaces.settings, timeout: .none, consistency: .local)
         // A user who confirms a rule sees its effect at that time, so the time needs no further proof.
         let horizon = max(
-            AutoDeletionHorizon.layout.row(stored.tuple)?[.time].time ?? .epoch, rules.map { clock.time(of: $0.id) }.min() ?? .epoch
+            AutoDeletionHorizon.layout.row(stored.tuple)?[.time].time ?? .epoch,
+            rules.map { clock.time(of: $0.id) }.min() ?? .epoch
         )
         if now > horizon + .days(1) { log.record(ClockJump(), failingTo: "delete old posts on time") }
         let isFull = await claim.extended(by: Self.lease) {

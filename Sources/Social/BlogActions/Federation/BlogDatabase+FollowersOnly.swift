@@ -13,7 +13,8 @@ extension BlogDatabase {
     /// Tells the members whom the change concerns, once no server has the former rule. It is safe to repeat.
     package func announceFollowersOnly() async throws {
         guard offers(.followersOnlyNotice), try await !hasAnnouncedFollowersOnly() else { return }
-        let names = index.read { state in state.federation.follows.followedUsers.filter { !state.requests.approves($0) } }
+        let names = index.read { state in state.federation.follows.followedUsers.filter { !state.requests.approves($0) }
+        }
         for name in names { try await tell(name, .event(.followersOnlyChange, key: 0, detail: nil)) }
         try await commitUnlessChanged(
             BlogTransaction([

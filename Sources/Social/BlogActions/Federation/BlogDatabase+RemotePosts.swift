@@ -40,7 +40,9 @@ extension BlogDatabase {
 
     /// Adds the steps that delete a post with its facts. They fail if another fact has arrived. Facts that do not fit into
     /// one transaction are deleted at once.
-    package func addSteps(toDeleteRemotePostIn tuple: TupleID, with facts: [StoredFact], _ transaction: inout BlogTransaction)
+    package func addSteps(
+        toDeleteRemotePostIn tuple: TupleID, with facts: [StoredFact], _ transaction: inout BlogTransaction
+    )
         async throws
     {
         guard let (post, fields) = try await remotePost(in: tuple) else { return }

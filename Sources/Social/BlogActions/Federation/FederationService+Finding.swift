@@ -121,7 +121,9 @@ extension FederationService {
             let account = index.read { $0.federation.account(handle: AccountName(name)) }
             return account.flatMap { $0.handle.text.lowercased() == name.lowercased() ? .person($0.name) : nil }
         case .url(let url):
-            let (post, person) = index.read { ($0.federation.posts.post(at: url), $0.federation.actors.person(id: url)) }
+            let (post, person) = index.read {
+                ($0.federation.posts.post(at: url), $0.federation.actors.person(id: url))
+            }
             if let post { return .post(post) }
             if let person { return .person(AccountName(person.name)) }
             // This looks at all people, so do it without holding the index's lock.

@@ -31,7 +31,8 @@ extension FederationService: KnownState {
                 return nil
             }
             guard let author = state.author(ofPost: id) else { return nil }
-            let isForAll = state.federation.posts[id] == nil ? state.federatedPosts.isPublic(id) : state.audiences.isForAll(id)
+            let isForAll =
+                state.federation.posts[id] == nil ? state.federatedPosts.isPublic(id) : state.audiences.isForAll(id)
             var known = KnownPost(id: id, author: author.text, isForAll: isForAll)
             known.isFetched = state.federation.posts[id] != nil && state.limited[id]?.isBackfilled ?? false
             known.isHidden =

@@ -104,7 +104,9 @@ extension FederationService {
 
     private static func record(
         _ kind: PersonalRecord.Kind, of name: AccountName, _ person: RemotePerson
-    ) -> PersonalRecord { PersonalRecord(kind, by: name, [.handle: .string(person.handle), .actor: .string(person.id)]) }
+    ) -> PersonalRecord {
+        PersonalRecord(kind, by: name, [.handle: .string(person.handle), .actor: .string(person.id)])
+    }
 
     private static let noAccount = BlogError(
         .invalid, "Enter the full name of your other account, such as @ada@old.example.")
@@ -169,7 +171,10 @@ extension FederationService {
     }
 
     /// Adds the steps by which a local user follows a new account instead of the old one.
-    package static func addSteps(toMove follower: AccountName, from old: AccountName, to new: AccountName, _ transaction: inout BlogTransaction, in state: BlogIndex.State) {
+    package static func addSteps(
+        toMove follower: AccountName, from old: AccountName, to new: AccountName, _ transaction: inout BlogTransaction,
+        in state: BlogIndex.State
+    ) {
         let former = Fact.follow(by: follower, old)
         let taken = transaction.add(.take(space: former.space, .init(former.template)))
         if old.isRemote {

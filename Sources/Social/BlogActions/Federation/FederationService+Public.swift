@@ -7,7 +7,8 @@ extension FederationService {
     /// The hosts of the known remote actors, in no order; none while federation is off.
     package var peers: [String] {
         index.read { state in
-            state.federation.isOn ? state.federation.actors.inboxes.hosts.filter { !state.federation.rules.blocks($0) } : []
+            state.federation.isOn
+                ? state.federation.actors.inboxes.hosts.filter { !state.federation.rules.blocks($0) } : []
         }
     }
 

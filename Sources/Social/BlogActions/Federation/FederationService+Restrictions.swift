@@ -41,7 +41,8 @@ extension FederationService {
     /// Adds the steps that give a handle the rule of another one, unless it has a rule of its own.
     /// - Returns: the rule that is copied.
     @discardableResult
-    package func steps(toCopyRuleOf old: RemotePerson, to new: RemotePerson, _ transaction: inout BlogTransaction) -> HostRule?
+    package func steps(toCopyRuleOf old: RemotePerson, to new: RemotePerson, _ transaction: inout BlogTransaction)
+        -> HostRule?
     {
         let rules = index.read { state in [old, new].map { state.federation.rules[$0.handle.lowercased()]?.rule } }
         guard var rule = rules[0], rules[1] == nil else { return nil }
@@ -55,11 +56,16 @@ extension FederationService {
         return rules[0]
     }
 
-    private static func addSteps(toCopy kind: FederationService.Restriction, by name: AccountName, of old: AccountName, to new: AccountName, _ transaction: inout BlogTransaction, in state: BlogIndex.State) {
+    private static func addSteps(
+        toCopy kind: FederationService.Restriction, by name: AccountName, of old: AccountName, to new: AccountName,
+        _ transaction: inout BlogTransaction, in state: BlogIndex.State
+    ) {
         switch kind {
         case .note:
             guard state.ownRecords.note(of: name, on: new).isEmpty else { return }
-            transaction.add(PersonalRecord.note(by: name, user: .name(new), text: .string(state.ownRecords.note(of: name, on: old))).written)
+            transaction.add(
+                PersonalRecord.note(by: name, user: .name(new), text: .string(state.ownRecords.note(of: name, on: old)))
+                    .written)
         case .mute:
             // A mute for a limited time is not copied.
             guard !state.people.mutes(name, new), state.personal.followOptions(of: name, about: old)?.mutedUntil == nil

@@ -8,7 +8,8 @@ extension FederationService {
     /// The ids of the actors of one instance who follow a local user.
     package func followers(of name: AccountName, at host: String) -> [String] {
         index.read { state in
-            (state.federation.follows.inboxes(ofFollowersOf: name) ?? InboxTable()).groups(at: host).joined().compactMap {
+            (state.federation.follows.inboxes(ofFollowersOf: name) ?? InboxTable()).groups(at: host).joined().compactMap
+            {
                 state.follows.beginning(ofFollowOf: name, by: $0) == nil ? nil : state.federation.actors[$0]?.id
             }
         }

@@ -27,7 +27,9 @@ package struct FederationService: BlogService {
 
     /// The state of federation for a server with this endpoint.
     func state(in endpoint: FederationEndpoint) -> FederationState {
-        guard case (let id?, let setting?) = index.read({ ($0.federation.settingID, $0.federation.setting) }), let site = setting.site else {
+        guard case (let id?, let setting?) = index.read({ ($0.federation.settingID, $0.federation.setting) }),
+            let site = setting.site
+        else {
             // Other instances would take a wrong "off" as permanent.
             return index.isServing ? .off : .paused(.starting)
         }

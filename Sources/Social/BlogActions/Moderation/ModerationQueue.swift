@@ -14,7 +14,9 @@ extension ModerationService {
         guard user.role >= .moderator else { return ModerationQueue() }
         return index.read { state in
             ModerationQueue(
-                reports: state.moderation.openReports.count { state.reportRules.handlesReports(about: $0.about, user.account) },
+                reports: state.moderation.openReports.count {
+                    state.reportRules.handlesReports(about: $0.about, user.account)
+                },
                 appeals: state.moderation.appellants.count { state.reportRules.mayDecide(about: $0, user.account) },
                 applicants: state.moderation.applicantCount)
         }

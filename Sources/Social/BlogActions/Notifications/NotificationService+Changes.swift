@@ -13,7 +13,9 @@ extension NotificationService {
         guard case .notified(let name, let notification) = change else { return [] }
         // If the user was mentioned by an edit, the notification has the edit's id.
         let mention = notification.kind == .mention ? notification.post : nil
-        let id = mention.flatMap { post in index.read { $0.notificationFeed.mention(of: name, in: post) } }.map(NotificationID.init(_:)) ?? notification.id
+        let id =
+            mention.flatMap { post in index.read { $0.notificationFeed.mention(of: name, in: post) } }.map(
+                NotificationID.init(_:)) ?? notification.id
         let found = await log.attempt(to: "read a new notification") {
             try await self.notice(id, for: .addressee(name))
         }
@@ -34,7 +36,8 @@ extension NotificationService {
             let post = state.facts.original(of: id)
             for parent in [state.parent(of: post), state.threads.addressee(of: post)].compactMap({ $0?.post }) {
                 // No visitor gets a members-only reply, so the members who can see its parent share a view.
-                let isUsuallyKnown = state.limited.isMembersOnly(post) || state.audiences.isKnown(parent: parent, to: nil)
+                let isUsuallyKnown =
+                    state.limited.isMembersOnly(post) || state.audiences.isKnown(parent: parent, to: nil)
                 if state.audiences.isKnown(parent: parent, to: reader) != isUsuallyKnown { return true }
             }
             // Each reader may see another part of the quoted post.
@@ -43,7 +46,8 @@ extension NotificationService {
             return state.author(ofPost: post) == reader.name || state.reactions.hasBookmarked(post, reader.name)
                 || state.polls.vote(in: post, by: reader.name) != nil
                 || !(person.records[.filter] ?? [:]).isEmpty || !(person.records[.mutedThread] ?? [:]).isEmpty
-                || state.reactions.isMarked(post, .favourite, by: reader.name) || state.reactions.isMarked(post, .boost, by: reader.name)
+                || state.reactions.isMarked(post, .favourite, by: reader.name)
+                || state.reactions.isMarked(post, .boost, by: reader.name)
         }
     }
 

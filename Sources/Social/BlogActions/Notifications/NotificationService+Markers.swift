@@ -12,7 +12,8 @@ extension NotificationService {
 
     /// Saves the position up to which the user has read.
     /// - Throws: `conflict` if another device of the user was further at the same moment.
-    package func setMarker(_ timeline: Marker.Timeline, to last: TupleID, as user: SignedInUser) async throws -> Marker {
+    package func setMarker(_ timeline: Marker.Timeline, to last: TupleID, as user: SignedInUser) async throws -> Marker
+    {
         // The index must have the marker that was set at another server.
         try await setMarker(timeline, to: last, as: user) { try await database.catchUp(.local) }
     }
@@ -22,7 +23,8 @@ extension NotificationService {
         _ timeline: Marker.Timeline, to last: TupleID, as user: SignedInUser, _ rest: () async throws -> Void
     ) async throws -> Marker {
         let last = index.read { state in
-            timeline == .notifications ? state.person(user.name)?.notification(near: NotificationID(last))?.tuple ?? last : last
+            timeline == .notifications
+                ? state.person(user.name)?.notification(near: NotificationID(last))?.tuple ?? last : last
         }
         for attempt in 0..<3 {
             let former = markers(of: user)[timeline]
@@ -61,6 +63,8 @@ extension BlogIndex.Person {
     func notification(near id: NotificationID) -> NotificationID? {
         let sent = id.rawValue
         let first = notifications.position(of: NotificationID(rawValue: sent - min(sent, 64)))
-        return notifications[first...].prefix { $0.id.rawValue <= sent &+ 64 }.last { Double($0.id.rawValue) == Double(sent) }?.id
+        return notifications[first...].prefix { $0.id.rawValue <= sent &+ 64 }.last {
+            Double($0.id.rawValue) == Double(sent)
+        }?.id
     }
 }

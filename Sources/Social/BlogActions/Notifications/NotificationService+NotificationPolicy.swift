@@ -34,7 +34,8 @@ extension NotificationService {
     /// The people whose notifications were held back, newest accounts first. The id of a request is that of the account.
     package func notificationRequests(of user: SignedInUser) async throws -> [NotificationRequest] {
         var requests = index.read { state in
-            Dictionary(grouping: state.notificationFeed.filteredNotifications(of: user.name), by: \.from).map { name, notifications in
+            Dictionary(grouping: state.notificationFeed.filteredNotifications(of: user.name), by: \.from).map {
+                name, notifications in
                 NotificationRequest(account: state.author(name), notifications: notifications.reversed())
             }
         }.sorted { $0.account.id > $1.account.id }

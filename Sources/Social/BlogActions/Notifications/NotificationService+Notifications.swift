@@ -87,7 +87,8 @@ extension NotificationService {
     ) async throws -> (groups: [ShownNotificationGroup], oldest: NotificationID?, newest: NotificationID?) {
         let (groups, counts) = index.read { state in
             let (above, below) = page.notificationBounds
-            let wanted = state.notificationFeed.notifications(of: user.reader, only: selection, above: above, below: below)
+            let wanted = state.notificationFeed.notifications(
+                of: user.reader, only: selection, above: above, below: below)
             let groups =
                 page.minID != nil
                 ? NotificationGroup.page(wanted, limit: page.limit, together: kinds)
@@ -199,7 +200,9 @@ extension NotificationService {
     /// - Parameter last: the last notification to clear; nil for all.
     /// - Returns: the last notification that was cleared before. Pass it as `last` to undo this.
     @discardableResult
-    package func clearNotifications(of user: SignedInUser, upTo last: NotificationID? = nil) async throws -> NotificationID {
+    package func clearNotifications(of user: SignedInUser, upTo last: NotificationID? = nil) async throws
+        -> NotificationID
+    {
         let (newest, former) = index.read { state in
             let person = state.person(user.name)
             return (person?.notifications.last?.id ?? .zero, person?.clearedUpTo ?? .zero)

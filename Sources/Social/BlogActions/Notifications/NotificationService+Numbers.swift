@@ -98,7 +98,9 @@ extension NotificationService {
     }
 
     private func store(_ new: [NotificationNumbers.Entry], of name: AccountName) async throws {
-        let (last, old) = index.read { (Self.lastNumberBatch(of: name, in: $0), Self.oldNumberBatches(of: name, in: $0)) }
+        let (last, old) = index.read {
+            (Self.lastNumberBatch(of: name, in: $0), Self.oldNumberBatches(of: name, in: $0))
+        }
         let (space, batch) = (BlogSpaces.own, NumberBatch(last &+ 1, new))
         let record = batch.record(by: name)
         let cleaning = old.prefix(Limits.fewSteps - 2).map {

@@ -19,7 +19,9 @@ package final class PushTokenKey: BlogService {
     /// The key that this server opened last. Its tuple keeps its id when the key is sealed for further members.
     private let opened = Mutex<(tuple: TupleID, key: String)?>(nil)
 
-    package init(database: BlogDatabase, own: SharedCertificate.Keys?, members: @escaping @Sendable () async -> [[UInt8]]) {
+    package init(
+        database: BlogDatabase, own: SharedCertificate.Keys?, members: @escaping @Sendable () async -> [[UInt8]]
+    ) {
         self.database = database
         self.own = own
         self.members = members

@@ -15,14 +15,16 @@ extension BlogDatabase {
     /// Authors whom a local user follows may mention many people, as replies in long threads do.
     package func checkForSpam(remote post: Post) async throws(RefusedPost.Reason) {
         guard let filter = index.read({ $0.settings.spam }), let details = post.limited?.details,
-            let reason = filter.reason(toRefuse: post, details, countsMentions: !index.read { $0.follows.isWanted(post.user) })
+            let reason = filter.reason(
+                toRefuse: post, details, countsMentions: !index.read { $0.follows.isWanted(post.user) })
         else { return }
         await record(post, refusedFor: reason)
         throw reason
     }
 
     func record(_ post: Post, refusedFor reason: RefusedPost.Reason) async {
-        let isOpen = !post.visibility.isClosed && !index.read { $0.topicRules.isPrivate(topic: TopicTable.key(post.topic)) }
+        let isOpen =
+            !post.visibility.isClosed && !index.read { $0.topicRules.isPrivate(topic: TopicTable.key(post.topic)) }
         let fields = RefusedPost.layout.fields {
             switch $0 {
             case .author: .name(post.user)

@@ -69,7 +69,8 @@ extension PostService {
         if post.visibility == .private, !post.isBackfilled, !post.isMembersOnly, index.read(\.federation.isOn) {
             let isKnown = try await database.hasAnnouncedFollowersOnly()
             let addressees = index.read { state in
-                (isKnown || state.requests.approves(user.name)) && !state.topicRules.isPrivate(topic: TopicTable.key(topic))
+                (isKnown || state.requests.approves(user.name))
+                    && !state.topicRules.isPrivate(topic: TopicTable.key(topic))
                     ? state.federatedPosts.remoteAddressees(ofPostBy: user.name) : nil
             }
             post.limited?.isShared = addressees != nil
@@ -135,7 +136,8 @@ extension PostService {
         of draft: Draft, _ message: String, answering parent: Post?, by user: SignedInUser
     ) throws(BlogError) -> String {
         let isPrivate =
-            parent.map { parent in index.read { !$0.topicRules.isVisible(TopicTable.key(parent.topic), to: nil) } } ?? false
+            parent.map { parent in index.read { !$0.topicRules.isVisible(TopicTable.key(parent.topic), to: nil) } }
+            ?? false
         let word =
             isPrivate || draft.topic != nil ? nil : try topic(among: draft.details.hashtags(in: message), by: user)
         return index.read { state in
@@ -163,7 +165,10 @@ extension PostService {
             }
             guard !state.topicRights.isEmpty else { return (hashtags.first, []) }
             let closed = hashtags.filter { rights($0).map { $0.isPrivate && $0.mayPost(user) } ?? false }
-            return (hashtags.first { rights($0)?.isPrivate != true }, Set(closed.map(state.topicRules.ownName(ofTopic:))).sorted())
+            return (
+                hashtags.first { rights($0)?.isPrivate != true },
+                Set(closed.map(state.topicRules.ownName(ofTopic:))).sorted()
+            )
         }
         guard closed.count < 2 else {
             throw BlogError(
@@ -295,14 +300,18 @@ extension PostService {
         func add(_ kind: FactKind, _ values: KeyValuePairs<OwnedColumn, Transaction.Field>) {
             transaction.add(kind.step(by: post.user, values))
         }
-        if let parent { add(.reply, [.post: id, .parent: .value(.id(parent.id)), .parentAuthor: .value(.name(parent.user))]) }
+        if let parent {
+            add(.reply, [.post: id, .parent: .value(.id(parent.id)), .parentAuthor: .value(.name(parent.user))])
+        }
         if let quoted = draft.quoted { add(.quote, [.post: id, .quoted: .value(.id(quoted.post))]) }
         // Nobody else can quote a post that not everybody can read.
         if draft.quotePolicy != .everybody, !post.visibility.isClosed {
             add(.quotePolicy, [.post: id, .policy: .value(.string(draft.quotePolicy.rawValue))])
         }
         // A limited post has its details in its own tuple.
-        if post.limited == nil, draft.details != PostDetails() { add(.details, [.post: id, .map: .value(draft.details.value)]) }
+        if post.limited == nil, draft.details != PostDetails() {
+            add(.details, [.post: id, .map: .value(draft.details.value)])
+        }
         return written
     }
 

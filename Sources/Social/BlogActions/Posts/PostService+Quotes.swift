@@ -132,7 +132,9 @@ extension PostService {
     }
 
     /// The steps that tell other instances that a local author has withdrawn a post from a quote, or shows it there again.
-    private static func steps(toApprove isApproved: Bool, _ quote: TupleID, at uri: String, in state: BlogIndex.State) -> [Transaction.Step] {
+    private static func steps(toApprove isApproved: Bool, _ quote: TupleID, at uri: String, in state: BlogIndex.State)
+        -> [Transaction.Step]
+    {
         guard let quoted = state.quoted(by: quote), let author = state.author(ofPost: quoted),
             let quoter = state.author(ofPost: quote)
         else { return [] }
@@ -141,7 +143,8 @@ extension PostService {
         entry.subject = uri
         entry.post = quote
         guard quoter.isRemote else {
-            return OutboxSteps(state: state).steps(toRefresh: quote) + (isApproved || !state.federatedPosts.isPublic(quote) ? [] : [entry.step()])
+            return OutboxSteps(state: state).steps(toRefresh: quote)
+                + (isApproved || !state.federatedPosts.isPublic(quote) ? [] : [entry.step()])
         }
         // The id of the request is not stored, so the response names the quote as its instrument.
         entry.to = isApproved || !state.audiences.isForAll(quote) ? [quoter.text] : []
@@ -150,7 +153,9 @@ extension PostService {
     }
 
     /// Says why a user who wants to quote a post does not find it.
-    private static func reason(whyNobodyShows id: TupleID, to reader: AccountName, in state: BlogIndex.State) -> BlogError {
+    private static func reason(whyNobodyShows id: TupleID, to reader: AccountName, in state: BlogIndex.State)
+        -> BlogError
+    {
         let post = state.facts.original(of: id)
         if let author = state.author(ofPost: post), state.blocks.isBlocked(author, .member(reader)),
             state.access(for: .member(reader)).ignoringBlocks.allows(post)

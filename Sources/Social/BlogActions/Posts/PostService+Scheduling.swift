@@ -48,7 +48,9 @@ extension PostService {
     }
 
     package func scheduledPost(_ id: TupleID, of user: SignedInUser) throws -> ScheduledPost {
-        guard let post = index.read({ $0.ownRecords.scheduled(id) }), post.by == user.name else { throw Self.noScheduled }
+        guard let post = index.read({ $0.ownRecords.scheduled(id) }), post.by == user.name else {
+            throw Self.noScheduled
+        }
         return post
     }
 
@@ -174,7 +176,8 @@ extension PostService {
 
     /// All servers do this, and the author hears of it once for each time at which the post was due.
     private func tellAuthor(of later: ScheduledPost, _ reason: Phrase) async {
-        await database.tell(later.by, of: .scheduledPostFailed, key: later.id.rawValue ^ later.time.milliseconds, reason)
+        await database.tell(
+            later.by, of: .scheduledPostFailed, key: later.id.rawValue ^ later.time.milliseconds, reason)
     }
 
     /// Keeps a post that cannot be published. The author decides about it later.

@@ -53,7 +53,9 @@ extension RelationshipService {
         _ = try list(id, of: name)
         return timelines.accounts(page) { state in
             guard let person = state.person(name) else { return nil }
-            return state.personal.members(ofList: id, of: name).filter { state.listTimelines.mayBeOnList($0.key, of: person) }
+            return state.personal.members(ofList: id, of: name).filter {
+                state.listTimelines.mayBeOnList($0.key, of: person)
+            }
         }
     }
 
@@ -63,7 +65,9 @@ extension RelationshipService {
         let (known, count, stranger) = index.read { state in
             let members = state.personal[user.name]?.members ?? [:]
             let person = state.person(user.name)
-            let stranger = names.first { name in !(person.map { state.listTimelines.mayBeOnList(name, of: $0) } ?? false) }
+            let stranger = names.first { name in
+                !(person.map { state.listTimelines.mayBeOnList(name, of: $0) } ?? false)
+            }
             return (members[id] ?? [:], members.values.reduce(0) { $0 + $1.count }, stranger)
         }
         if let stranger {

@@ -140,10 +140,12 @@ extension RelationshipService {
             let (isFollowing, personal) = (own?.follows(other) == true, state.personal[name])
             return Relationship(
                 isFollowing: isFollowing, isFollowedBy: state.followers.contains(other, of: name),
-                hasAsked: state.requests.hasAsked(name, toFollow: other), isAsked: state.requests.hasAsked(other, toFollow: name),
+                hasAsked: state.requests.hasAsked(name, toFollow: other),
+                isAsked: state.requests.hasAsked(other, toFollow: name),
                 isBlockingHost: own?.blockedHosts.contain(other, state.federation) ?? false,
                 isMuting: own?.mutes(other) == true, isBlocking: own?.blocks(other) == true,
-                isBlockedBy: state.people.blocks(other, name), isEndorsed: isFollowing && personal?.endorsed[other] != nil,
+                isBlockedBy: state.people.blocks(other, name),
+                isEndorsed: isFollowing && personal?.endorsed[other] != nil,
                 followOptions: personal?.followOptions[other]?.followOptions ?? FollowOptions(),
                 note: state.ownRecords.note(of: name, on: other))
         }

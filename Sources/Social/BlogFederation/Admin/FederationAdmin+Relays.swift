@@ -26,7 +26,8 @@ extension FederationAdmin {
             actor = federation.person(name)
         }
         guard actor != nil || address.hasSuffix("/inbox"),
-            let relay = Relay(inbox: actor?.inbox ?? address, actor: actor?.id, number: clock.now.milliseconds, at: site),
+            let relay = Relay(
+                inbox: actor?.inbox ?? address, actor: actor?.id, number: clock.now.milliseconds, at: site),
             !site.owns(relay.host), !federation.isBlocked(host: relay.host)
         else {
             throw BlogError(

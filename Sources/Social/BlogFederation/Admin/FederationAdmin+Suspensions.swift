@@ -23,7 +23,8 @@ extension FederationAdmin {
         // An actor who was blocked together with its instance is settled, but still follows when the instance's block ends.
         let follows = index.read { state in
             let blocked = state.federation.suspensions.blockedAlone(settling: names)
-            return Self.followsToReject(by: blocked.filter { !state.federation.follows.users(followedBy: $0).isEmpty }, in: state)
+            return Self.followsToReject(
+                by: blocked.filter { !state.federation.follows.users(followedBy: $0).isEmpty }, in: state)
         }
         for batch in follows.batches(of: 100) { try await database.reject(batch) }
         try await Array(names).forEachConcurrently { [self] name in
@@ -54,12 +55,15 @@ extension FederationAdmin {
                     return false
                 }
                 // The rule for a handle may be meant for another account that has it.
-                if !state.federation.rules.blocks(person.host), state.federation.actors.isShared(handle: person.handle) {
+                if !state.federation.rules.blocks(person.host), state.federation.actors.isShared(handle: person.handle)
+                {
                     return false
                 }
-                return max(WallTime(milliseconds: since), restored) + .milliseconds(FederationLimits.suspensionMilliseconds) <= permit.time
+                return max(WallTime(milliseconds: since), restored)
+                    + .milliseconds(FederationLimits.suspensionMilliseconds) <= permit.time
                     && state.federation.rules.blocks(person)
-                    && (state.people.hasPosts(by: name) || state.people.hasReacted(name) || state.federation.follows.isLinked(name))
+                    && (state.people.hasPosts(by: name) || state.people.hasReacted(name)
+                        || state.federation.follows.isLinked(name))
             }
             guard isDue else { continue }
             try await log.leftOut.skipIfRefused("actor", of: name, from: .job) {
@@ -77,13 +81,17 @@ private struct Loss: Hashable {
 }
 
 extension FederationAdmin {
-    private static func addLosses(of names: ArraySlice<AccountName>, to losses: inout [Loss: (followers: Int, followed: Int)], in state: BlogIndex.State) {
+    private static func addLosses(
+        of names: ArraySlice<AccountName>, to losses: inout [Loss: (followers: Int, followed: Int)],
+        in state: BlogIndex.State
+    ) {
         for name in names where state.federation.follows.isLinked(name) {
             guard let block = state.federation.actors[name].flatMap(state.federation.rules.block) else { continue }
             func loss(of user: AccountName) -> Loss {
                 Loss(user: user, target: block.rule.host, rule: block.id)
             }
-            for user in state.federation.follows.users(followedBy: name) where state.followers.contains(name, of: user) {
+            for user in state.federation.follows.users(followedBy: name) where state.followers.contains(name, of: user)
+            {
                 losses[loss(of: user), default: (0, 0)].followers += 1
             }
             for user in state.followers.names(of: name) { losses[loss(of: user), default: (0, 0)].followed += 1 }
@@ -91,7 +99,9 @@ extension FederationAdmin {
     }
 
     /// An instance that still gets posts for its other users would show them to a suspended follower, too.
-    private static func followsToReject(by names: Set<AccountName>, in state: BlogIndex.State) -> [RemoteFollowTable.Incoming] {
+    private static func followsToReject(by names: Set<AccountName>, in state: BlogIndex.State) -> [RemoteFollowTable
+        .Incoming]
+    {
         names.flatMap { name -> [RemoteFollowTable.Incoming] in
             guard let person = state.federation.actors[name], state.federation.rules.blocks(person),
                 !state.federation.rules.blocks(person.host)

@@ -12,7 +12,8 @@ package final class FederationAdmin: BlogService {
     /// The sorted rules, with the version from which they were made.
     let cachedRules = Mutex<(version: HostRules.Version, rules: [StoredRule])?>(nil)
 
-    package init(database: BlogDatabase, accounts: AccountService, federation: FederationService, outbox: OutboxService) {
+    package init(database: BlogDatabase, accounts: AccountService, federation: FederationService, outbox: OutboxService)
+    {
         self.database = database
         self.accounts = accounts
         self.federation = federation

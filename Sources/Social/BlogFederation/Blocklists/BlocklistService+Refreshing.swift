@@ -118,7 +118,8 @@ extension BlocklistService {
     private func store(_ rules: [HostRule]) async throws -> BlocklistSubscription.Version {
         let version = BlocklistSubscription.Version(id: Secret(prefix: "").text, count: rules.count)
         for part in rules.batches(of: 500) {
-            let fields = BlocklistSubscription.Version.fields(id: .string(version.id), rules: .list(part.map { .list($0.fields) }))
+            let fields = BlocklistSubscription.Version.fields(
+                id: .string(version.id), rules: .list(part.map { .list($0.fields) }))
             try await database.submit(BlogTransaction([.write(fields, to: FederationSpaces.hosts)]))
         }
         return version

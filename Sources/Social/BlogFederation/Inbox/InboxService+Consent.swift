@@ -13,7 +13,9 @@ extension InboxService {
     {
         index.read { state in
             guard state.federatedPosts.remoteUserMayRead(post, name) else { return false }
-            guard interaction == .quote else { return state.replyRules.permission(toReplyTo: post, for: name) == .given }
+            guard interaction == .quote else {
+                return state.replyRules.permission(toReplyTo: post, for: name) == .given
+            }
             // The author may have withdrawn the post from this very quote.
             return state.quoteRules.mayQuote(post, name)
                 && state.federation.posts.post(uri: uri).flatMap(state.quoteRules.refusal(ofQuotesOf: post)) == nil
@@ -107,7 +109,9 @@ extension InboxService {
     /// Whether a stored note claims to quote a post that it does not show yet.
     package func lacksQuote(_ note: Note) -> Bool {
         note.quote != nil
-            && index.read { state in state.federation.posts.post(uri: note.id).map { state.quoted(by: $0) == nil } ?? false }
+            && index.read { state in
+                state.federation.posts.post(uri: note.id).map { state.quoted(by: $0) == nil } ?? false
+            }
     }
 
     /// Lets a stored note show the post that it quotes.
@@ -147,7 +151,8 @@ extension InboxService {
         if former == nil {
             transaction.add(
                 contentsOf: index.read {
-                    OutboxSteps(state: $0).steps(toRefresh: key.post, asNew: $0.federatedPosts.isHeld(key.post) && !approval.id.isEmpty)
+                    OutboxSteps(state: $0).steps(
+                        toRefresh: key.post, asNew: $0.federatedPosts.isHeld(key.post) && !approval.id.isEmpty)
                 })
             return true
         }

@@ -19,7 +19,9 @@ extension InboxService {
         }
         let author = index.read { state -> AccountName? in
             guard let parent, state.federatedPosts.isPublic(parent), let author = state.author(ofPost: parent),
-                state.federation.follows.inboxes(ofFollowersOf: author)?.hosts.contains(where: { $0 != activity.person.host }) == true
+                state.federation.follows.inboxes(ofFollowersOf: author)?.hosts.contains(where: {
+                    $0 != activity.person.host
+                }) == true
             else { return nil }
             return author
         }
@@ -36,7 +38,9 @@ extension InboxService {
 
     private func parent(ofPublicReply uri: String) -> TupleID? {
         index.read { state in
-            state.federation.posts.post(uri: uri).flatMap { state.audiences.isForAll($0) ? state.parent(of: $0)?.post : nil }
+            state.federation.posts.post(uri: uri).flatMap {
+                state.audiences.isForAll($0) ? state.parent(of: $0)?.post : nil
+            }
         }
     }
 }
@@ -46,6 +50,8 @@ extension OutboxService {
     package func isStillForwarded(_ entry: OutboxEntry) async throws -> Bool {
         guard let uri = entry.uri else { return true }
         try await database.catchUp(.local)
-        return index.read { state in state.federation.posts.post(uri: uri).map(state.listings.isListed(for: nil)) ?? false }
+        return index.read { state in
+            state.federation.posts.post(uri: uri).map(state.listings.isListed(for: nil)) ?? false
+        }
     }
 }

@@ -17,7 +17,8 @@ extension InboxService {
         return Self.steps(toPin: post.id, isSet, by: name) + [
             .takeIfAny(space: FederationSpaces.marks, .init(FederationMark.template(mark))),
             .write(
-                FederationMark.fields(digest: .bytes(mark)), to: FederationSpaces.marks, lease: .milliseconds(FederationLimits.cacheMilliseconds)),
+                FederationMark.fields(digest: .bytes(mark)), to: FederationSpaces.marks,
+                lease: .milliseconds(FederationLimits.cacheMilliseconds)),
         ]
     }
 

@@ -154,7 +154,8 @@ extension InboxService {
             let facts = try await database.facts(about: known.id)
             try await database.addSteps(toDeleteRemotePostIn: known.tuple, with: facts, &transaction)
         }
-        transaction.add(contentsOf: FederationMark.steps(toMarkDeleted: uri, for: .milliseconds(FederationLimits.markMilliseconds)))
+        transaction.add(
+            contentsOf: FederationMark.steps(toMarkDeleted: uri, for: .milliseconds(FederationLimits.markMilliseconds)))
     }
 }
 

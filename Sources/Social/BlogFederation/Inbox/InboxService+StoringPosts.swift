@@ -144,7 +144,9 @@ extension InboxService {
         let (now, published) = (clock.now, note.published.map(WallTime.init(milliseconds:)))
         // Ids that were made for a thread can be some milliseconds ahead of the tuples' own.
         let second: UInt64 = 1_000 << 16
-        let isParentAhead = parent.map { $0.id.isSynthetic && TupleID($0.id.rawValue + second) > clock.firstID(at: now) }
+        let isParentAhead = parent.map {
+            $0.id.isSynthetic && TupleID($0.id.rawValue + second) > clock.firstID(at: now)
+        }
         var id: TupleID?
         if isFetched || !answers.isEmpty || isParentAhead ?? false {
             let time = isFetched ? min(published ?? now, now) : now
@@ -193,7 +195,10 @@ extension InboxService {
             case .stored: found = federation.post(uri: uri)
             case .gone: break
             case .unknown:
-                transaction.add(.absent(space: FederationSpaces.marks, .init(exactly: FederationMark.fields(digest: .bytes(FederationMark.digest(ofPost: uri))))))
+                transaction.add(
+                    .absent(
+                        space: FederationSpaces.marks,
+                        .init(exactly: FederationMark.fields(digest: .bytes(FederationMark.digest(ofPost: uri))))))
             }
         }
         // A reply would reveal the topic of a post that the reply's author may not read.

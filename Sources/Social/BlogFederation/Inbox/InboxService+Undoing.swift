@@ -22,7 +22,8 @@ extension InboxService {
     /// The steps that let an `Undo` find a fact by the id of its activity.
     static func steps(toRecord fact: Fact, of activity: VerifiedActivity) -> [Transaction.Step] {
         guard !activity.id.isEmpty else { return [] }
-        let fields = UndoRecord.fields(digest: undoKey(of: activity.id, by: activity.person), fields: .list(fact.fields))
+        let fields = UndoRecord.fields(
+            digest: undoKey(of: activity.id, by: activity.person), fields: .list(fact.fields))
         return [.write(fields, to: FederationSpaces.marks, lease: .milliseconds(FederationLimits.undoMilliseconds))]
     }
 
@@ -54,7 +55,9 @@ extension InboxService {
         switch fact {
         case .follow(let name, let followed):
             more.append(RemoteFollow.removal(of: followed, by: name))
-            records = [.approvedFollower(by: followed, user: .name(name)), .heldFollower(by: followed, user: .name(name))]
+            records = [
+                .approvedFollower(by: followed, user: .name(name)), .heldFollower(by: followed, user: .name(name)),
+            ]
             let end = [Value.bytes(Self.end(ofFollowOf: followed, by: name))]
             more.append(.write(end, to: FederationSpaces.marks, lease: .lasting(Self.lateWindow)))
         case .boost(let name, let post, _): records = [.closedBoost(of: post, by: name)]

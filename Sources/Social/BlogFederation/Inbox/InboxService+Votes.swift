@@ -9,7 +9,9 @@ extension InboxService {
     func vote(for option: String, in post: TupleID, by name: AccountName, _ transaction: inout BlogTransaction)
         async throws -> Bool
     {
-        guard let poll = index.read({ $0.federatedPosts.remoteUserMayRead(post, name) ? $0.details(of: post)?.poll : nil }),
+        guard
+            let poll = index.read({ $0.federatedPosts.remoteUserMayRead(post, name) ? $0.details(of: post)?.poll : nil }
+            ),
             clock.now < poll.end,
             let choice = poll.options.firstIndex(of: option)
         else { return false }

@@ -13,7 +13,9 @@ extension FederationMaintenance {
     func moveFollows() async throws {
         let moves = index.read { state in
             state.requests.peopleWithSuccessors.compactMap { old -> (old: AccountName, new: AccountName)? in
-                guard state.follows.isWanted(old), !state.federation.isSuspended(old), let new = state.moves.successor(of: old) else {
+                guard state.follows.isWanted(old), !state.federation.isSuspended(old),
+                    let new = state.moves.successor(of: old)
+                else {
                     return nil
                 }
                 return (old, new)
@@ -23,7 +25,9 @@ extension FederationMaintenance {
             let transaction = index.read { state in
                 func transaction(for followers: ArraySlice<AccountName>) -> BlogTransaction {
                     var transaction = BlogTransaction(federating: .nothing)
-                    for follower in followers { FederationService.addSteps(toMove: follower, from: old, to: new, &transaction, in: state) }
+                    for follower in followers {
+                        FederationService.addSteps(toMove: follower, from: old, to: new, &transaction, in: state)
+                    }
                     return transaction
                 }
                 // Thousands of remote actors may still follow a user who has moved away. The first test is quick.

@@ -14,8 +14,10 @@ extension FederationMaintenance {
         var loose: [(known: RemoteActorTable.Entry, hasReacted: Bool, seen: WallTime)] = []
         for batch in Array(index.read(\.federation.actors.all)).batches(of: 1_000) {
             index.read { state in
-                for known in batch where !named.contains(known.account.name) && !Self.isNeeded(known.account, in: state) {
-                    let seen = max(clock.time(of: known.tuple), WallTime(milliseconds: known.account.remote?.fetched ?? 0))
+                for known in batch where !named.contains(known.account.name) && !Self.isNeeded(known.account, in: state)
+                {
+                    let seen = max(
+                        clock.time(of: known.tuple), WallTime(milliseconds: known.account.remote?.fetched ?? 0))
                     loose.append((known, state.people.hasReacted(known.account.name), seen))
                 }
             }
@@ -64,7 +66,8 @@ extension FederationMaintenance {
     }
 
     private static func isNeeded(_ account: Account, in state: BlogIndex.State) -> Bool {
-        state.people.hasPosts(by: account.name) || state.federation.follows.isLinked(account.name) || state.people.blocksAnybody(account.name)
+        state.people.hasPosts(by: account.name) || state.federation.follows.isLinked(account.name)
+            || state.people.blocksAnybody(account.name)
             || state.federation.relays.contains { $0.actor == account.remoteID }
             || state.federation.rules[account.handle.text.lowercased()] != nil
     }

@@ -116,7 +116,8 @@ package struct FederationMaintenance: BlogService {
 
     /// Users can write outbox entries that never expire. None is delivered after a week.
     private func pruneOutbox(at now: WallTime) async throws {
-        let old = Page(limit: 1, before: clock.firstID(at: now - .milliseconds(2 * FederationLimits.outboxMilliseconds)))
+        let old = Page(
+            limit: 1, before: clock.firstID(at: now - .milliseconds(2 * FederationLimits.outboxMilliseconds)))
         guard
             try await !server.readAll(
                 OutboxEntry.template, from: FederationSpaces.out, page: old, consistency: .local

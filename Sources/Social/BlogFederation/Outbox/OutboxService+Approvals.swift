@@ -17,7 +17,8 @@ extension OutboxService {
                 !state.threads.isUnwelcome(id, below: parent.post)
             else { return nil }
             return parent.author.isRemote
-                ? state.replyRules.approval(of: .reply, id, by: parent.author) : site.approval("r\(id)", about: parent.post)
+                ? state.replyRules.approval(of: .reply, id, by: parent.author)
+                : site.approval("r\(id)", about: parent.post)
         }
         let quote = index.read { state -> (post: TupleID, approval: String?)? in
             guard let quoted = state.quoted(by: id), let author = state.author(ofPost: quoted),
@@ -26,7 +27,9 @@ extension OutboxService {
             if author == state.author(ofPost: id) { return (quoted, nil) }
             return (
                 quoted,
-                author.isRemote ? state.replyRules.approval(of: .quote, id, by: author) : site.approval(id.description, about: quoted)
+                author.isRemote
+                    ? state.replyRules.approval(of: .quote, id, by: author)
+                    : site.approval(id.description, about: quoted)
             )
         }
         guard let quote, let uri = try await uri(of: quote.post, at: site) else { return }
@@ -36,13 +39,18 @@ extension OutboxService {
 
     /// The document by which the author of a local post approves of a quote or reply; nil if the author does not, or no longer does.
     package func approval(_ token: String, about post: TupleID, at site: SiteAddress) async throws -> JSON? {
-        guard let author = index.read({ $0.federatedPosts.isPublic(post) || $0.federatedPosts.isSent(post) ? $0.author(ofPost: post) : nil }) else {
+        guard
+            let author = index.read({
+                $0.federatedPosts.isPublic(post) || $0.federatedPosts.isSent(post) ? $0.author(ofPost: post) : nil
+            })
+        else {
             return nil
         }
         if token.hasPrefix("r"), let reply = TupleID(token.dropFirst()) {
             guard
                 index.read({
-                    $0.parent(of: reply)?.post == post && $0.federatedPosts.isSent(reply) && !$0.threads.isUnwelcome(reply, below: post)
+                    $0.parent(of: reply)?.post == post && $0.federatedPosts.isSent(reply)
+                        && !$0.threads.isUnwelcome(reply, below: post)
                 })
             else { return nil }
             return Interaction.reply.approval(

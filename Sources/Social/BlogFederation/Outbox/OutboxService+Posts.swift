@@ -65,7 +65,8 @@ extension OutboxService {
     package func closedPins(of name: AccountName, for host: String) -> [TupleID] {
         let pins = index.read { state in
             state.newestFirst(state.personal.pins(of: name)).filter {
-                state.federatedPosts.reachesRemoteFollowers($0) && state.federatedPosts.isSent($0) && state.author(ofPost: $0) == name
+                state.federatedPosts.reachesRemoteFollowers($0) && state.federatedPosts.isSent($0)
+                    && state.author(ofPost: $0) == name
             }
         }
         return pins.isEmpty || federation.followers(of: name, at: host).isEmpty ? [] : pins

@@ -10,7 +10,10 @@ extension OutboxService: Recipients {
         let batches = Array(Set(audience.inboxes.hosts).union(audience.named.keys)).batches(of: 100)
         return Set(
             batches.flatMap { hosts in
-                index.read { state in hosts.filter { !RecipientFinder(state: state).recipients(of: entry, audience, at: $0, limit: 1).isEmpty }
+                index.read { state in
+                    hosts.filter {
+                        !RecipientFinder(state: state).recipients(of: entry, audience, at: $0, limit: 1).isEmpty
+                    }
                 }
             })
     }

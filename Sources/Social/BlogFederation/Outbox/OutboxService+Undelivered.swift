@@ -41,7 +41,8 @@ extension OutboxService {
         let posts = try await database.readAll(
             OutboxEntry.layout.template([.action: .string(OutboxEntry.Action.post.rawValue)]),
             from: FederationSpaces.out)
-        for stored in posts where clock.time(of: stored.id) + .milliseconds(FederationLimits.undeliveredMilliseconds) <= now {
+        for stored in posts
+        where clock.time(of: stored.id) + .milliseconds(FederationLimits.undeliveredMilliseconds) <= now {
             guard let entry = OutboxEntry(stored), index.read({ Self.isMessage(entry, in: $0) }) else { continue }
             let hosts =
                 silent.filter { $0.sent < entry.id }.map(\.host) + late.filter { $0.entry == entry.id }.map(\.host)
@@ -64,6 +65,8 @@ extension OutboxService {
 
     private static func isMessage(_ entry: OutboxEntry, to host: String, in state: BlogIndex.State) -> Bool {
         isMessage(entry, in: state)
-            && state.limited.audience(of: entry.object).contains { state.federation.account(named: $0)?.remote?.host == host }
+            && state.limited.audience(of: entry.object).contains {
+                state.federation.account(named: $0)?.remote?.host == host
+            }
     }
 }

@@ -24,17 +24,22 @@ struct RecipientFinder {
             guard let author = state.author(ofPost: post) else { return Audience(hasFollowers: true) }
             // Programs may write outbox entries about the posts of other users.
             guard author.text == entry.person else { return Audience() }
-            if state.federatedPosts.isHeld(post), state.federatedPosts.isSent(post), state.audiences.isForAll(post), let parent = state.parent(of: post) {
+            if state.federatedPosts.isHeld(post), state.federatedPosts.isSent(post), state.audiences.isForAll(post),
+                let parent = state.parent(of: post)
+            {
                 return Audience(names: [parent.author])
             }
             if let limited = state.limited[post], limited.visibility.isClosed {
                 guard state.federatedPosts.isSent(post) else { return Audience() }
                 let holders = entry.action == .post ? [] : state.federatedPosts.addressees(ofShared: post)
-                return Audience(hasFollowers: state.federatedPosts.reachesRemoteFollowers(post), names: limited.audience + holders)
+                return Audience(
+                    hasFollowers: state.federatedPosts.reachesRemoteFollowers(post), names: limited.audience + holders)
             }
             let claims = state.claims.all(of: post)
             let others = [claims?.parent?.author, claims?.quoted.flatMap(state.author(ofPost:))].compactMap { $0 }
-            let mentioned = state.federation.handles(mentionedIn: post).compactMap { state.federation.account(handle: $0)?.name }
+            let mentioned = state.federation.handles(mentionedIn: post).compactMap {
+                state.federation.account(handle: $0)?.name
+            }
             let relays =
                 state.everything.contains(post) && state.federatedPosts.isPublic(post)
                 ? state.federation.relays.filter { $0.state == .accepted } : []
@@ -71,7 +76,8 @@ struct RecipientFinder {
         var names = Set(state.reactions.reactors(to: post))
         // Each edit asks for these, so it must not parse all edits before it.
         for edit in state.claims.newestEdits(of: post, upTo: 100) {
-            guard case .edit(_, _, let message, let details)? = state.facts[edit], message.utf8.contains(UInt8(ascii: "@"))
+            guard case .edit(_, _, let message, let details)? = state.facts[edit],
+                message.utf8.contains(UInt8(ascii: "@"))
             else { continue }
             names.formUnion(state.mentions.references(in: message, details).handles)
         }
@@ -86,24 +92,28 @@ struct RecipientFinder {
             return nil
         }
         let names = entry.to.map { AccountName($0) }
-        guard [.post, .edit].contains(entry.action), state.limited.visibility(of: entry.object)?.isClosed ?? false else {
+        guard [.post, .edit].contains(entry.action), state.limited.visibility(of: entry.object)?.isClosed ?? false
+        else {
             return names
         }
         // These people were unknown when the post was written. An edit may have removed their names since.
-        return state.federatedPosts.isSent(entry.object) ? names.filter { state.federatedPosts.isAddressed(by: entry.object, $0) } : []
+        return state.federatedPosts.isSent(entry.object)
+            ? names.filter { state.federatedPosts.isAddressed(by: entry.object, $0) } : []
     }
 
     /// Whether a remote actor followed the activity's author before the activity. Pending follow requests do not count.
     private func isFollower(_ name: AccountName, before entry: OutboxEntry) -> Bool {
         // The edit of a followers-only post goes to those who got the post.
         let time =
-            [.edit, .refresh].contains(entry.action) && state.federatedPosts.reachesRemoteFollowers(entry.object) ? entry.object : entry.id
+            [.edit, .refresh].contains(entry.action) && state.federatedPosts.reachesRemoteFollowers(entry.object)
+            ? entry.object : entry.id
         return state.follows.beginning(ofFollowOf: AccountName(entry.person), by: name).map { $0 < time } ?? false
     }
 
     func resolvedAudience(of entry: OutboxEntry) -> ResolvedAudience {
         let audience = named(by: entry).map { Audience(names: $0) } ?? audience(of: entry)
-        let followers = audience.hasFollowers ? state.federation.follows.inboxes(ofFollowersOf: AccountName(entry.person)) : nil
+        let followers =
+            audience.hasFollowers ? state.federation.follows.inboxes(ofFollowersOf: AccountName(entry.person)) : nil
         return ResolvedAudience(
             named: Dictionary(
                 grouping: audience.names.compactMap { state.federation.account(named: $0)?.remote }, by: \.host),
@@ -131,7 +141,8 @@ struct RecipientFinder {
             for name in group {
                 guard
                     audience.isEverybody
-                        ? (state.federation.actors.tuple(of: name) ?? .max) < entry.id : isFollower(name, before: entry),
+                        ? (state.federation.actors.tuple(of: name) ?? .max) < entry.id
+                        : isFollower(name, before: entry),
                     let person = state.federation.actors[name], isReached(person, by: entry)
                 else { continue }
                 found.append(person)

@@ -35,7 +35,9 @@ extension InboxService {
             state.federation.actors.tuple(of: name).map({ state.clock.time(of: $0) >= rules.holdsSince }) ?? true
         else { return false }
         return rules.hold == .all
-            || person.created.map { WallTime(milliseconds: $0) > state.clock.time(daysAgo: BlogLimits.youngAccountDays) } ?? true
+            || person.created.map {
+                WallTime(milliseconds: $0) > state.clock.time(daysAgo: BlogLimits.youngAccountDays)
+            } ?? true
     }
 }
 
@@ -65,7 +67,9 @@ extension SpamService {
 extension FederationMaintenance {
     /// Releases the held accounts that a local user has chosen to follow.
     func releaseFollowed() async throws {
-        for name in index.read({ state in state.federation.suspensions.heldActors.filter { state.follows.isWanted($0) } }) {
+        for name in index.read({ state in state.federation.suspensions.heldActors.filter { state.follows.isWanted($0) }
+            })
+        {
             try await database.commitUnlessChanged(BlogTransaction(AccountReview.steps(toRelease: name)))
         }
     }

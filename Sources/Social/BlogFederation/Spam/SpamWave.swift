@@ -165,7 +165,9 @@ private struct WaveSearch {
         if let known = known[name] { return known }
         let account = try await service.account(name) ?? .stranger(name)
         let author = SpamWave.Author(
-            account: account, created: account.isStranger ? account.remote?.created.map(WallTime.init(milliseconds:)) : service.clock.time(of: account.id)
+            account: account,
+            created: account.isStranger
+                ? account.remote?.created.map(WallTime.init(milliseconds:)) : service.clock.time(of: account.id)
         )
         let found = matches(author) ? author : nil
         known[name] = .some(found)

@@ -34,16 +34,21 @@ struct GatheredFollows {
             let isSimple = isPlain[person.index] && count <= BlogLimits.follows
             if isSimple { state.people.reserveFollows(count, by: person) }
             for follow in own {
-                if isSimple, isOpen[follow.other.index], state.people.load(follow: follow.id, of: follow.other, by: person) {
+                if isSimple, isOpen[follow.other.index],
+                    state.people.load(follow: follow.id, of: follow.other, by: person)
+                {
                     followers[follow.other.index].append(Follow(id: follow.id, other: person))
                 } else {
                     rest.append((person, follow))
                 }
             }
         }
-        for (person, all) in zip(state.people.ids, followers) where !all.isEmpty { Self.add(all, of: person, to: state) }
+        for (person, all) in zip(state.people.ids, followers) where !all.isEmpty {
+            Self.add(all, of: person, to: state)
+        }
         for (person, follow) in rest {
-            state.followIndexer.follow(state.facts.names[follow.other], follow.id, by: state.people.name(of: person), isPresent: true)
+            state.followIndexer.follow(
+                state.facts.names[follow.other], follow.id, by: state.people.name(of: person), isPresent: true)
         }
         follows = []
     }
@@ -54,7 +59,10 @@ struct GatheredFollows {
         let account = state.accounts[name.key]?.id ?? .max
         let news = followers.filter { $0.other != person && $0.id > account }.sorted { $0.id < $1.id }
         state.people.changeNotifications(of: person) { list in
-            list.merge(news.suffix(BlogLimits.followNotifications).map { .init(id: NotificationID($0.id), kind: .follow, from: $0.other) })
+            list.merge(
+                news.suffix(BlogLimits.followNotifications).map {
+                    .init(id: NotificationID($0.id), kind: .follow, from: $0.other)
+                })
         }
         state.notifier.shortenNotifications(of: person)
     }

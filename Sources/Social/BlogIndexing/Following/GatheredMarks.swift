@@ -50,7 +50,8 @@ struct GatheredMarks {
             state.notifier.notify(
                 notified,
                 .init(
-                    id: NotificationID(mark.id), kind: mark.isBoost ? .boost : .favourite, from: mark.by, post: mark.post, pollEnd: nil)
+                    id: NotificationID(mark.id), kind: mark.isBoost ? .boost : .favourite, from: mark.by,
+                    post: mark.post, pollEnd: nil)
             )
         }
         for (id, reader) in replaced { state.notifier.retract(state.people.name(of: reader), id) }

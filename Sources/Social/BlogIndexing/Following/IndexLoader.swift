@@ -48,7 +48,9 @@ struct IndexLoader {
         }
         if [BlogSpaces.relations, BlogSpaces.own].contains(space) {
             // An event would first look for an earlier fact with this id, in all stored tables.
-            if let fact = state.factIndexer.usableFact(in: stored, of: space) { state.factIndexer.change(fact, id, isPresent: true) }
+            if let fact = state.factIndexer.usableFact(in: stored, of: space) {
+                state.factIndexer.change(fact, id, isPresent: true)
+            }
             return
         }
         let start = Position(index: 0, ordinal: 0)
@@ -74,7 +76,9 @@ struct IndexLoader {
 
     private mutating func knownPerson(_ name: UnsafeRawBufferPointer) -> PersonID? {
         if let known = people[name] { return PersonID(rawValue: known) }
-        guard let number = state.people.number(of: AccountName(String(decoding: name, as: UTF8.self))) else { return nil }
+        guard let number = state.people.number(of: AccountName(String(decoding: name, as: UTF8.self))) else {
+            return nil
+        }
         people.add(name, number.rawValue)
         return number
     }
@@ -207,7 +211,8 @@ struct IndexLoader {
         state.replies.set(post, isPresent: true)
         let reader = state.posts[parent]?.author ?? author
         if isNotified(reader, of: post, by: person) {
-            state.notifier.notify(reader, .init(id: NotificationID(post), kind: .mention, from: person, post: post, pollEnd: nil))
+            state.notifier.notify(
+                reader, .init(id: NotificationID(post), kind: .mention, from: person, post: post, pollEnd: nil))
         }
         return true
     }

@@ -9,7 +9,8 @@ package struct Blocks {
     package func areApartOrHostBlocked(_ name: AccountName, _ other: AccountName) -> Bool {
         func isBlocked(_ other: AccountName, by name: AccountName) -> Bool {
             guard let number = state.people.number(of: name) else { return false }
-            return state.people.blocks(number, other) || state.people[number].blockedHosts.contain(other, state.federation)
+            return state.people.blocks(number, other)
+                || state.people[number].blockedHosts.contain(other, state.federation)
         }
         return isBlocked(other, by: name) || isBlocked(name, by: other)
     }

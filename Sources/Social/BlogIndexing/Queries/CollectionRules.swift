@@ -16,7 +16,9 @@ package struct CollectionRules {
 
     /// Whether a user can recommend somebody. People who do not want to be found are not recommended, nor are those who block the user.
     package func canCollect(_ name: AccountName, by owner: AccountName) -> Bool {
-        guard let account = state.accounts[name.key], account.name == name, account.standing == .active else { return false }
+        guard let account = state.accounts[name.key], account.name == name, account.standing == .active else {
+            return false
+        }
         return name == owner || state.preferences(of: name).isDiscoverable && !state.blocks.areApart(name, owner)
     }
 

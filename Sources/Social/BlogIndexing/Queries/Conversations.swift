@@ -118,7 +118,8 @@ package struct Conversations {
             }
         ) { first, second in
             // Any program may have written these numbers, so their sum may overflow.
-            first.readUpTo.rawValue &+ first.removedUpTo.rawValue < second.readUpTo.rawValue &+ second.removedUpTo.rawValue ? second : first
+            first.readUpTo.rawValue &+ first.removedUpTo.rawValue < second.readUpTo.rawValue
+                &+ second.removedUpTo.rawValue ? second : first
         }
     }
 
@@ -157,7 +158,9 @@ extension BlogIndex {
 
     /// A page of the user's conversations, those with the newest posts first.
     /// - Parameter id: if set, only this conversation.
-    package func conversations(of name: AccountName, _ page: StatusPage, only id: UInt64? = nil) -> [Conversations.Summary] {
+    package func conversations(of name: AccountName, _ page: StatusPage, only id: UInt64? = nil) -> [Conversations
+        .Summary]
+    {
         let marks = read { state in state.person(name).map(state.conversations.conversationMarks) ?? [:] }
         var (summaries, seen): ([Conversations.Summary], Set<UInt64>) = ([], [])
         // Streams call this for every new direct post. The lower bound keeps that fast.
@@ -172,7 +175,8 @@ extension BlogIndex {
     }
 
     /// A conversation with all its posts, newest first. It may be one that the user has removed from the list.
-    package func conversation(_ id: UInt64, of name: AccountName) -> (summary: Conversations.Summary, posts: [TupleID])? {
+    package func conversation(_ id: UInt64, of name: AccountName) -> (summary: Conversations.Summary, posts: [TupleID])?
+    {
         let mark = read { $0.conversations.conversationMark(id, of: name) }
         var (summary, posts): (Conversations.Summary?, [TupleID]) = (nil, [])
         forEachDirect(of: name) { direct in

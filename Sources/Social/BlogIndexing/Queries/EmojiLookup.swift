@@ -35,7 +35,8 @@ package struct EmojiLookup {
         guard state.media.emojiCount > 0 else { return [] }
         let codes = Set(
             texts.filter { $0.utf8.count <= 2 * PostRules.messageBytes }.flatMap(CustomEmoji.codes).map(String.init))
-        return codes.compactMap { code in state.media.emoji(named: code).map { CustomEmoji(code, picture: $0) } }.sorted {
+        return codes.compactMap { code in state.media.emoji(named: code).map { CustomEmoji(code, picture: $0) } }.sorted
+        {
             $0.code < $1.code
         }
     }

@@ -14,9 +14,12 @@ package struct FederatedPosts {
 
     /// Whether a local post is delivered to other instances. Posts that are not public go only to their remote readers.
     package func isSent(_ post: TupleID) -> Bool {
-        guard state.federation.posts[post] == nil, let author = state.author(ofPost: post), state.isLocal(author) else { return false }
+        guard state.federation.posts[post] == nil, let author = state.author(ofPost: post), state.isLocal(author) else {
+            return false
+        }
         guard let limited = state.limited[post] else { return state.audiences.isForAll(post) }
-        guard !limited.isBackfilled, !limited.details.isMembersOnly, !state.topicRules.isPrivate(topic: limited.topic) else {
+        guard !limited.isBackfilled, !limited.details.isMembersOnly, !state.topicRules.isPrivate(topic: limited.topic)
+        else {
             return false
         }
         switch limited.visibility {
@@ -30,13 +33,17 @@ package struct FederatedPosts {
 
     /// Whether a reply goes only to the remote author of its parent, who has not approved it.
     package func isHeld(_ post: TupleID) -> Bool {
-        state.parent(of: post).map { $0.author.isRemote && state.replyRules.permission(ofReply: post, to: $0.post) != .given } ?? false
+        state.parent(of: post).map {
+            $0.author.isRemote && state.replyRules.permission(ofReply: post, to: $0.post) != .given
+        } ?? false
     }
 
     /// Whether other instances may have a local post, so that they must learn of its deletion. Its topic may have
     /// become private since.
     package func mayBeFederated(_ post: TupleID) -> Bool {
-        guard state.federation.posts[post] == nil, let header = state.posts[post], state.isLocal(state.people.name(of: header.author)) else {
+        guard state.federation.posts[post] == nil, let header = state.posts[post],
+            state.isLocal(state.people.name(of: header.author))
+        else {
             return false
         }
         let limited = state.limited[post]
@@ -93,7 +100,8 @@ package struct FederatedPosts {
         // Somebody may have written another name of the same person, such as `bea@www.b.example`.
         let others = audience.filter { state.federation.account(named: $0) == nil }
         if !others.isEmpty {
-            people.formUnion(state.federation.actors.names.filter { name in others.contains { $0.isVariant(of: name) } })
+            people.formUnion(
+                state.federation.actors.names.filter { name in others.contains { $0.isVariant(of: name) } })
         }
         return people.sorted()
     }

@@ -11,7 +11,9 @@ package struct Follows {
     }
 
     /// Whether a local user follows a person, or wants to.
-    package func isWanted(_ name: AccountName) -> Bool { state.followers[name] != nil || !state.requests.waiting(for: name).isEmpty }
+    package func isWanted(_ name: AccountName) -> Bool {
+        state.followers[name] != nil || !state.requests.waiting(for: name).isEmpty
+    }
 
     /// The follow about which another instance was told; nil if there is none, or if a program has written more of
     /// them.
@@ -26,7 +28,9 @@ package struct Follows {
     }
 
     /// The followers of a person, and then the people who wait for approval.
-    package func followersAndRequesters(of name: AccountName) -> FlattenSequence<[Dictionary<AccountName, TupleID>.Keys]> {
+    package func followersAndRequesters(of name: AccountName) -> FlattenSequence<
+        [Dictionary<AccountName, TupleID>.Keys]
+    > {
         [state.followers.names(of: name), state.requests.waiting(for: name).keys].joined()
     }
 }

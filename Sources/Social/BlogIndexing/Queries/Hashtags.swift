@@ -11,7 +11,9 @@ package struct Hashtags {
     package func spellings(of key: String) -> [String] {
         guard state.topicRights[key] == nil else { return [key] }
         let bare = Spelling.withoutAccents(key)
-        let accented = [state.topics, state.members.topics, state.federation.timeline.hashtags, state.hashtagsOutsideTimelines].flatMap {
+        let accented = [
+            state.topics, state.members.topics, state.federation.timeline.hashtags, state.hashtagsOutsideTimelines,
+        ].flatMap {
             $0.accentedKeys(of: bare)
         }
         return Set([key, bare] + accented).filter { state.topicRights[$0] == nil }
@@ -31,7 +33,8 @@ package struct Hashtags {
 
     /// Whether a post has a hashtag, whoever may read it.
     func hasHashtag(_ id: TupleID, _ key: String) -> Bool {
-        state.topicLists.hasTopic(id, key) && !onlyInherits(key, id) || state.federation.timeline.hashtags.contains(id, under: key)
+        state.topicLists.hasTopic(id, key) && !onlyInherits(key, id)
+            || state.federation.timeline.hashtags.contains(id, under: key)
             || state.hashtagsOutsideTimelines.contains(id, under: key)
     }
 

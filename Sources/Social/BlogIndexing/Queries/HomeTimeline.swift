@@ -20,7 +20,9 @@ package struct HomeTimeline {
         if let found = newestAtHome(of: person, page, where: isShown) { return found }
         let followed = person.topics.keys.flatMap(state.hashtags.spellings(of:))
         var lists = [person.posts, person.boosts] + followed.compactMap { state.topics[$0]?.posts }
-        lists += followed.compactMap(state.topicLists.remotePosts(under:)) + followed.compactMap(state.topicLists.membersPosts(under:))
+        lists +=
+            followed.compactMap(state.topicLists.remotePosts(under:))
+            + followed.compactMap(state.topicLists.membersPosts(under:))
         let hidden = Set([person.muted, person.blocked].flatMap(\.keys).compactMap { state.people.number(of: $0) })
         for followed in person.followed where !hidden.contains(followed) {
             // This reads single properties, because copying a whole `Person` is expensive, and there may be thousands.
@@ -78,9 +80,13 @@ package struct HomeTimeline {
 
     /// Whether somebody else's post mentions a user whom the reader mutes or blocks.
     private func mentionsHidden(_ id: TupleID, by reader: BlogIndex.Person) -> Bool {
-        guard !reader.blocked.isEmpty || !reader.muted.isEmpty, state.publisher(of: id) != reader.name else { return false }
+        guard !reader.blocked.isEmpty || !reader.muted.isEmpty, state.publisher(of: id) != reader.name else {
+            return false
+        }
         let post = state.facts.original(of: id)
-        let remote = state.federation.handles(mentionedIn: post).map { state.federation.account(handle: $0)?.name ?? $0 }
+        let remote = state.federation.handles(mentionedIn: post).map {
+            state.federation.account(handle: $0)?.name ?? $0
+        }
         return (state.mentions.notifiedUsers(of: post) + remote + Array(state.limited.audience(of: post))).contains {
             reader.blocks($0) || reader.mutes($0)
         }
@@ -133,7 +139,9 @@ package struct HomeTimeline {
 
     /// False if the only reason to show the post is a `#word` whose topic its author may not post to, or if an admin limits that author.
     private func isMeantForHome(_ id: TupleID, of person: BlogIndex.Person) -> Bool {
-        if !person.topics.isEmpty, state.facts.boost(id) == nil, state.listings.isLimited(id, for: person) { return false }
+        if !person.topics.isEmpty, state.facts.boost(id) == nil, state.listings.isLimited(id, for: person) {
+            return false
+        }
         guard person.topics.keys.contains(where: { state.topicRights[$0]?.isRestricted ?? false }),
             let author = state.author(ofPost: id), author != person.name, !person.follows(author)
         else { return true }

@@ -34,14 +34,20 @@ package struct ListTimelines {
     /// Returns a test whether a member's post or boost belongs on the list. The rules are those of the home timeline,
     /// but for replies.
     private func isListed(on list: TupleID, of name: AccountName) -> ((TupleID) -> Bool)? {
-        guard let personal = state.personal[name], let list = personal.lists[list], let person = state.person(name) else {
+        guard let personal = state.personal[name], let list = personal.lists[list], let person = state.person(name)
+        else {
             return nil
         }
-        let (access, passesFollowOptions) = (state.access(for: .member(name)), state.homeTimeline.passesFollowOptions(of: name, atHome: false))
+        let (access, passesFollowOptions) = (
+            state.access(for: .member(name)), state.homeTimeline.passesFollowOptions(of: name, atHome: false)
+        )
         let members = personal.members[list.id] ?? [:]
         return { id in
-            guard access.allows(id), state.homeTimeline.isWanted(id, atHomeOf: person), passesFollowOptions?(id) ?? true else { return false }
-            guard let parent = state.threads.addressee(of: id), ![name, state.author(ofPost: id)].contains(parent.author) else {
+            guard access.allows(id), state.homeTimeline.isWanted(id, atHomeOf: person), passesFollowOptions?(id) ?? true
+            else { return false }
+            guard let parent = state.threads.addressee(of: id),
+                ![name, state.author(ofPost: id)].contains(parent.author)
+            else {
                 return true
             }
             switch list.replies {

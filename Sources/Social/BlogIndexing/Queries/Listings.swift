@@ -33,7 +33,8 @@ package struct Listings {
             guard isListed(id) else { return false }
             let author = state.author(ofPost: id)
             if author == reader.name { return true }
-            return state.limited.visibility(of: id) != .unlisted && author.map { state.preferences(of: $0).isIndexable } ?? true
+            return state.limited.visibility(of: id) != .unlisted
+                && author.map { state.preferences(of: $0).isIndexable } ?? true
         }
     }
 

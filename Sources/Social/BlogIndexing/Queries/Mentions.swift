@@ -54,14 +54,17 @@ package struct Mentions {
         if let mentions = post.limited?.details.remote?.tags.mentions {
             return mentions.compactMap { mention in
                 guard mention.name.contains("@") else { return state.accounts[AccountName(mention.name).key] }
-                return state.federation.actors.person(id: mention.id).flatMap { state.federation.account(of: AccountName($0.name)) }
+                return state.federation.actors.person(id: mention.id).flatMap {
+                    state.federation.account(of: AccountName($0.name))
+                }
             }
         }
         let isClosed = post.visibility.isClosed && post.limited?.remote == nil && !post.isBackfilled
         let hasNames = post.message.utf8.contains(UInt8(ascii: "@"))
         guard hasNames || isClosed else { return [] }
         let audience =
-            isClosed ? post.limited?.audience.compactMap { state.accounts[$0.key] ?? state.federation.account(named: $0) } : nil
+            isClosed
+            ? post.limited?.audience.compactMap { state.accounts[$0.key] ?? state.federation.account(named: $0) } : nil
         var (keys, found) = (Set<String>(), [Account]())
         func add(_ account: Account?) {
             if let account, keys.insert(account.name.key).inserted { found.append(account) }
@@ -80,5 +83,7 @@ package struct Mentions {
     }
 
     /// The users whom a post notified by naming them.
-    package func notifiedUsers(of id: TupleID) -> [AccountName] { state.marks.all(.mention, on: id).map { state.people.name(of: $0.person) } }
+    package func notifiedUsers(of id: TupleID) -> [AccountName] {
+        state.marks.all(.mention, on: id).map { state.people.name(of: $0.person) }
+    }
 }

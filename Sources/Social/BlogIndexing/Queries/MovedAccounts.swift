@@ -27,7 +27,8 @@ package struct MovedAccounts {
         let old = name.isRemote ? state.federation.account(of: name)?.remote?.id : site.person(name.text)
         guard let old else { return nil }
         if case .person(let here)? = site.target(of: id) {
-            return state.isActiveLocal(AccountName(here)) && aliases(of: AccountName(here)).contains { $0.account == old }
+            return state.isActiveLocal(AccountName(here))
+                && aliases(of: AccountName(here)).contains { $0.account == old }
                 ? AccountName(here) : nil
         }
         guard let person = state.federation.actors.person(id: id), person.aliases.contains(old) else { return nil }

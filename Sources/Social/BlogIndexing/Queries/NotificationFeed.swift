@@ -10,7 +10,8 @@ package struct NotificationFeed {
 
     package func notification(_ item: NotificationList.Item) -> BlogNotification {
         .init(
-            id: item.id, kind: item.kind, from: state.people.name(of: item.from), post: item.post, pollEnd: item.pollEnd)
+            id: item.id, kind: item.kind, from: state.people.name(of: item.from), post: item.post, pollEnd: item.pollEnd
+        )
     }
 
     /// The id of the notification that a post names this user.
@@ -23,7 +24,8 @@ package struct NotificationFeed {
     package func notifications(
         of reader: Reader, only selection: NotificationSelection, _ page: StatusPage
     ) -> [BlogNotification] {
-        let wanted = notifications(of: reader, only: selection, above: page.notificationBounds.above, below: page.notificationBounds.below)
+        let wanted = notifications(
+            of: reader, only: selection, above: page.notificationBounds.above, below: page.notificationBounds.below)
         return page.minID != nil ? wanted.prefix(page.limit).reversed() : wanted.suffix(page.limit).reversed()
     }
 
@@ -54,15 +56,19 @@ package struct NotificationFeed {
             else { return false }
             // Moderators see a report until one of them has resolved it.
             if notification.kind == .report {
-                guard hearsOfReports, account.isModerating, let report = state.moderation.openReport(notification.id.tuple),
+                guard hearsOfReports, account.isModerating,
+                    let report = state.moderation.openReport(notification.id.tuple),
                     state.reportRules.handlesReports(about: report.about, account)
                 else { return false }
             }
-            if notification.kind == .addedToCollection, state.collections.collection(of: notification, for: person.name) == nil {
+            if notification.kind == .addedToCollection,
+                state.collections.collection(of: notification, for: person.name) == nil
+            {
                 return false
             }
             if let post = notification.post {
-                guard state.posts[post] != nil, access.allows(post), isConfirmed(notification, of: post, to: person) else {
+                guard state.posts[post] != nil, access.allows(post), isConfirmed(notification, of: post, to: person)
+                else {
                     return false
                 }
             }
@@ -88,10 +94,12 @@ package struct NotificationFeed {
             return true
         case .quote:
             guard let quoted = state.quoted(by: post), state.author(ofPost: quoted) == person.name else { return false }
-            return state.quoteRules.refusal(ofQuotesOf: quoted)(post) != .rejected && !person.notifications.hasMention(notification.id)
+            return state.quoteRules.refusal(ofQuotesOf: quoted)(post) != .rejected
+                && !person.notifications.hasMention(notification.id)
         case .poll: return state.details(of: post)?.poll?.end == notification.pollEnd
         case .update:
-            guard let boost = state.reactions.id(of: .boost, by: person.name, on: post), boost < notification.id.tuple else { return false }
+            guard let boost = state.reactions.id(of: .boost, by: person.name, on: post), boost < notification.id.tuple
+            else { return false }
             return isLatest(edit: notification.id.tuple, of: post) && !person.notifications.hasMention(notification.id)
         case .status:
             // The wish counts only while the user follows the author: earlier servers left it in place after an unfollow.
@@ -99,7 +107,8 @@ package struct NotificationFeed {
             else {
                 return false
             }
-            return !state.threads.isReplyToOther(post) && person.notifications.isFirst(notification.id, notification.kind)
+            return !state.threads.isReplyToOther(post)
+                && person.notifications.isFirst(notification.id, notification.kind)
         }
     }
 
@@ -112,7 +121,8 @@ package struct NotificationFeed {
             state.author(ofPost: quoted) == notification.from,
             state.quoteRules.quote(of: quoted, in: post, for: .member(person.name)).isReadable
         else { return false }
-        let isBoosted = state.reactions.id(of: .boost, by: person.name, on: quoted).map { $0 < notification.id.tuple } ?? false
+        let isBoosted =
+            state.reactions.id(of: .boost, by: person.name, on: quoted).map { $0 < notification.id.tuple } ?? false
         return !isBoosted && isLatest(edit: notification.id.tuple, of: quoted)
             && !person.notifications.hasMention(notification.id)
     }
@@ -154,7 +164,9 @@ package struct NotificationFeed {
         if follow.map({ time < $0 + Self.newFollower }) ?? true { about.append(.notFollowers) }
         if !person.follows(from.name) {
             about.append(.notFollowing)
-            let created = from.remote == nil ? state.clock.time(of: from.id) : from.remote?.created.map(WallTime.init(milliseconds:))
+            let created =
+                from.remote == nil
+                ? state.clock.time(of: from.id) : from.remote?.created.map(WallTime.init(milliseconds:))
             if let created, time < created + Self.newAccount { about.append(.newAccounts) }
             if let post = notification.post, notification.kind == .mention, state.limited[post]?.visibility == .direct,
                 state.claims.all(of: post)?.parent?.author != person.name

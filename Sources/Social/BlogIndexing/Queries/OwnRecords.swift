@@ -37,7 +37,9 @@ package struct OwnRecords {
     }
 
     package func note(of name: AccountName, on other: AccountName) -> String {
-        guard let id = state.personal.notes(of: name)[other], case .record(let record)? = state.facts[id] else { return "" }
+        guard let id = state.personal.notes(of: name)[other], case .record(let record)? = state.facts[id] else {
+            return ""
+        }
         return record[.text].text.map { $0.clipped(to: BlogLimits.noteLength) } ?? ""
     }
 }

@@ -22,7 +22,8 @@ package struct PictureAccess {
 
     /// Whether visitors may see an image. A closed site hides its members' profile pictures, too.
     package func isPublic(picture image: TupleID, of owner: AccountName) -> Bool {
-        state.members.access == .closed ? owner == PictureRecord.emojiOwner : isShown(picture: image, of: owner, to: nil)
+        state.members.access == .closed
+            ? owner == PictureRecord.emojiOwner : isShown(picture: image, of: owner, to: nil)
     }
 
     /// The readers whose signatures for an image are valid now.
@@ -120,7 +121,9 @@ package struct PictureAccess {
 
     /// The image of a reported post, if the signature was made for moderators.
     package func reportedPicture(_ image: TupleID, key: String) -> PictureRecord? {
-        guard let record = state.media.reportedCopy(of: image), let secret = state.settings.currentSecret else { return nil }
+        guard let record = state.media.reportedCopy(of: image), let secret = state.settings.currentSecret else {
+            return nil
+        }
         let right = Self.key(ofPicture: image, of: record.owner, for: .moderators, secret)
         return ConstantTime.areEqual(key.utf8, right.utf8) ? record : nil
     }

@@ -18,7 +18,8 @@ package struct PreviewCards {
 
     /// The preview that a post shows; nil if it has none.
     func card(of post: TupleID) -> PreviewCard? {
-        guard let link = state.previews.link(of: post), let (id, card) = state.previews.entry(for: link).map({ ($0.id, $0.card) }),
+        guard let link = state.previews.link(of: post),
+            let (id, card) = state.previews.entry(for: link).map({ ($0.id, $0.card) }),
             !card.title.isEmpty, makesPreviews, !isQuote(post)
         else { return nil }
         return shown(card, id)
@@ -29,12 +30,14 @@ package struct PreviewCards {
     package func isQuote(_ post: TupleID) -> Bool { state.quoted(by: post) != nil }
 
     package func hasCard(of link: String) -> Bool {
-        PreviewedLink(link[...]).flatMap { state.previews.entry(for: $0.digest) }.map { !$0.card.title.isEmpty } ?? false
+        PreviewedLink(link[...]).flatMap { state.previews.entry(for: $0.digest) }.map { !$0.card.title.isEmpty }
+            ?? false
     }
 
     /// Whether a new post may get a preview within seconds.
     func awaitsCard(_ post: TupleID) -> Bool {
-        guard let link = state.previews.link(of: post), state.previews.entry(for: link) == nil, maySendLink(of: post) else { return false }
+        guard let link = state.previews.link(of: post), state.previews.entry(for: link) == nil, maySendLink(of: post)
+        else { return false }
         return state.clock.time(of: post) + .seconds(20) > state.clock.now
     }
 
@@ -57,7 +60,8 @@ package struct PreviewCards {
             state.federation.posts[post] == nil || state.follows.isWanted(state.people.name(of: header.author)),
             state.limited[post].map({ $0.visibility != .direct && !$0.isBackfilled }) ?? true
         else { return false }
-        return state.topicRights.isEmpty || !state.topicRules.isPrivate(topic: state.limited[post]?.topic ?? state.topics.key(of: header.topic))
+        return state.topicRights.isEmpty
+            || !state.topicRules.isPrivate(topic: state.limited[post]?.topic ?? state.topics.key(of: header.topic))
     }
 
     /// Whether the preview of a post's link has to be made.

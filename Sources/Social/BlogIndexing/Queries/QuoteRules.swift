@@ -19,7 +19,8 @@ package struct QuoteRules {
         if let reader, let person, state.people.blocks(person, author) {
             // Apps name the person whom the reader blocks, but only if the reader could read the post without the block.
             let isBlockedBack = state.people.blocks(author, reader.name)
-            return !isBlockedBack && state.access(for: reader).ignoringBlocks.allows(quoted) ? .blockedAccount : .unauthorized
+            return !isBlockedBack && state.access(for: reader).ignoringBlocks.allows(quoted)
+                ? .blockedAccount : .unauthorized
         }
         guard state.access(for: reader).allows(quoted) else { return .unauthorized }
         return person.map { state.people.mutes($0, author) } ?? false ? .mutedAccount : .accepted
@@ -44,12 +45,17 @@ package struct QuoteRules {
             let name = state.people.name(of: quoter)
             if isClosed || blocked[name] != nil || state.people.blocks(quoter, author) { return .rejected }
             if author.isRemote {
-                if let approval = state.replyRules.approval(of: .quote, quote, by: author) { return approval.isEmpty ? .rejected : nil }
+                if let approval = state.replyRules.approval(of: .quote, quote, by: author) {
+                    return approval.isEmpty ? .rejected : nil
+                }
                 if state.details(of: quote)?.needsQuoteApproval == true { return .pending }
-                let isOlder = state.details(of: quoted)?.quoteRuleSince.map { state.clock.time(of: quote) < $0 } ?? false
+                let isOlder =
+                    state.details(of: quoted)?.quoteRuleSince.map { state.clock.time(of: quote) < $0 } ?? false
                 return isOlder || permission(toQuote: quoted, for: name) == .given ? nil : .rejected
             }
-            if state.federation.posts[quote] != nil, state.replyRules.approval(of: .quote, quote, by: author) == "" { return .rejected }
+            if state.federation.posts[quote] != nil, state.replyRules.approval(of: .quote, quote, by: author) == "" {
+                return .rejected
+            }
             // Existing quotes stay when the author forbids further ones. A program can change what an old tuple of its user says, so the tuple must not
             // be older than the quoted post.
             guard let forbidden, let written = state.marks.value(of: .quoted, by: quoter, on: quote) else { return nil }
@@ -68,23 +74,32 @@ package struct QuoteRules {
     }
 
     /// Whether a user may quote a post that they can read.
-    package func mayQuote(_ post: TupleID, _ reader: AccountName) -> Bool { permission(toQuote: post, for: reader) != .refused }
+    package func mayQuote(_ post: TupleID, _ reader: AccountName) -> Bool {
+        permission(toQuote: post, for: reader) != .refused
+    }
 
     /// - Parameter policy: the post's policy, if the caller knows it.
-    func permission(toQuote post: TupleID, for reader: AccountName, by policy: QuotePolicy? = nil) -> ReplyRules.Permission {
-        guard let author = state.author(ofPost: post), state.limited.visibility(of: post) != .direct else { return .refused }
+    func permission(toQuote post: TupleID, for reader: AccountName, by policy: QuotePolicy? = nil)
+        -> ReplyRules.Permission
+    {
+        guard let author = state.author(ofPost: post), state.limited.visibility(of: post) != .direct else {
+            return .refused
+        }
         if author == reader { return .given }
         guard !state.blocks.isBlocked(author, .member(reader)) else { return .refused }
         let policy = policy ?? quotePolicy(of: post)
         if policy == .everybody { return .given }
         return state.replyRules.permission(
-            by: (state.audiences.isForAll(post) ? state.details(of: post)?.quoteRule : nil) ?? policy.rule, of: author, for: reader)
+            by: (state.audiences.isForAll(post) ? state.details(of: post)?.quoteRule : nil) ?? policy.rule, of: author,
+            for: reader)
     }
 
     /// The posts that quote a post and still show it.
     package func quotes(of post: TupleID, for reader: Reader?, _ page: StatusPage) -> PageIDs {
         // Authors can withdraw their post from every quote, so they also find those by people whom they mute.
-        let isShown = state.author(ofPost: post) == reader.name ? state.access(for: reader).allows(_:) : state.listings.isListed(for: reader)
+        let isShown =
+            state.author(ofPost: post) == reader.name
+            ? state.access(for: reader).allows(_:) : state.listings.isListed(for: reader)
         let refusal = refusal(ofQuotesOf: post)
         return page.merge([state.quotes.list(post)]) { isShown($0) && refusal($0) == nil }
     }

@@ -7,7 +7,9 @@ package struct Reactions {
 
     /// The remote actors who reacted to a post. A few of each instance are enough.
     package func reactors(to post: TupleID) -> [AccountName] {
-        var names = (state.marks.all(.boost, on: post) + state.marks.all(.favourite, on: post)).map { state.people.name(of: $0.person) }
+        var names = (state.marks.all(.boost, on: post) + state.marks.all(.favourite, on: post)).map {
+            state.people.name(of: $0.person)
+        }
         names += state.polls.voters(in: post).sorted()
         state.quotes[post]?.forEach(newestFirst: false) { quote in
             if let name = state.author(ofPost: quote) { names.append(name) }

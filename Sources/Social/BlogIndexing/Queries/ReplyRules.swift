@@ -20,10 +20,15 @@ package struct ReplyRules {
 
     /// The people whom a post mentions or replies to may always reply.
     package func permission(toReplyTo post: TupleID, for name: AccountName) -> Permission {
-        guard let rule = state.details(of: post)?.replyRule, let author = state.author(ofPost: post) else { return .given }
-        let remote = state.federation.handles(mentionedIn: post).compactMap { state.federation.account(handle: $0)?.name }
+        guard let rule = state.details(of: post)?.replyRule, let author = state.author(ofPost: post) else {
+            return .given
+        }
+        let remote = state.federation.handles(mentionedIn: post).compactMap {
+            state.federation.account(handle: $0)?.name
+        }
         let isNamed =
-            (state.mentions.notifiedUsers(of: post) + remote).contains(name) || state.limited.audience(of: post).contains(name)
+            (state.mentions.notifiedUsers(of: post) + remote).contains(name)
+            || state.limited.audience(of: post).contains(name)
             || state.parent(of: post)?.author == name
         return isNamed ? .given : permission(by: rule, of: author, for: name)
     }

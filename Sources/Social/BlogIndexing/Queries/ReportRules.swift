@@ -26,7 +26,8 @@ package struct ReportRules {
         if state.access(for: .member(reader)).ignoringBlocks.allows(id) { return true }
         let post = state.facts.original(of: id)
         // A block also removes the follower, who could read this post until then.
-        guard let limited = state.limited[post], limited.visibility == .private, state.topicRules.isVisible(limited.topic, to: reader),
+        guard let limited = state.limited[post], limited.visibility == .private,
+            state.topicRules.isVisible(limited.topic, to: reader),
             let author = state.posts[post]?.author
         else { return false }
         return (state.people[author].records[.formerFollower] ?? [:]).contains { removed, record in

@@ -7,12 +7,18 @@ package struct RetentionFacts: RetentionSource {
 
     func remotePosts(_ limit: Int, below id: TupleID) -> [TupleID] { state.federation.posts.newest(limit, below: id) }
 
-    func retention(of id: TupleID) -> (post: RetentionPlan.Post, replies: [TupleID])? { retention(of: id, chosenBy: []) }
+    func retention(of id: TupleID) -> (post: RetentionPlan.Post, replies: [TupleID])? {
+        retention(of: id, chosenBy: [])
+    }
 
     /// Whatever this reads must be noted by the `ChangeTracker` when it changes. `RetentionLedgerTests` checks that.
     /// - Parameter readers: further users who count as choosers.
-    package func retention(of id: TupleID, chosenBy readers: [AccountName]) -> (post: RetentionPlan.Post, replies: [TupleID])? {
-        guard let row = state.federation.posts[id], let limited = state.limited[id], let author = state.author(ofPost: id) else {
+    package func retention(of id: TupleID, chosenBy readers: [AccountName]) -> (
+        post: RetentionPlan.Post, replies: [TupleID]
+    )? {
+        guard let row = state.federation.posts[id], let limited = state.limited[id],
+            let author = state.author(ofPost: id)
+        else {
             return nil
         }
         let (boosts, parent) = (state.marks.all(.boost, on: id), state.parent(of: id))
@@ -30,7 +36,8 @@ package struct RetentionFacts: RetentionSource {
         let isReplyToLocal = parent.map { !$0.author.isRemote } ?? false
         let isAddressed =
             isReplyToLocal || state.quoted(by: id).flatMap(state.author(ofPost:)).map(state.isLocal) == true
-            || state.mentions.notifiedUsers(of: id).contains(where: state.isLocal) || limited.audience.contains(where: state.isLocal)
+            || state.mentions.notifiedUsers(of: id).contains(where: state.isLocal)
+            || limited.audience.contains(where: state.isLocal)
         let claim = RetentionPlan.Claim(
             host: String(author.host ?? ""), isAddressed: isAddressed, isFollowed: state.follows.isWanted(author),
             choosers: Set(names.filter { !$0.isRemote && state.isLocal($0) }).sorted())

@@ -69,7 +69,9 @@ package struct StatusBuilder {
             let account = state.author(parent.author)
             // A post that is hidden from the reader does not reveal its author.
             let other = parent.author == post.user ? state.threads.addressee(of: post.id) : nil
-            let addressee = other.flatMap { state.audiences.isKnown(parent: $0.post, to: reader) ? state.author($0.author).id : nil }
+            let addressee = other.flatMap {
+                state.audiences.isKnown(parent: $0.post, to: reader) ? state.author($0.author).id : nil
+            }
             view.parent = .init(post: parent.post, account: account, addressee: addressee ?? account.id)
             view.inheritsTopic = state.hashtags.inherits(TopicTable.key(post.topic), from: parent.post)
         }
@@ -95,7 +97,8 @@ package struct StatusBuilder {
             }
         }
         view.mentioned = state.mentions.accounts(in: post, view.details)
-        view.isInPrivateTopic = !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: TopicTable.key(post.topic))
+        view.isInPrivateTopic =
+            !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: TopicTable.key(post.topic))
         view.isNarrowerThanDefault = view.isInPrivateTopic || post.isMembersOnly && state.members.access == .open
         view.emoji = state.emoji.all(in: post, view.details)
         if let origin = post.limited?.remote { addCounts(of: origin, post.id, to: &view) }
@@ -116,7 +119,8 @@ package struct StatusBuilder {
         guard let reader else { return }
         let quoting = state.quoteRules.permission(toQuote: id, for: reader.name, by: view.quotePolicy)
         (view.mayQuote, view.mustAskToQuote) = (quoting != .refused, quoting == .needsApproval)
-        view.mayReply = view.details.replyRule == nil || state.replyRules.permission(toReplyTo: id, for: reader.name) != .refused
+        view.mayReply =
+            view.details.replyRule == nil || state.replyRules.permission(toReplyTo: id, for: reader.name) != .refused
     }
 
     /// The post's own instance knows of more reactions, but not of the local ones since it told its numbers.

@@ -25,7 +25,9 @@ package struct Threads {
     package func context(
         of post: TupleID, upTo limit: Int = threadLimit
     ) -> (ancestors: [TupleID], descendants: [TupleID]) {
-        var replies = Dictionary(grouping: descendants(of: post, upTo: limit).sorted(by: >)) { state.parent(of: $0)?.post }
+        var replies = Dictionary(grouping: descendants(of: post, upTo: limit).sorted(by: >)) {
+            state.parent(of: $0)?.post
+        }
         var waiting = (replies[post] ?? []).map { (id: $0, continues: !isReplyToOther($0)) }
         var (own, others) = ([TupleID](), [TupleID]())
         while let (id, continues) = waiting.popLast() {
@@ -238,7 +240,8 @@ package struct Threads {
         _ post: TupleID, _ reply: TupleID, _ known: inout [TupleID: Bool], _ steps: inout Int
     ) -> Bool {
         var (path, current) = ([TupleID](), reply)
-        while known[current] == nil, current > post, steps > 0, let parent = state.parent(of: current)?.post, parent < current,
+        while known[current] == nil, current > post, steps > 0, let parent = state.parent(of: current)?.post,
+            parent < current,
             !isUnwelcome(current, below: parent)
         {
             path.append(current)
@@ -302,7 +305,9 @@ package struct Threads {
     package func isInLocalThread(_ post: TupleID) -> Bool {
         var current = post
         for _ in 0..<Self.longestRemoteWalk {
-            guard let parent = state.parent(of: current), !isUnwelcome(current, below: parent.post) else { return false }
+            guard let parent = state.parent(of: current), !isUnwelcome(current, below: parent.post) else {
+                return false
+            }
             if !parent.author.isRemote { return true }
             guard parent.post < current else { return false }
             current = parent.post

@@ -26,20 +26,27 @@ package struct Timelines {
             Set([topic, PostRules.plain(topic: topic)].map(TopicTable.key).flatMap(state.hashtags.spellings(of:)))
         }
         func isUnder(_ id: TupleID, _ keys: Set<String>) -> Bool {
-            keys.contains { state.topicLists.isUnder($0, id) && (conditions.includesInherited || !state.hashtags.onlyInherits($0, id)) }
+            keys.contains {
+                state.topicLists.isUnder($0, id)
+                    && (conditions.includesInherited || !state.hashtags.onlyInherits($0, id))
+            }
         }
         let wanted = topic.map { conditions.anyTopics.reduce(keys($0)) { $0.union(keys($1)) } }
         let (all, none) = (conditions.allTopics.map(keys), conditions.noTopics.map(keys))
         let (isListed, name) = (state.listings.isListed(for: reader), reader.name)
         var lists =
             conditions.origin == .remote
-            ? [] : wanted?.flatMap { state.topicLists.localLists(under: $0, for: name) } ?? state.topicLists.localLists(for: name)
+            ? []
+            : wanted?.flatMap { state.topicLists.localLists(under: $0, for: name) }
+                ?? state.topicLists.localLists(for: name)
         if conditions.origin != .local, name != nil {
             lists += wanted?.compactMap(state.topicLists.remotePosts(under:)) ?? [state.federation.timeline.posts]
         }
         return page.merge(lists) { id in
             if wanted == nil, conditions.links == nil, state.threads.isReplyToOther(id) { return false }
-            if let links = conditions.links, !(state.previews.link(of: id).map(links.contains) ?? false) { return false }
+            if let links = conditions.links, !(state.previews.link(of: id).map(links.contains) ?? false) {
+                return false
+            }
             return isListed(id) && wanted.map { isUnder(id, $0) } ?? true && all.allSatisfy { isUnder(id, $0) }
                 && !none.contains { isUnder(id, $0) } && (!conditions.hasImages || hasImages(id))
         }
@@ -52,7 +59,9 @@ package struct Timelines {
         by author: AccountName, without: Set<Kind> = [], under topic: String? = nil, for reader: Reader?,
         _ page: StatusPage
     ) -> PageIDs {
-        guard let person = state.person(author), state.listings.seesProfile(of: author, reader) else { return page.merge([]) }
+        guard let person = state.person(author), state.listings.seesProfile(of: author, reader) else {
+            return page.merge([])
+        }
         let access = state.access(for: reader)
         let keys = topic.map { state.hashtags.spellings(of: TopicTable.key(PostRules.plain(topic: $0))) }
         return page.merge(without.contains(.boosts) ? [person.posts] : [person.posts, person.boosts]) { id in

@@ -16,7 +16,9 @@ package struct TopicLists {
         [state.topics[key]?.posts, reader == nil ? nil : membersPosts(under: key)].compactMap { $0 }
     }
 
-    func membersPosts(under key: String) -> StoredList? { state.members.posts.isEmpty ? nil : state.members.topics[key]?.posts }
+    func membersPosts(under key: String) -> StoredList? {
+        state.members.posts.isEmpty ? nil : state.members.topics[key]?.posts
+    }
 
     /// Whether a local post has this topic or hashtag.
     package func hasTopic(_ id: TupleID, _ name: String) -> Bool {
@@ -51,7 +53,9 @@ package struct TopicLists {
 
     /// A listed post's topics, its own topic first.
     package func listedTopics(of id: TupleID, at header: PostHeader) -> [ListedTopic] {
-        guard header.topic == .notPublic else { return state.topics.numbers(of: id, postedTo: header.topic).map { .public($0) } }
+        guard header.topic == .notPublic else {
+            return state.topics.numbers(of: id, postedTo: header.topic).map { .public($0) }
+        }
         return state.members.topics.numbers(of: id, postedTo: header.topic).dropFirst().map {
             state.topics.number(ofKey: state.members.topics.key(of: $0)).map { .public($0) } ?? .membersOnly($0)
         }
@@ -113,7 +117,9 @@ package struct TopicLists {
         summary.peopleToday = people.count
         // Posts in private topics may name this one, too.
         var rest = StatusPage.lookedAt
-        for number in state.topicRights.keys.filter({ !state.topicRules.isVisible($0, to: reader.name) }).compactMap(state.topics.number(ofKey:)) {
+        for number in state.topicRights.keys.filter({ !state.topicRules.isVisible($0, to: reader.name) }).compactMap(
+            state.topics.number(ofKey:))
+        {
             state.topics.topic(numbered: number).posts.forEach(newestFirst: true) { id in
                 if state.posts[id]?.topic == number, topic.posts.contains(id) { summary.posts -= 1 }
                 rest -= 1

@@ -13,7 +13,8 @@ package struct TopicRules {
     package func ownName(ofTopic name: String) -> String {
         let plain = PostRules.plain(topic: name)
         // A topic that an admin closed as `#board` keeps this name.
-        return state.topicRights.name(ofKey: TopicTable.key(name)) ?? state.topicRights.name(ofKey: TopicTable.key(plain)) ?? plain
+        return state.topicRights.name(ofKey: TopicTable.key(name)) ?? state.topicRights.name(
+            ofKey: TopicTable.key(plain)) ?? plain
     }
 
     /// The name of a topic to read: `#tea` means tea, unless there are posts whose topic is literally `#tea`.
@@ -24,7 +25,9 @@ package struct TopicRules {
 
     /// Whether a post shows in its own topic, or in one that it names as a `#word`. The author must be allowed to post there.
     package func shows(_ id: TupleID, under key: String) -> Bool {
-        guard let rights = state.topicRights[key], rights.isRestricted, let author = state.author(ofPost: id) else { return true }
+        guard let rights = state.topicRights[key], rights.isRestricted, let author = state.author(ofPost: id) else {
+            return true
+        }
         return rights.posters.contains(author) || state.author(author).role == .admin
     }
 

@@ -30,8 +30,12 @@ package struct VoteCounts {
             }
             return results
         }
-        var results = state.audiences.isForAllMembers(post) ? state.polls.cache.results(of: poll, in: post, by: author, count) : count()
-        if let reader, let own = state.polls.vote(in: post, by: reader), isCounted(own) { results.ownChoices = own.choices }
+        var results =
+            state.audiences.isForAllMembers(post)
+            ? state.polls.cache.results(of: poll, in: post, by: author, count) : count()
+        if let reader, let own = state.polls.vote(in: post, by: reader), isCounted(own) {
+            results.ownChoices = own.choices
+        }
         results.isOpenToReader = reader != nil && reader != author && results.ownChoices.isEmpty
         return results
     }

@@ -16,7 +16,9 @@ struct StoredIDTable<ID: StoredKey, Value: BitwiseCopyable & Sendable> {
 
     subscript(id: ID) -> Value? {
         get { rows[id.bits]?.value }
-        nonmutating set { if let newValue { rows.set(Row(key: id.bits, value: newValue)) } else { rows.remove(id.bits) } }
+        nonmutating set {
+            if let newValue { rows.set(Row(key: id.bits, value: newValue)) } else { rows.remove(id.bits) }
+        }
     }
 
     func removeValue(forKey id: ID) -> Value? { rows.remove(id.bits)?.value }

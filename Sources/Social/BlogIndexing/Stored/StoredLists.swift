@@ -30,14 +30,18 @@ import TupleSpace
     subscript(key: some StoredKey) -> StoredList? { summaries[key.bits].map { StoredList(self, key.bits, $0) } }
 
     /// The list, even if it is empty.
-    func list(_ key: some StoredKey = UInt64.zero) -> StoredList { StoredList(self, key.bits, summaries[key.bits] ?? Summary()) }
+    func list(_ key: some StoredKey = UInt64.zero) -> StoredList {
+        StoredList(self, key.bits, summaries[key.bits] ?? Summary())
+    }
 
     /// The same for a key that has no ids yet.
     func newList(_ key: some StoredKey) -> StoredList { StoredList(self, key.bits, Summary()) }
 
     /// - Returns: whether the list has changed.
     @discardableResult
-    func set(_ id: TupleID, in key: some StoredKey = UInt64.zero, isPresent: Bool) -> Bool { change(id, in: key.bits, isPresent) != nil }
+    func set(_ id: TupleID, in key: some StoredKey = UInt64.zero, isPresent: Bool) -> Bool {
+        change(id, in: key.bits, isPresent) != nil
+    }
 
     /// - Returns: the new summary; nil if nothing has changed.
     fileprivate func change(_ id: TupleID, in key: UInt64, _ isPresent: Bool) -> Summary? {

@@ -58,7 +58,8 @@ final class StoredValues<ID: StoredKey, Element: StorableValue>: StoredGroup {
 
     /// Calls `visit` with the ids from this one on and their values, in ascending order, until it returns false.
     func forEach(from first: ID = ID(bits: 0), _ visit: (ID, Element) -> Bool) {
-        pieces.forEach(from: .init(id: Halves(first.bits), number: 0), to: .init(id: Halves(.max), number: 0)) { piece in
+        pieces.forEach(from: .init(id: Halves(first.bits), number: 0), to: .init(id: Halves(.max), number: 0)) {
+            piece in
             let id = piece.key.id.value
             guard piece.key.number == 0, let value = newer[id] ?? read(id)?.value else { return true }
             return visit(ID(bits: id), value)

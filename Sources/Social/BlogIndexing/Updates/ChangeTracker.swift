@@ -7,14 +7,20 @@ struct ChangeTracker {
 
     /// Notes that something has changed for which a remote post may be kept.
     func noteChange(of post: TupleID) {
-        if state.ledger.isInUse, !state.isReopening, state.federation.posts[post] != nil { state.ledger.noteChange(of: post) }
+        if state.ledger.isInUse, !state.isReopening, state.federation.posts[post] != nil {
+            state.ledger.noteChange(of: post)
+        }
     }
 
     /// Notes a post that was just added to `posts` or removed from it. A remote post must be in `federation.posts` in both cases.
     func noteArrivalOrRemoval(of post: TupleID) {
         state.searchBacklog.note(post)
         if state.federation.posts[post] == nil {
-            if state.posts[post] == nil { state.localPosts.remove(post, at: state.clock.now) } else { state.localPosts.add(post) }
+            if state.posts[post] == nil {
+                state.localPosts.remove(post, at: state.clock.now)
+            } else {
+                state.localPosts.add(post)
+            }
         }
         noteChange(of: post)
         // A remote post that quotes a local one stays for good.

@@ -33,8 +33,12 @@ struct FactIndexer {
         case .details(let name, let post, _):
             let change = state.marks.set(.details, id, by: person, on: post, isPresent: isPresent)
             guard change.former != change.now else { break }
-            if let old = change.former.flatMap(state.facts.details) { applyDetails(old, in: post, by: name, isPresent: false) }
-            if let new = change.now.flatMap(state.facts.details) { applyDetails(new, in: post, by: name, isPresent: true) }
+            if let old = change.former.flatMap(state.facts.details) {
+                applyDetails(old, in: post, by: name, isPresent: false)
+            }
+            if let new = change.now.flatMap(state.facts.details) {
+                applyDetails(new, in: post, by: name, isPresent: true)
+            }
         case .edit(let name, let post, _, _):
             state.marks.set(.edit, id, by: person, on: post, isPresent: isPresent)
             change(edit: id, of: post, by: name, isPresent: isPresent)
@@ -59,7 +63,8 @@ struct FactIndexer {
         case .followedTopic(_, let topic):
             state.people.change(followedTopic: TopicTable.key(topic), id, by: person, isPresent: isPresent)
         case .cleared(_, let upTo): if isPresent { state.people.clearNotifications(of: person, upTo: upTo) }
-        case .dismissed(_, let notification): state.people.change(dismissed: notification, by: person, isPresent: isPresent)
+        case .dismissed(_, let notification):
+            state.people.change(dismissed: notification, by: person, isPresent: isPresent)
         case .record(let record): state.recordIndexer.change(record, id, isPresent: isPresent)
         }
         if !isPresent { state.facts.remove(fact, id, by: person) }
@@ -76,7 +81,8 @@ struct FactIndexer {
         let known = state.author(ofPost: post)
         if let former = change.former { state.notifier.retract(known ?? author, former) }
         guard let known, let now = change.now else { return }
-        state.notifier.notify(known, .init(id: NotificationID(now), kind: kind == .boost ? .boost : .favourite, from: name, post: post))
+        state.notifier.notify(
+            known, .init(id: NotificationID(now), kind: kind == .boost ? .boost : .favourite, from: name, post: post))
         if change.former != nil { state.newNotifications.drop { $0.notification.id.tuple == now } }
     }
 
@@ -129,7 +135,9 @@ struct FactIndexer {
         state.replies.set(post, isPresent: true)
         if state.limited[post]?.isBackfilled ?? false { return }
         // The parent's author is notified even if the parent is deleted by now.
-        state.notifier.notify(state.author(ofPost: parent.post) ?? parent.author, .init(id: NotificationID(post), kind: .mention, from: name, post: post))
+        state.notifier.notify(
+            state.author(ofPost: parent.post) ?? parent.author,
+            .init(id: NotificationID(post), kind: .mention, from: name, post: post))
     }
 
     private func disconnect(reply post: TupleID, from parent: (post: TupleID, author: AccountName)) {

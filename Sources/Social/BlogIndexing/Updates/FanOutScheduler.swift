@@ -67,7 +67,8 @@ struct FanOutScheduler {
         switch work {
         case .reactions(let post): state.notifier.notifyOfReactions(to: post)
         case .edit(let post, _):
-            guard let author = state.author(ofPost: post), let edit = state.claims.newestEdits(of: post, upTo: 1).first else { return }
+            guard let author = state.author(ofPost: post), let edit = state.claims.newestEdits(of: post, upTo: 1).first
+            else { return }
             state.notifier.notifyBoosters(of: post, by: author, edit: edit)
             state.notifier.notifyQuoters(of: post, by: author, edit: edit)
         case .watched(let author, let name): state.notifier.notify(name, ofEarlierPostsBy: author)

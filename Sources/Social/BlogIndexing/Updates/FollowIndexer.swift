@@ -27,7 +27,8 @@ struct FollowIndexer {
             let count = state.people[person].following.count + state.requests.asked(by: name).count
             guard isPresent, count < BlogLimits.follows else { return }
         }
-        let latest = state.repeated.change(.init(.follow, by: name, other.text), id, isPresent: isPresent, former: former)
+        let latest = state.repeated.change(
+            .init(.follow, by: name, other.text), id, isPresent: isPresent, former: former)
         settle(pair, latest, isNews: isPresent)
     }
 
@@ -42,7 +43,9 @@ struct FollowIndexer {
         }
         setFollow(pair, counting, isNews: isNews)
         setRequest(pair, counting == nil ? latest : nil, isNews: isNews)
-        if pair.followed.isRemote, state.federation.setWanted(pair.followed, state.follows.isWanted(pair.followed)), !state.isReopening {
+        if pair.followed.isRemote, state.federation.setWanted(pair.followed, state.follows.isWanted(pair.followed)),
+            !state.isReopening
+        {
             state.fanOut.schedule(.retentionOfPosts(by: pair.followed))
         }
     }
@@ -64,7 +67,9 @@ struct FollowIndexer {
         state.people.setFollow(of: other, by: name, to: now)
         if let former { state.notifier.retract(other, former, only: .follow) }
         if let now {
-            notify(other, .init(id: NotificationID(now), kind: .follow, from: name, post: nil), isNews: isNews && former == nil)
+            notify(
+                other, .init(id: NotificationID(now), kind: .follow, from: name, post: nil),
+                isNews: isNews && former == nil)
         }
     }
 
@@ -75,7 +80,9 @@ struct FollowIndexer {
         state.requests.setWaiting(pair, to: now)
         if let former { state.notifier.retract(other, former, only: .followRequest) }
         guard let now else { return }
-        notify(other, .init(id: NotificationID(now), kind: .followRequest, from: name, post: nil), isNews: isNews && former == nil)
+        notify(
+            other, .init(id: NotificationID(now), kind: .followRequest, from: name, post: nil),
+            isNews: isNews && former == nil)
     }
 
     private func notify(_ name: AccountName, _ notification: BlogNotification, isNews: Bool) {

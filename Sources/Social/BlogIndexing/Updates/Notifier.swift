@@ -15,7 +15,9 @@ struct Notifier {
             notification.from != name
                 || notification.kind.traits.contains(.mayBeOwn)
         else { return }
-        if notify(state.people.register(name), item(notification)) { state.newNotifications.add(notification, for: name) }
+        if notify(state.people.register(name), item(notification)) {
+            state.newNotifications.add(notification, for: name)
+        }
     }
 
     /// Adds a notification of somebody who may have it.
@@ -92,13 +94,17 @@ struct Notifier {
     /// Notifies a new moderator of the open reports. These are not reported as new.
     func notifyOfOpenReports(_ account: Account) {
         guard account.isModerating else { return }
-        for report in state.moderation.openReports { notify(account.name, .init(id: NotificationID(report.id), kind: .report, from: report.reporter)) }
+        for report in state.moderation.openReports {
+            notify(account.name, .init(id: NotificationID(report.id), kind: .report, from: report.reporter))
+        }
         state.newNotifications.drop { $0.name == account.name }
     }
 
     /// While the index is being built, it reads the posts before the wishes for notifications.
     func notify(_ name: AccountName, ofEarlierPostsBy author: AccountName) {
-        guard let since = state.followers.watchers(of: author)[name], let posts = state.person(author)?.posts else { return }
+        guard let since = state.followers.watchers(of: author)[name], let posts = state.person(author)?.posts else {
+            return
+        }
         var newer: [TupleID] = []
         posts.forEach(above: since, newestFirst: true) { post in
             newer.append(post)
@@ -127,12 +133,17 @@ struct Notifier {
     /// Notifies a post's author of the likes, boosts and quotes that arrived before the post.
     func notifyOfReactions(to post: TupleID) {
         guard let author = state.author(ofPost: post) else { return }
-        for (kind, notification) in [(.favourite, .favourite), (.boost, .boost)] as [(MarkTable.Kind, NotificationKind)] {
+        for (kind, notification) in [(.favourite, .favourite), (.boost, .boost)] as [(MarkTable.Kind, NotificationKind)]
+        {
             for (person, id) in state.marks.all(kind, on: post) {
-                notify(author, .init(id: NotificationID(id), kind: notification, from: state.people.name(of: person), post: post))
+                notify(
+                    author,
+                    .init(id: NotificationID(id), kind: notification, from: state.people.name(of: person), post: post))
             }
         }
-        for quote in state.quoteRules.newestQuotes(of: post).reversed() { state.factIndexer.connect(quote: quote.id, by: quote.author, to: post) }
+        for quote in state.quoteRules.newestQuotes(of: post).reversed() {
+            state.factIndexer.connect(quote: quote.id, by: quote.author, to: post)
+        }
     }
 
     /// Notifies the authors and voters of polls that have ended.
@@ -143,7 +154,9 @@ struct Notifier {
             for (post, end) in due {
                 state.polls.schedule(end: end, of: post, isPresent: false)
                 notifyOfEnd(end, ofPollIn: post)
-                if state.federation.isOn, state.federation.posts[post] == nil, now.since(end) < BlogLimits.finalTotalsWindow {
+                if state.federation.isOn, state.federation.posts[post] == nil,
+                    now.since(end) < BlogLimits.finalTotalsWindow
+                {
                     state.polls.noteEnd(end, of: post)
                 }
             }
@@ -151,7 +164,9 @@ struct Notifier {
     }
 
     private func notifyOfEnd(_ end: WallTime, ofPollIn post: TupleID) {
-        guard let author = state.author(ofPost: post), let poll = state.details(of: post)?.poll, poll.end == end else { return }
+        guard let author = state.author(ofPost: post), let poll = state.details(of: post)?.poll, poll.end == end else {
+            return
+        }
         let id = NotificationID(pollEnd: state.clock.firstID(at: end), post: post)
         let notification = BlogNotification(id: id, kind: .poll, from: author, post: post, pollEnd: end)
         // Whether a voter may still see the post is checked when the notification is read.

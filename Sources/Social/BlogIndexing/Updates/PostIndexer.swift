@@ -29,14 +29,20 @@ struct PostIndexer {
         if stays {
             // The author of the parent post stays notified, even if the new text does not name them.
             if let parent = state.parent(of: key), !new.isBackfilled, notifiedBefore.contains(parent.author) {
-                state.notifier.notify(parent.author, .init(id: NotificationID(key), kind: .mention, from: new.user, post: key))
+                state.notifier.notify(
+                    parent.author, .init(id: NotificationID(key), kind: .mention, from: new.user, post: key))
             }
         } else {
             state.factIndexer.connect(key, of: new.user)
         }
-        for case (let name, let id?) in zip(notifiedBefore, mentionIDs) { state.notifier.moveMention(of: name, in: key, to: id) }
-        if case let added = state.mentions.notifiedUsers(of: key).filter({ !stays || !notifiedBefore.contains($0) }), !added.isEmpty {
-            state.notifier.notify(added, namedBy: state.claims.newestEdits(of: key, upTo: stays ? 1 : Self.editsOfReturningPost), of: key)
+        for case (let name, let id?) in zip(notifiedBefore, mentionIDs) {
+            state.notifier.moveMention(of: name, in: key, to: id)
+        }
+        if case let added = state.mentions.notifiedUsers(of: key).filter({ !stays || !notifiedBefore.contains($0) }),
+            !added.isEmpty
+        {
+            state.notifier.notify(
+                added, namedBy: state.claims.newestEdits(of: key, upTo: stays ? 1 : Self.editsOfReturningPost), of: key)
         }
         // Nobody is notified again because a post was edited, moved or restored.
         state.newNotifications.drop { name, notification in
@@ -54,7 +60,9 @@ struct PostIndexer {
         let person = state.people.register(post.user)
         state.people.list(post: id, by: person, isPresent: true)
         if let limited = post.limited { add(limited, post) }
-        if post.visibility.isClosed || !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: TopicTable.key(post.topic)) {
+        if post.visibility.isClosed
+            || !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: TopicTable.key(post.topic))
+        {
             state.people.countClosedPosts(1, of: person)
         }
         // Posts that are not public are on no topic's list, and neither are those from other instances.
@@ -68,13 +76,18 @@ struct PostIndexer {
         if let link = state.previewCards.previewedLink(among: references.links) { state.previews.set(link, of: id) }
         let words = references.hashtags.prefix(Self.wordsPerPost)
         for word in words where isPublic { state.topics.insert(id, underWord: word) }
-        for word in words where post.visibility != .public { state.hashtagsOutsideTimelines.insert(id, underWord: word) }
+        for word in words where post.visibility != .public {
+            state.hashtagsOutsideTimelines.insert(id, underWord: word)
+        }
         if post.isMembersOnly, post.visibility == .public { state.members.insert(id, under: [post.topic] + words) }
         if isRemote, post.visibility == .public { state.federation.timeline.insert(id, under: words) }
-        for name in references.handles where !post.isBackfilled && !isRemote { state.federation.addMention(of: name, in: id) }
+        for name in references.handles where !post.isBackfilled && !isRemote {
+            state.federation.addMention(of: name, in: id)
+        }
         for key in references.users where !post.isBackfilled {
             guard let account = state.accounts[key], account.name != post.user else { continue }
-            state.notifier.notify(account.name, .init(id: NotificationID(id), kind: .mention, from: post.user, post: id))
+            state.notifier.notify(
+                account.name, .init(id: NotificationID(id), kind: .mention, from: post.user, post: id))
             mention(state.people.register(account.name), in: id, isPresent: true)
         }
         if !post.isBackfilled { state.notifier.notifyWatchers(of: post.user, posted: id) }
@@ -94,7 +107,9 @@ struct PostIndexer {
 
     private func add(_ new: LimitedPost, _ post: Post) {
         let id = post.id
-        if let remote = new.remote { state.federation.posts.add(id, remote, bytes: Value.list(post.fields).encodedByteCount) }
+        if let remote = new.remote {
+            state.federation.posts.add(id, remote, bytes: Value.list(post.fields).encodedByteCount)
+        }
         if new.isShared { state.sharedPosts[id] = new.addressees }
         let details = new.remote == nil ? new.details : new.details.outline
         state.limited[id] = .init(
@@ -120,7 +135,10 @@ struct PostIndexer {
         state.people.list(post: id, by: header.author, isPresent: false)
         let old = state.limited.remove(id)
         let isClosed = old?.visibility.isClosed ?? false
-        if isClosed || !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: old?.topic ?? state.topics.key(of: header.topic)) {
+        if isClosed
+            || !state.topicRights.isEmpty
+                && state.topicRules.isPrivate(topic: old?.topic ?? state.topics.key(of: header.topic))
+        {
             state.people.countClosedPosts(-1, of: header.author)
         }
         if let old {
@@ -155,7 +173,9 @@ struct PostIndexer {
     /// - Parameter id: the id of the tuple that states the right.
     func changeRights(by id: TupleID, _ fields: [String], isPresent: Bool) {
         guard let (key, wasPrivate) = state.topicRights.change(fields, id, isPresent: isPresent) else { return }
-        if state.topicRules.isPrivate(topic: key) != wasPrivate, !state.isReopening { count(postsUnder: key, asClosed: !wasPrivate) }
+        if state.topicRules.isPrivate(topic: key) != wasPrivate, !state.isReopening {
+            count(postsUnder: key, asClosed: !wasPrivate)
+        }
         state.knownConversations.forgetAll()
     }
 

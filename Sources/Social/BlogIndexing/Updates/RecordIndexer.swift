@@ -11,14 +11,18 @@ struct RecordIndexer {
         state.people.change(record, id, by: person, isPresent: isPresent)
         switch record.kind {
         case .pin: state.personal.change(of: record.by) { $0.change(pin: record, id, isPresent: isPresent) }
-        case .mutedThread: state.personal.change(of: record.by) { $0.change(mutedThread: record, id, isPresent: isPresent) }
+        case .mutedThread:
+            state.personal.change(of: record.by) { $0.change(mutedThread: record, id, isPresent: isPresent) }
         case .featuredTopic:
             state.personal.change(of: record.by) { $0.change(featuredTopic: record, id, isPresent: isPresent) }
-        case .endorsement: state.personal.change(of: record.by) { $0.change(endorsement: record, id, isPresent: isPresent) }
+        case .endorsement:
+            state.personal.change(of: record.by) { $0.change(endorsement: record, id, isPresent: isPresent) }
         case .note: state.personal.change(of: record.by) { $0.change(note: record, id, isPresent: isPresent) }
         case .list: state.personal.change(of: record.by) { $0.change(list: record, id, isPresent: isPresent) }
-        case .listMember: state.personal.change(of: record.by) { $0.change(listMember: record, id, isPresent: isPresent) }
-        case .collection: state.personal.change(of: record.by) { $0.change(collection: record, id, isPresent: isPresent) }
+        case .listMember:
+            state.personal.change(of: record.by) { $0.change(listMember: record, id, isPresent: isPresent) }
+        case .collection:
+            state.personal.change(of: record.by) { $0.change(collection: record, id, isPresent: isPresent) }
         case .collected:
             state.personal.change(of: record.by) { $0.change(collected: record, id, isPresent: isPresent) }
             guard let name = record[.user].name else { return }
@@ -34,10 +38,14 @@ struct RecordIndexer {
             change(watching: record, id, isPresent: isPresent)
             state.personal.change(of: record.by) { $0.change(followOptions: record, id, isPresent: isPresent) }
         case .marker: state.people.changeAttention(of: person) { $0.change(marker: record, id, isPresent: isPresent) }
-        case .notificationPolicy: state.people.changeAttention(of: person) { $0.change(policy: record, isPresent: isPresent) }
-        case .acceptedNotifications: state.people.changeAttention(of: person) { $0.change(accepted: record, id, isPresent: isPresent) }
-        case .refusedNotifications: state.people.changeAttention(of: person) { $0.change(refused: record, isPresent: isPresent) }
-        case .notificationNumbers: state.people.changeAttention(of: person) { $0.change(numbers: record, isPresent: isPresent) }
+        case .notificationPolicy:
+            state.people.changeAttention(of: person) { $0.change(policy: record, isPresent: isPresent) }
+        case .acceptedNotifications:
+            state.people.changeAttention(of: person) { $0.change(accepted: record, id, isPresent: isPresent) }
+        case .refusedNotifications:
+            state.people.changeAttention(of: person) { $0.change(refused: record, isPresent: isPresent) }
+        case .notificationNumbers:
+            state.people.changeAttention(of: person) { $0.change(numbers: record, isPresent: isPresent) }
         case .severed, .undelivered, .overQuota, .notice:
             if let notice = AccountNotice(record) { change(notice, id, for: record.by, isPresent: isPresent) }
         case .conversation: state.knownConversations.forget([record.by])
@@ -74,7 +82,8 @@ struct RecordIndexer {
         switch notice {
         case .event: state.notifier.notify(name, .init(id: NotificationID(id), kind: .accountNotice, from: name))
         case .severed: state.notifier.notify(name, .init(id: NotificationID(id), kind: .severed, from: name))
-        case .undelivered(_, let post): state.notifier.notify(name, .init(id: NotificationID(id), kind: .undelivered, from: name, post: post))
+        case .undelivered(_, let post):
+            state.notifier.notify(name, .init(id: NotificationID(id), kind: .undelivered, from: name, post: post))
         // Apps and pages show only the notice's sentence, so it needs no kind of its own.
         case .overQuota: state.notifier.notify(name, .init(id: NotificationID(id), kind: .undelivered, from: name))
         }

@@ -36,7 +36,9 @@ extension PreviewService {
     /// preview may belong to a post that the reader may not see.
     package func posts(linkingTo address: String) -> PostConditions {
         // This looks at all cards, so do it without holding the index's lock.
-        let cards = index.read(\.previews.entries).filter { [$0.value.card.link, $0.value.card.page].contains(address) }
+        let cards = index.read(\.previews.entries).filter {
+            [$0.value.card.link, $0.value.card.page].contains(address)
+        }
         var conditions = PostConditions()
         conditions.links = Set(cards.keys)
         return conditions
@@ -49,8 +51,10 @@ extension PreviewService {
         for id in state.topicLists.newestLocal(StatusPage.lookedAt, for: reader.name) {
             let day = min(state.clock.time(of: id).dayNumber, today)
             guard day + 7 > today else { break }
-            guard let card = state.previews.link(of: id).flatMap({ state.previews.entry(for: $0)?.card }), !card.title.isEmpty,
-                !state.previewCards.isQuote(id), isListed(id), let author = state.author(ofPost: id), state.preferences(of: author).isDiscoverable
+            guard let card = state.previews.link(of: id).flatMap({ state.previews.entry(for: $0)?.card }),
+                !card.title.isEmpty,
+                !state.previewCards.isQuote(id), isListed(id), let author = state.author(ofPost: id),
+                state.preferences(of: author).isDiscoverable
             else { continue }
             var page =
                 pages[card.page]

@@ -39,7 +39,10 @@ extension Account {
             }
             let row = remote.properties[offset]
             let isVerified = row.verifiableLink != nil && remote.survey?.verified.contains(row.value) == true
-            return (row.name, FormattedText(row.value, spans: row.spans), isVerified ? remote.survey.map { WallTime(milliseconds: $0.time) } : nil)
+            return (
+                row.name, FormattedText(row.value, spans: row.spans),
+                isVerified ? remote.survey.map { WallTime(milliseconds: $0.time) } : nil
+            )
         }
     }
 

@@ -68,7 +68,8 @@ import TupleSpace
     package static let strangers: UInt64 = 1 << 62
 
     package init?(_ stored: StoredTuple) {
-        guard let row = Self.layout.row(stored.tuple.fields), let name = row[.name].name, let role = row[.role].text.flatMap(Role.init),
+        guard let row = Self.layout.row(stored.tuple.fields), let name = row[.name].name,
+            let role = row[.role].text.flatMap(Role.init),
             let standing = row[.standing].text.flatMap(Standing.init), let profile = row[.profile].entries
         else { return nil }
         self.init(id: stored.id, name: name, role: role, standing: standing, profile: Profile(profile))

@@ -36,7 +36,9 @@ package struct Applicant: Sendable, Identifiable {
         afterRestore: .ifInLatestState)
 
     /// Finds the applicant in `BlogSpaces.reports`, and their password in `BlogSpaces.credentials`.
-    package static func template(named name: AccountName?) -> Template { layout.template([.key: name.map { .string($0.key) }]) }
+    package static func template(named name: AccountName?) -> Template {
+        layout.template([.key: name.map { .string($0.key) }])
+    }
 
     package init?(_ stored: StoredTuple) {
         guard let row = Self.layout.row(stored.tuple.fields), let entries = row[.map].entries,

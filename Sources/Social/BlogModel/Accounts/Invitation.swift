@@ -80,10 +80,11 @@ package struct Invitation: Equatable, Sendable, Identifiable {
             case .digest: .string(digest)
             case .role: .string(role.rawValue)
             case .host: .name(host)
-            case .map: .map([
-                "places": .int(Int64(places)), "used": .int(Int64(used)),
-                "note": note.isEmpty ? nil : .string(note), "end": .time(end),
-            ])
+            case .map:
+                .map([
+                    "places": .int(Int64(places)), "used": .int(Int64(used)),
+                    "note": note.isEmpty ? nil : .string(note), "end": .time(end),
+                ])
             }
         }
     }

@@ -26,7 +26,8 @@ package struct BackupPlan: Equatable, Sendable {
     }
 
     package init?(_ fields: [Value]) {
-        guard let entries = Self.layout.row(fields)?[.map].entries, let kept = entries["kept"]?.int, Self.retentionRange.contains(kept)
+        guard let entries = Self.layout.row(fields)?[.map].entries, let kept = entries["kept"]?.int,
+            Self.retentionRange.contains(kept)
         else {
             return nil
         }

@@ -40,10 +40,11 @@ package struct ExpiringCertificate: Equatable, Sendable {
         Self.layout.fields {
             switch $0 {
             case .server: .string(server)
-            case .map: .map([
-                "file": file.map { .string($0) }, "problem": problem.isEmpty ? nil : .string(problem),
-                "time": .time(time),
-            ])
+            case .map:
+                .map([
+                    "file": file.map { .string($0) }, "problem": problem.isEmpty ? nil : .string(problem),
+                    "time": .time(time),
+                ])
             }
         }
     }

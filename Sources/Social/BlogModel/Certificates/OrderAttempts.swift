@@ -80,10 +80,11 @@ package struct OrderAttempts: Equatable, Sendable {
         Self.layout.fields {
             switch $0 {
             case .host: .string(name)
-            case .map: .map([
-                "issued": .list(issued.map { .time($0) }), "notBefore": .time(notBefore),
-                "problem": .string(problem.clipped(to: 500)), "times": .list(times.map { .time($0) }),
-            ])
+            case .map:
+                .map([
+                    "issued": .list(issued.map { .time($0) }), "notBefore": .time(notBefore),
+                    "problem": .string(problem.clipped(to: 500)), "times": .list(times.map { .time($0) }),
+                ])
             }
         }
     }

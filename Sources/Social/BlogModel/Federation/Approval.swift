@@ -40,7 +40,9 @@ package struct Approval: Sendable {
 
     /// The steps that store this response instead of an earlier one.
     package var steps: [Transaction.Step] {
-        let record = PersonalRecord.approval(by: key.author, post: .id(key.post), target: .list([.string(key.interaction.rawValue), .id(key.target)]), proof: .string(id))
+        let record = PersonalRecord.approval(
+            by: key.author, post: .id(key.post), target: .list([.string(key.interaction.rawValue), .id(key.target)]),
+            proof: .string(id))
         return [
             .takeIfAny(space: record.kind.space, .init(record.template(ignoring: .proof))),
             record.written,

@@ -125,12 +125,13 @@ package struct BlocklistSubscriptions: Sendable {
         let space = FederationSpaces.hosts
         return [
             stored.map { .take(space: space, .init(exactly: $0)) } ?? .absent(space: space, .init(Self.template)),
-            .write(Self.layout.fields {
-                switch $0 {
-                case .list: .list(all.map(\.value))
-                case .isSettled: .bool(isSettled)
-                }
-            }, to: space),
+            .write(
+                Self.layout.fields {
+                    switch $0 {
+                    case .list: .list(all.map(\.value))
+                    case .isSettled: .bool(isSettled)
+                    }
+                }, to: space),
         ]
     }
 

@@ -72,7 +72,8 @@ import TupleSpace
     package func isCopy(in own: String) -> Bool { cluster.map { $0 != own } ?? false }
 
     package var fields: [Value] {
-        Self.layout.fields(map: .map([
+        Self.layout.fields(
+            map: .map([
                 "state": .string(state.rawValue), "address": .string(address), "cluster": cluster.map { .string($0) },
                 "allowed": isOnlyForAllowed ? .bool(true) : nil, "signed": wantsSignatures ? .bool(true) : nil,
                 "published": publishesRules ? .bool(true) : nil, "domain": accountDomain.map { .string($0) },

@@ -55,8 +55,12 @@ package struct QueuedMail: Equatable, Sendable {
         self.placeholder = placeholder
     }
 
-    package static func waiting(_ number: UInt64? = nil) -> Template { layout.template([.number: number.map { .id($0) }]) }
-    package static func failed(_ number: UInt64? = nil) -> Template { failedLayout.template([.number: number.map { .id($0) }]) }
+    package static func waiting(_ number: UInt64? = nil) -> Template {
+        layout.template([.number: number.map { .id($0) }])
+    }
+    package static func failed(_ number: UInt64? = nil) -> Template {
+        failedLayout.template([.number: number.map { .id($0) }])
+    }
 
     package var fields: [Value] {
         let entries: KeyValuePairs<String, Value?> = [
@@ -77,7 +81,9 @@ package struct QueuedMail: Equatable, Sendable {
 
 extension QueuedMail {
     package init?(_ fields: [Value]) {
-        guard let row = Self.layout.row(fields) ?? Self.failedLayout.row(fields), let name = row[.user].name, let number = row[.number].id, let entries = row[.map].entries else { return nil }
+        guard let row = Self.layout.row(fields) ?? Self.failedLayout.row(fields), let name = row[.user].name,
+            let number = row[.number].id, let entries = row[.map].entries
+        else { return nil }
         self.init(
             name: name, number: number, address: entries["address"]?.text ?? "",
             subject: entries["subject"]?.text ?? "",

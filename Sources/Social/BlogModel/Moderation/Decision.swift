@@ -81,7 +81,9 @@ import TupleSpace
         onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .fromLatestState)
 
-    package static func template(about name: AccountName?) -> Template { layout.template([.user: name.map { .name($0) }]) }
+    package static func template(about name: AccountName?) -> Template {
+        layout.template([.user: name.map { .name($0) }])
+    }
 
     package init?(_ tuple: StoredTuple) {
         let fields = tuple.tuple.fields
@@ -107,7 +109,8 @@ import TupleSpace
         func number(_ number: UInt64?) -> Value? { number.map { .id($0) } }
         let map = Value.map([
             "id": id == .zero ? nil : .id(id), "kind": .string(kind.rawValue), "by": .name(moderator),
-            "text": .string(text), "rules": .list(rules.map(\.value)), "until": until.map { .time($0) }, "ended": ended.map { .time($0) },
+            "text": .string(text), "rules": .list(rules.map(\.value)), "until": until.map { .time($0) },
+            "ended": ended.map { .time($0) },
             "since": since.map(Value.id), "post": post.map(Value.id), "excerpt": post == nil ? nil : .string(excerpt),
             "appeal": appeal?.value, "nonce": number(nonce),
             "posts": reportedPosts.isEmpty ? nil : .list(reportedPosts.map { .id($0) }),

@@ -30,7 +30,8 @@ package struct ForwardedReport: Equatable, Sendable {
     }
 
     package var fields: [Value] {
-        Self.layout.fields(map: .map([
+        Self.layout.fields(
+            map: .map([
                 "person": .string(person), "posts": .list(posts.map { .string($0) }), "comment": .string(comment),
             ]))
     }

@@ -38,7 +38,8 @@ package struct Report: Sendable, Identifiable {
     }
 
     package init?(_ stored: StoredTuple) {
-        guard let row = Self.layout.row(stored.tuple.fields), let name = row[.user].name, let reporter = row[.reporter].name,
+        guard let row = Self.layout.row(stored.tuple.fields), let name = row[.user].name,
+            let reporter = row[.reporter].name,
             let category = row[.category].text, let comment = row[.comment].text, case .list(let posts) = row[.posts]
         else { return nil }
         let first = posts.lazy.compactMap { $0.entries?["report"]?.tupleID }.first
@@ -67,9 +68,10 @@ package struct Report: Sendable, Identifiable {
             case .reporter: .name(reporter)
             case .category: .string(category)
             case .comment: .string(comment)
-            case .posts: .list(
-                posts.map { Value.id($0) } + rules.map(\.value)
-                    + (isReopened ? [.map(["report": .id(id)])] : []))
+            case .posts:
+                .list(
+                    posts.map { Value.id($0) } + rules.map(\.value)
+                        + (isReopened ? [.map(["report": .id(id)])] : []))
             }
         }
     }

@@ -29,7 +29,8 @@ package struct ReportedPost: Sendable {
 
     /// Returns nil for a report.
     package init?(_ stored: StoredTuple) {
-        guard let row = Self.layout.row(stored.tuple.fields), let about = row[.user].name, let reporter = row[.reporter].name, let id = row[.post].tupleID,
+        guard let row = Self.layout.row(stored.tuple.fields), let about = row[.user].name,
+            let reporter = row[.reporter].name, let id = row[.post].tupleID,
             let entries = row[.map].entries, case .list(let words)? = entries["post"],
             let post = Post(StoredTuple(id: stored.id, tuple: Tuple(words)), in: BlogSpaces.limited)
         else { return nil }

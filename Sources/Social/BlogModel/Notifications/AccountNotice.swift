@@ -30,7 +30,8 @@ package enum AccountNotice: Equatable, Sendable {
             guard let target = text(.target), let post = record[.post].tupleID else { return nil }
             self = .undelivered(target: target, post: post)
         case .severed:
-            guard let target = text(.target), let rule = record[.rule].tupleID, case .list(let counts) = record[.counts],
+            guard let target = text(.target), let rule = record[.rule].tupleID,
+                case .list(let counts) = record[.counts],
                 counts.count == 2
             else { return nil }
             self = .severed(
@@ -42,10 +43,14 @@ package enum AccountNotice: Equatable, Sendable {
     package func record(for name: AccountName) -> PersonalRecord {
         switch self {
         case .severed(let target, let rule, let followers, let followed):
-            PersonalRecord.severed(by: name, target: .string(target), rule: .id(rule), counts: .list([.int(Int64(followers)), .int(Int64(followed))]))
-        case .undelivered(let target, let post): PersonalRecord.undelivered(by: name, target: .string(target), post: .id(post))
+            PersonalRecord.severed(
+                by: name, target: .string(target), rule: .id(rule),
+                counts: .list([.int(Int64(followers)), .int(Int64(followed))]))
+        case .undelivered(let target, let post):
+            PersonalRecord.undelivered(by: name, target: .string(target), post: .id(post))
         case .event(let event, let key, let detail):
-            PersonalRecord.notice(by: name, event: .string(event.rawValue), key: .id(key), detail: detail?.stored ?? .null)
+            PersonalRecord.notice(
+                by: name, event: .string(event.rawValue), key: .id(key), detail: detail?.stored ?? .null)
         case .overQuota(let month): PersonalRecord.overQuota(by: name, quota: .string("chosen"), month: .id(month))
         }
     }

@@ -26,7 +26,8 @@ package struct BlogNotification: Equatable, Sendable {
     /// - Parameter kinds: the kinds to group.
     package func groupKey(together kinds: Set<NotificationKind> = NotificationKind.grouped) -> String {
         guard kinds.contains(kind), kind.traits.contains(.isGrouped) else { return "ungrouped-\(id)" }
-        return "\(kind.rawValue)-\(post.map { "\($0)-" } ?? "")\(WallTime(milliseconds: id.tuple.milliseconds).dayNumber)"
+        return
+            "\(kind.rawValue)-\(post.map { "\($0)-" } ?? "")\(WallTime(milliseconds: id.tuple.milliseconds).dayNumber)"
     }
 }
 

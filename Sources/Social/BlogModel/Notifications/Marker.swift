@@ -23,10 +23,15 @@ package struct Marker: Equatable, Sendable {
         written = last
         self.version = version
         // Nobody has read a notification that is newer than the marker.
-        lastRead = timeline == .notifications ? min(NotificationNumbers.lastID(inSecond: last.rawValue).tuple, max(last, tuple)) : last
+        lastRead =
+            timeline == .notifications
+            ? min(NotificationNumbers.lastID(inSecond: last.rawValue).tuple, max(last, tuple)) : last
     }
 
-    package static func record(of name: AccountName, _ timeline: Timeline, _ last: TupleID, version: Int) -> PersonalRecord {
-        PersonalRecord.marker(by: name, timeline: .string(timeline.rawValue), lastRead: .id(last), version: .int(Int64(version)))
+    package static func record(of name: AccountName, _ timeline: Timeline, _ last: TupleID, version: Int)
+        -> PersonalRecord
+    {
+        PersonalRecord.marker(
+            by: name, timeline: .string(timeline.rawValue), lastRead: .id(last), version: .int(Int64(version)))
     }
 }

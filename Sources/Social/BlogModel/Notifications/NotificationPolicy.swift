@@ -61,7 +61,9 @@ package struct PolicyHistory: Sendable {
         let entries = record[.map].entries ?? []
         current = NotificationPolicy(entries)
         guard case .list(let list)? = entries["former"] else { return }
-        former = list.suffix(Self.limit).compactMap(\.entries).map { (NotificationPolicy($0), $0["last"]?.notificationID ?? .zero) }
+        former = list.suffix(Self.limit).compactMap(\.entries).map {
+            (NotificationPolicy($0), $0["last"]?.notificationID ?? .zero)
+        }
     }
 
     package var isDefault: Bool { current.actions.isEmpty && former.isEmpty }

@@ -30,8 +30,10 @@ package struct PostponedPush: Hashable, Sendable {
     }
 
     package init?(_ fields: [Value]) {
-        guard let row = Self.layout.row(fields), let user = row[.user].name, let subscription = row[.subscription].tupleID,
-            let notification = row[.notification].notificationID, let attempts = row[.attempts].int, attempts > 0, let due = row[.due].time
+        guard let row = Self.layout.row(fields), let user = row[.user].name,
+            let subscription = row[.subscription].tupleID,
+            let notification = row[.notification].notificationID, let attempts = row[.attempts].int, attempts > 0,
+            let due = row[.due].time
         else { return nil }
         self.init(of: user, to: subscription, notification, due: due)
         self.attempts = attempts

@@ -53,19 +53,25 @@ package enum Fact: Equatable, Sendable {
             guard let post = value(.post).tupleID, let author = value(.author).name else { return nil }
             self = .favourite(by: name, post: post, author: author)
         case .reply:
-            guard let post = value(.post).tupleID, let parent = value(.parent).tupleID, let author = value(.parentAuthor).name else { return nil }
+            guard let post = value(.post).tupleID, let parent = value(.parent).tupleID,
+                let author = value(.parentAuthor).name
+            else { return nil }
             self = .reply(by: name, post: post, to: parent, author: author)
         case .details:
             guard let post = value(.post).tupleID, let entries = value(.map).entries else { return nil }
             self = .details(by: name, post: post, PostDetails(entries))
         case .edit:
-            guard let post = value(.post).tupleID, let message = value(.formerMessage).text, let entries = value(.map).entries else { return nil }
+            guard let post = value(.post).tupleID, let message = value(.formerMessage).text,
+                let entries = value(.map).entries
+            else { return nil }
             self = .edit(by: name, post: post, message: message, PostDetails(entries, isRemote: name.isRemote))
         case .quote:
             guard let post = value(.post).tupleID, let quoted = value(.quoted).tupleID else { return nil }
             self = .quote(by: name, post: post, of: quoted)
         case .quotePolicy:
-            guard let post = value(.post).tupleID, let policy = value(.policy).text.flatMap(QuotePolicy.init) else { return nil }
+            guard let post = value(.post).tupleID, let policy = value(.policy).text.flatMap(QuotePolicy.init) else {
+                return nil
+            }
             self = .quotePolicy(by: name, post: post, policy)
         case .withdrawnQuote:
             guard let post = value(.post).tupleID, let quoted = value(.quoted).tupleID else { return nil }
@@ -96,16 +102,19 @@ package enum Fact: Equatable, Sendable {
 
     package var fields: [Value] {
         switch self {
-        case .boost(let name, let post, let author): FactKind.boost.fields(by: name, [.post: .id(post), .author: .name(author)])
+        case .boost(let name, let post, let author):
+            FactKind.boost.fields(by: name, [.post: .id(post), .author: .name(author)])
         case .favourite(let name, let post, let author):
             FactKind.favourite.fields(by: name, [.post: .id(post), .author: .name(author)])
         case .follow(let name, let other): FactKind.follow.fields(by: name, [.user: .name(other)])
         case .reply(let name, let post, let parent, let author):
             FactKind.reply.fields(by: name, [.post: .id(post), .parent: .id(parent), .parentAuthor: .name(author)])
-        case .details(let name, let post, let details): FactKind.details.fields(by: name, [.post: .id(post), .map: details.value])
+        case .details(let name, let post, let details):
+            FactKind.details.fields(by: name, [.post: .id(post), .map: details.value])
         case .edit(let name, let post, let message, let details):
             FactKind.edit.fields(by: name, [.post: .id(post), .formerMessage: .string(message), .map: details.value])
-        case .quote(let name, let post, let quoted): FactKind.quote.fields(by: name, [.post: .id(post), .quoted: .id(quoted)])
+        case .quote(let name, let post, let quoted):
+            FactKind.quote.fields(by: name, [.post: .id(post), .quoted: .id(quoted)])
         case .quotePolicy(let name, let post, let policy):
             FactKind.quotePolicy.fields(by: name, [.post: .id(post), .policy: .string(policy.rawValue)])
         case .withdrawnQuote(let name, let post, let quoted):

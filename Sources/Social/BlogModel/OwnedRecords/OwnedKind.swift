@@ -55,7 +55,9 @@ package struct OwnedLayout: Sendable {
     }
 
     /// Finds an owner's likes, boosts and other relations with four fields.
-    package static func reactions(by name: AccountName) -> Template { Template([.any, .literal(.name(name)), .any, .any]) }
+    package static func reactions(by name: AccountName) -> Template {
+        Template([.any, .literal(.name(name)), .any, .any])
+    }
 }
 
 /// The tuple of a `Fact` or a `PersonalRecord`, read by the columns of its kind.
@@ -125,7 +127,9 @@ extension OwnedKind {
     }
 
     /// Writes a tuple whose values may come from earlier steps of the same transaction.
-    package func step(by owner: AccountName, _ values: KeyValuePairs<OwnedColumn, Transaction.Field>) -> Transaction.Step {
+    package func step(by owner: AccountName, _ values: KeyValuePairs<OwnedColumn, Transaction.Field>)
+        -> Transaction.Step
+    {
         assertComplete(values)
         let head: [Transaction.Field] = [.value(.string(rawValue)), .value(.name(owner))]
         return .write(space: layout.space, .init(head + values.map(\.value)), lease: .forever)

@@ -146,7 +146,9 @@ extension PersonalRecord {
         Self(.featuredTopic, by: owner, [.hashtag: hashtag])
     }
 
-    package static func endorsement(by owner: AccountName, user: Value) -> Self { Self(.endorsement, by: owner, [.user: user]) }
+    package static func endorsement(by owner: AccountName, user: Value) -> Self {
+        Self(.endorsement, by: owner, [.user: user])
+    }
 
     static func collection(by owner: AccountName, name: Value, map: Value) -> Self {
         Self(.collection, by: owner, [.name: name, .map: map])
@@ -160,7 +162,9 @@ extension PersonalRecord {
         Self(.approval, by: owner, [.post: post, .target: target, .proof: proof])
     }
 
-    package static func mutedThread(by owner: AccountName, post: Value) -> Self { Self(.mutedThread, by: owner, [.post: post]) }
+    package static func mutedThread(by owner: AccountName, post: Value) -> Self {
+        Self(.mutedThread, by: owner, [.post: post])
+    }
 
     package static func note(by owner: AccountName, user: Value, text: Value) -> Self {
         Self(.note, by: owner, [.user: user, .text: text])
@@ -236,7 +240,9 @@ extension PersonalRecord {
         Self(.acceptingFollowers, by: owner, [.after: after])
     }
 
-    package static func blockedHost(by owner: AccountName, host: Value) -> Self { Self(.blockedHost, by: owner, [.host: host]) }
+    package static func blockedHost(by owner: AccountName, host: Value) -> Self {
+        Self(.blockedHost, by: owner, [.host: host])
+    }
 
     static func followOptions(by owner: AccountName, user: Value, map: Value) -> Self {
         Self(.followOptions, by: owner, [.user: user, .map: map])

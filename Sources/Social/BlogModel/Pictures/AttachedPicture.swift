@@ -20,7 +20,8 @@ package struct AttachedPicture: Hashable, Sendable, Identifiable {
     }
 
     init?(_ entries: [Value.MapEntry]) {
-        guard let id = entries["id"]?.tupleID, let width = entries["width"]?.int, let height = entries["height"]?.int else {
+        guard let id = entries["id"]?.tupleID, let width = entries["width"]?.int, let height = entries["height"]?.int
+        else {
             return nil
         }
         self.init(id: id, description: entries["description"]?.text ?? "", width: width, height: height)

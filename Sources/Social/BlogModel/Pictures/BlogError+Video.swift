@@ -7,7 +7,8 @@ extension BlogError {
         .invalid,
         "This is too large: a picture has at most \(PictureFile.byteLimit >> 20) MB, and a video or audio file \(VideoLimits.bytes >> 20) MB."
     )
-    package static let stillProcessing = BlogError(.invalid, "The attachment is still being converted. Try again in a moment.")
+    package static let stillProcessing = BlogError(
+        .invalid, "The attachment is still being converted. Try again in a moment.")
 
     package init(video error: VideoError) {
         let phrase: Phrase =

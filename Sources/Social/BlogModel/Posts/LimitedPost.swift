@@ -69,7 +69,8 @@ extension Post {
             self.init(stored)
             return
         }
-        guard let row = LimitedPost.layout.row(stored.tuple.fields), let user = row[.author].name, let topic = row[.topic].text, let message = row[.message].text,
+        guard let row = LimitedPost.layout.row(stored.tuple.fields), let user = row[.author].name,
+            let topic = row[.topic].text, let message = row[.message].text,
             let id = row[.id].tupleID, let entries = row[.map].entries,
             let visibility = Visibility(rawValue: entries["visibility"]?.text ?? Visibility.public.rawValue)
         else { return nil }

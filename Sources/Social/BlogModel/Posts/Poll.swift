@@ -37,7 +37,9 @@ package struct Poll: Hashable, Sendable {
         options = remote.options.map { RemoteText.cut($0.replacing("\n", with: " "), toBytes: Self.optionBytes) }
         isMultiple = remote.isMultiple
         hidesTotals = false
-        end = min(remote.end.map(WallTime.init(milliseconds:)) ?? .distantFuture, remote.isClosed ? now : Self.endLimit - .milliseconds(1))
+        end = min(
+            remote.end.map(WallTime.init(milliseconds:)) ?? .distantFuture,
+            remote.isClosed ? now : Self.endLimit - .milliseconds(1))
         guard options.count <= FederationLimits.pollOptions else { return nil }
     }
 

@@ -29,7 +29,8 @@ package struct Post: Hashable, Sendable, Identifiable {
 
     /// Reads a post from a tuple in `blog`. Nil if the tuple is not three strings: any program may write to the space.
     package init?(_ stored: StoredTuple) {
-        guard let row = Self.layout.row(stored.tuple.fields), let user = row[.author].name, case .string(let topic) = row[.topic],
+        guard let row = Self.layout.row(stored.tuple.fields), let user = row[.author].name,
+            case .string(let topic) = row[.topic],
             case .string(let message) = row[.message]
         else { return nil }
         self.init(id: stored.id, user: user, topic: topic, message: message)
@@ -52,13 +53,14 @@ package struct Post: Hashable, Sendable, Identifiable {
     }
 
     package static func tuple(user: String, topic: String, message: String) -> Tuple {
-        Tuple(Self.layout.fields {
-            switch $0 {
-            case .author: .string(user)
-            case .topic: .string(topic)
-            case .message: .string(message)
-            }
-        })
+        Tuple(
+            Self.layout.fields {
+                switch $0 {
+                case .author: .string(user)
+                case .topic: .string(topic)
+                case .message: .string(message)
+                }
+            })
     }
 }
 

@@ -53,7 +53,8 @@ package struct RemoteOrigin: Hashable, Sendable {
             "relayed": isRelayed ? .bool(true) : nil,
             "likes": likes == 0 ? nil : .int(Int64(likes)), "boosts": boosts == 0 ? nil : .int(Int64(boosts)),
             "reacted": reacted.map { .time($0) },
-            "totals": totals.isEmpty ? nil : .list(totals.map { .int(Int64($0)) }), "counted": counted.map { .time($0) },
+            "totals": totals.isEmpty ? nil : .list(totals.map { .int(Int64($0)) }),
+            "counted": counted.map { .time($0) },
         ]).entries ?? []
     }
 

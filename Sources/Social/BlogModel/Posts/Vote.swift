@@ -30,7 +30,8 @@ package struct Vote: Equatable, Sendable {
     }
 
     package var record: PersonalRecord {
-        PersonalRecord.vote(by: by, post: .id(post), choices: .list(choices.map { .int(Int64($0)) }), question: .id(question))
+        PersonalRecord.vote(
+            by: by, post: .id(post), choices: .list(choices.map { .int(Int64($0)) }), question: .id(question))
     }
 
     /// Finds all votes for a post.

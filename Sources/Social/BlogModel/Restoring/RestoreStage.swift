@@ -16,7 +16,8 @@ package enum RestoreStage: String, Sendable {
     /// The steps that begin a stage, or open the site.
     package static func steps(to stage: RestoreStage?) -> [Transaction.Step] {
         let removal = Transaction.Step.takeIfAny(space: BlogSpaces.settings, .init(layout.template()))
-        return [removal] + (stage.map { [.write(layout.fields(choice: .string($0.rawValue)), to: BlogSpaces.settings)] } ?? [])
+        return [removal]
+            + (stage.map { [.write(layout.fields(choice: .string($0.rawValue)), to: BlogSpaces.settings)] } ?? [])
     }
 }
 

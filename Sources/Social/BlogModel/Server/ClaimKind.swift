@@ -12,7 +12,9 @@ package enum ClaimKind: String, CaseIterable, Sendable {
     case conversion = "conversion "
 
     /// Only servers may write in these spaces.
-    package var space: String { [.sender, .blocklistRefresh].contains(self) ? FederationSpaces.hosts : BlogSpaces.settings }
+    package var space: String {
+        [.sender, .blocklistRefresh].contains(self) ? FederationSpaces.hosts : BlogSpaces.settings
+    }
 
     /// The fields that tell one piece of such work from another.
     fileprivate var columns: [String] {

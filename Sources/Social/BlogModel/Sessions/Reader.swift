@@ -13,7 +13,9 @@ package struct Reader: Hashable, Sendable {
     }
 
     /// Finds the notifications that streams and push services may get. Push messages about reports also need `hearsOfReports(_:)`.
-    package static func addressee(_ name: AccountName) -> Reader { Reader(name: name, isStaff: false, hearsOfReports: true) }
+    package static func addressee(_ name: AccountName) -> Reader {
+        Reader(name: name, isStaff: false, hearsOfReports: true)
+    }
 
     fileprivate init(name: AccountName, isStaff: Bool, hearsOfReports: Bool) {
         self.name = name

@@ -67,7 +67,8 @@ import TupleSpace
         }
     }
 
-    package static func template(digest: TokenDigest? = nil, of name: AccountName? = nil, kind: Kind? = nil) -> Template {
+    package static func template(digest: TokenDigest? = nil, of name: AccountName? = nil, kind: Kind? = nil) -> Template
+    {
         layout.template([
             .digest: digest.map { .string($0.text) }, .user: name.map { .name($0) },
             .kind: kind.map { .string($0.rawValue) },

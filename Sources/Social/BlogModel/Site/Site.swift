@@ -99,7 +99,8 @@ package struct Site: Equatable, Sendable {
 
     package var fields: [Value] {
         func text(_ text: String) -> Value? { text.isEmpty ? nil : .string(text) }
-        return Self.layout.fields(map: .map([
+        return Self.layout.fields(
+            map: .map([
                 "name": name == Self.defaultName ? nil : text(name), "description": text(description),
                 "about": text(about), "contact": text(contact),
                 "markdown about": isAboutMarkdown ? .bool(true) : nil,

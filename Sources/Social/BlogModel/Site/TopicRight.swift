@@ -75,5 +75,7 @@ package enum TopicRight {
     }
 
     package static func topic(of stored: StoredTuple) -> String? { stored.tuple.fields[topicPosition].text }
-    package static func user(of stored: StoredTuple) -> AccountName? { stored.tuple.fields[grant.position(of: .user)].name }
+    package static func user(of stored: StoredTuple) -> AccountName? {
+        stored.tuple.fields[grant.position(of: .user)].name
+    }
 }

@@ -48,7 +48,9 @@ package struct RefusedPost: Sendable {
     }
 
     package init?(_ stored: StoredTuple) {
-        guard let row = Self.layout.row(stored.tuple.fields), let author = row[.author].name, let excerpt = row[.excerpt].text else { return nil }
+        guard let row = Self.layout.row(stored.tuple.fields), let author = row[.author].name,
+            let excerpt = row[.excerpt].text
+        else { return nil }
         id = stored.id
         self.author = author
         self.excerpt = excerpt
@@ -62,5 +64,7 @@ package struct RefusedPost: Sendable {
 
 extension Post {
     /// The beginning of the text, for moderators.
-    package var spamExcerpt: String { RemoteText.cut(SpamFilter.singleSpaced(String(message.prefix(1_000))), toBytes: 400) }
+    package var spamExcerpt: String {
+        RemoteText.cut(SpamFilter.singleSpaced(String(message.prefix(1_000))), toBytes: 400)
+    }
 }

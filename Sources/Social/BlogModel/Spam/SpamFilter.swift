@@ -30,7 +30,8 @@ package final class SpamFilter: Sendable {
     }
 
     /// The first rule that a post breaks.
-    package func reason(toRefuse post: Post, _ details: PostDetails, countsMentions: Bool = true) -> RefusedPost.Reason? {
+    package func reason(toRefuse post: Post, _ details: PostDetails, countsMentions: Bool = true) -> RefusedPost.Reason?
+    {
         if countsMentions, rules.mentions > 0, Self.mentions(in: post, details) > rules.mentions {
             return .mentions(rules.mentions)
         }

@@ -59,6 +59,7 @@ package struct ConversationMark: Equatable, Sendable {
     }
 
     package func record(by name: AccountName) -> PersonalRecord {
-        PersonalRecord.conversation(by: name, number: .id(conversation), lastRead: .id(readUpTo), lastRemoved: .id(removedUpTo))
+        PersonalRecord.conversation(
+            by: name, number: .id(conversation), lastRead: .id(readUpTo), lastRemoved: .id(removedUpTo))
     }
 }

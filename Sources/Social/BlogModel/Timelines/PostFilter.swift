@@ -123,7 +123,9 @@ extension PostFilter {
             return Word(text, isWhole: word["whole"] == .bool(true), id: id)
         }
         posts = list("posts").prefix(Self.postLimit).compactMap { post in
-            guard let post = post.entries, let id = post["id"]?.id, let number = post["post"]?.tupleID else { return nil }
+            guard let post = post.entries, let id = post["id"]?.id, let number = post["post"]?.tupleID else {
+                return nil
+            }
             return Post(number, id: id)
         }
         mark = entries["mark"]?.id ?? 0

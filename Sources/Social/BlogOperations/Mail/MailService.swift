@@ -123,7 +123,9 @@ package struct MailService: BlogService {
         while await Task.pause(for: hasSent ? .zero : transport.interval), !Task.isCancelled {
             hasSent = false
             // Until a restore is finished, the cluster may have addresses that were removed and mails that were sent.
-            guard isOn, index.read({ $0.settings.origin.value?.restored ?? .epoch }) >= restored ?? .epoch else { continue }
+            guard isOn, index.read({ $0.settings.origin.value?.restored ?? .epoch }) >= restored ?? .epoch else {
+                continue
+            }
             await log.attempt(to: "mail password links") { try await resets.answerRequests() }
             await log.attempt(to: "mail moderators") { try await reports.announce() }
             if .now - lastLook > .seconds(300) {

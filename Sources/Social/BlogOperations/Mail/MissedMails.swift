@@ -35,7 +35,8 @@ package struct MissedMails: BlogService {
         guard let newest = unread.max() else { return }
         let marker = MailMarker.layout.template([.user: .name(mailbox.name), .kind: .string(Self.quota.kind)])
         let announced =
-            try await queue.read(marker, .local).first.flatMap { MailMarker.layout.row($0) }?[.newest].notificationID ?? .zero
+            try await queue.read(marker, .local).first.flatMap { MailMarker.layout.row($0) }?[.newest].notificationID
+            ?? .zero
         guard unread.contains(where: { $0 > announced && clock.time(of: $0.tuple) < time }),
             var steps = try await queue.steps(toUse: Self.quota, of: mailbox.name)
         else { return }
@@ -50,7 +51,8 @@ package struct MissedMails: BlogService {
             path: "/notifications/mentions",
             stopPath: "\(Self.stopPath)?user=\(mailbox.name)&code=\(try await code(of: mailbox))")
         steps += try await queue.steps(toSend: letter, to: mailbox)
-        let fields = MailMarker.fields(user: .name(mailbox.name), kind: .string(Self.quota.kind), newest: .id(newest.tuple))
+        let fields = MailMarker.fields(
+            user: .name(mailbox.name), kind: .string(Self.quota.kind), newest: .id(newest.tuple))
         steps += [.remove(credential: marker), .write(fields, to: BlogSpaces.credentials)]
         try await database.commitUnlessChanged(BlogTransaction(steps))
     }

@@ -23,7 +23,9 @@ struct ReportMails: BlogService {
 
     private func announce(to account: Account, _ mailbox: Mailbox, _ queue: MailQueue) async throws {
         let reports = index.read { state in
-            state.moderation.openReports.compactMap { state.reportRules.handlesReports(about: $0.about, account) ? $0.id : nil }
+            state.moderation.openReports.compactMap {
+                state.reportRules.handlesReports(about: $0.about, account) ? $0.id : nil
+            }
         }
         let marker = MailMarker.layout.template([.user: .name(account.name), .kind: .string("reports")])
         let announced =

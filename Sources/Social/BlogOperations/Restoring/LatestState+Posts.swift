@@ -74,7 +74,9 @@ extension LatestState {
 
     func posts(deletedIn later: LatestState, _ clock: BlogClock) -> [TupleID] {
         let (kept, removed) = (Set(later.posts), Set(later.older?.removed ?? []))
-        return posts.filter { $0 < later.older?.below ?? .zero ? removed.contains($0) : !kept.contains($0) }.filter { clock.time(of: $0) <= later.time }
+        return posts.filter { $0 < later.older?.below ?? .zero ? removed.contains($0) : !kept.contains($0) }.filter {
+            clock.time(of: $0) <= later.time
+        }
     }
 
     /// The number of the later state's posts that this one lacks.

@@ -173,7 +173,9 @@ struct LatestState: Equatable, Sendable {
         case ("access", 2): access = SiteAccess(fields) ?? .closed
         case ("posts", 2): return PackedIDs.unpack(fields[1], into: &posts)
         case ("older posts", 4):
-            guard let below = fields[1].tupleID, let count = fields[2].int, let since = fields[3].time else { return false }
+            guard let below = fields[1].tupleID, let count = fields[2].int, let since = fields[3].time else {
+                return false
+            }
             older = OlderPosts(below: below, count: count, since: since)
         case ("removed posts", 2):
             guard var known = older.take(), PackedIDs.unpack(fields[1], into: &known.removed) else { return false }

@@ -138,7 +138,9 @@ package struct RestoreService: BlogService {
         }
         if try await database.isSetUp(.local) { try await posts.withhold(now.posts(deletedIn: later, clock), writer) }
         // No backup can know of itself.
-        if let last = later.lastBackup, last.time > now.lastBackup?.time ?? .epoch { try await backups.site.remember(last) }
+        if let last = later.lastBackup, last.time > now.lastBackup?.time ?? .epoch {
+            try await backups.site.remember(last)
+        }
         try await MailQueue(database: database).restoreMailboxes(of: later, beside: now, for: keys, writer)
         try await reopenSessions(of: later, beside: now, restoredAt: restored, writer)
         try await repeatBlocks(of: later, beside: now, writer)
@@ -182,7 +184,9 @@ package struct RestoreService: BlogService {
         await withTaskGroup(of: Void.self) { group in
             for (number, name) in names.enumerated() {
                 if number >= 32 { await group.next() }
-                group.addTask { await database.tell(name, of: .restored, key: restored.milliseconds, Phrase(verbatim: time)) }
+                group.addTask {
+                    await database.tell(name, of: .restored, key: restored.milliseconds, Phrase(verbatim: time))
+                }
             }
         }
     }

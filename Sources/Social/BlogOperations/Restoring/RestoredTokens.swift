@@ -31,7 +31,9 @@ extension RestoreService {
                 .map(\.digest.text).joined()
             let steps: [Transaction.Step] = [
                 .write(
-                    RestoredTokenList.fields(time: .time(restored.time), number: .int(Int64(number)), count: .int(Int64(count)), digests: .string(digests)),
+                    RestoredTokenList.fields(
+                        time: .time(restored.time), number: .int(Int64(number)), count: .int(Int64(count)),
+                        digests: .string(digests)),
                     to: BlogSpaces.settings, lease: Self.lease)
             ]
             try await database.submit(BlogTransaction(steps))

@@ -47,7 +47,9 @@ extension SecondFactorService {
         try await database.submit(
             BlogTransaction([
                 .takeIfAny(space: BlogSpaces.credentials, .init(Self.restoreMarker)),
-                .write(FactorRestoreMark.fields(time: .time(restored.time), isDone: .bool(isDone)), to: BlogSpaces.credentials),
+                .write(
+                    FactorRestoreMark.fields(time: .time(restored.time), isDone: .bool(isDone)),
+                    to: BlogSpaces.credentials),
             ]))
     }
 }

@@ -20,7 +20,8 @@ struct UndoneActions {
         // People who are deleted or suspended are signed out, too. Posts go only with a deleted account.
         var gone: Set<AccountName> = []
         var deleted: Set<AccountName> = []
-        for (key, account) in state.accounts.all.map({ (key: $0.name.key, account: $0) }).sorted(by: { $0.key < $1.key }) {
+        for (key, account) in state.accounts.all.map({ (key: $0.name.key, account: $0) }).sorted(by: { $0.key < $1.key }
+        ) {
             guard clock.time(of: account.id) <= later.time else { continue }
             guard let new = later.accounts[key], new.standing != .deleted else {
                 gone.insert(account.name)

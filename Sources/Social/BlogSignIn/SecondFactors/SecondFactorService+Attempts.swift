@@ -18,7 +18,8 @@ extension SecondFactorService {
         else { throw BlogError.expiredTicket }
         let known = try await database.readAll(Self.attempts(of: name), from: space).map(\.tuple.fields)
         for number in 0..<BlogLimits.wrongCodesPerDay {
-            let fields = CodeAttempt.fields(key: .string(name.key), password: .id(password.id), number: .int(Int64(number)))
+            let fields = CodeAttempt.fields(
+                key: .string(name.key), password: .id(password.id), number: .int(Int64(number)))
             guard !known.contains(fields) else { continue }
             let steps: [Transaction.Step] = [
                 .absent(space: space, .init(exactly: fields)),

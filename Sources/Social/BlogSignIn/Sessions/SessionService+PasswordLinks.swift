@@ -25,7 +25,8 @@ extension SessionService {
                     PasswordLink.removal(mailedTo: account.name),
                     .takeIfAny(space: BlogSpaces.credentials, .init(Self.passwordLink(of: account.name))),
                     .write(
-                        PasswordLink.fields(digest: .string(code.digest.text), user: .name(account.name), maker: .name(user.name)),
+                        PasswordLink.fields(
+                            digest: .string(code.digest.text), user: .name(account.name), maker: .name(user.name)),
                         to: BlogSpaces.credentials, lease: .lasting(Self.passwordLinkLifetime)),
                     .auditEntry("password link", user.name, account.name),
                 ]))

@@ -46,7 +46,8 @@ extension SessionService {
             return .done(try await open(proof.account, .browser, application: application, asking: steps))
         } catch let problem as BlogError where problem == .codeNeeded {
             let ticket = Secret(prefix: "")
-            let fields = PendingSignInRecord.fields(digest: .string(ticket.digest.text), user: .name(proof.account.name), salt: .bytes(proof.salt))
+            let fields = PendingSignInRecord.fields(
+                digest: .string(ticket.digest.text), user: .name(proof.account.name), salt: .bytes(proof.salt))
             let lease = Timeout.lasting(BlogLimits.ticketLifetime)
             try await database.submit(BlogTransaction([.write(fields, to: BlogSpaces.credentials, lease: lease)]))
             return .pending(try await pendingSignIn(of: name, ticket: ticket.text))
@@ -60,7 +61,8 @@ extension SessionService {
             let account = try await database.currentAccount(name)
         else { throw BlogError.expiredTicket }
         let pending = Template(
-            exactly: PendingSignInRecord.fields(digest: .string(Secret.digest(ticket).text), user: .name(account.name), salt: salt))
+            exactly: PendingSignInRecord.fields(
+                digest: .string(Secret.digest(ticket).text), user: .name(account.name), salt: salt))
         guard try await secondFactors.credential(pending) != nil else { throw BlogError.expiredTicket }
         let steps = [Transaction.Step.take(space: BlogSpaces.credentials, .init(pending))]
         return PendingSignIn(

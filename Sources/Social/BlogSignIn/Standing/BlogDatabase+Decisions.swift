@@ -43,7 +43,8 @@ extension BlogDatabase {
     /// The explanation for a suspended person who has proved who they are.
     func refusal(ofSuspended name: AccountName) async throws -> BlogError {
         let decision = try await decisionsInForce(.suspension, about: name).first
-        let reason = if let decision { decision.text } else { try await AuditLog(database: self).suspensionReason(of: name) }
+        let reason =
+            if let decision { decision.text } else { try await AuditLog(database: self).suspensionReason(of: name) }
         var parts = [Phrase("This account is suspended.")]
         if !reason.isEmpty { parts.append(Phrase("The reason: \(reason.sentence)")) }
         if let decision {

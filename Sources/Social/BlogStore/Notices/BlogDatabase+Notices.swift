@@ -17,7 +17,8 @@ extension BlogDatabase {
     /// Tells a member of something that is done already. So an error is only logged.
     package func tell(_ name: AccountName, of event: AccountEvent, key: UInt64? = nil, _ detail: Phrase? = nil) async {
         await log.attempt(to: "notify a member") {
-            let record = AccountNotice.event(event, key: key ?? clock.now.milliseconds, detail: detail).record(for: name)
+            let record = AccountNotice.event(event, key: key ?? clock.now.milliseconds, detail: detail).record(
+                for: name)
             let isNew = Transaction.Step.absent(space: record.kind.space, .init(record.template(ignoring: .detail)))
             try await commitUnlessChanged(BlogTransaction([isNew] + (await steps(toTell: name, record, event))))
         }
@@ -25,7 +26,8 @@ extension BlogDatabase {
 
     /// The steps by which a transaction tells a member of its own change, so that neither happens without the other.
     package func steps(toTell name: AccountName, of event: AccountEvent) async -> [Transaction.Step] {
-        await steps(toTell: name, AccountNotice.event(event, key: clock.now.milliseconds, detail: nil).record(for: name), event)
+        await steps(
+            toTell: name, AccountNotice.event(event, key: clock.now.milliseconds, detail: nil).record(for: name), event)
     }
 
     private func steps(toTell name: AccountName, _ record: PersonalRecord, _ event: AccountEvent) async -> [Transaction

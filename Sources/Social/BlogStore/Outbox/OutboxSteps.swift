@@ -27,7 +27,9 @@ package struct OutboxSteps {
             if !isByServer { entry.seal = seal }
             return entry
         }
-        func profile(of name: AccountName) -> OutboxEntry { makeEntry(.profile, by: name, on: state.accounts[name.key]?.id) }
+        func profile(of name: AccountName) -> OutboxEntry {
+            makeEntry(.profile, by: name, on: state.accounts[name.key]?.id)
+        }
         switch action {
         case .nothing: return []
         case .changeProfile(let name, let account): return [profile(of: name).step(object: account?.id)]
@@ -61,11 +63,14 @@ package struct OutboxSteps {
                 return entry.step()
             }
         case .pin(let post, let isSet):
-            let isKnown = state.federatedPosts.isPublic(post) || state.federatedPosts.reachesRemoteFollowers(post) && state.federatedPosts.isSent(post)
+            let isKnown =
+                state.federatedPosts.isPublic(post)
+                || state.federatedPosts.reachesRemoteFollowers(post) && state.federatedPosts.isSent(post)
             return isKnown ? [makeEntry(isSet ? .pin : .unpin, on: post).step()] : []
         case .edit(let id, let newVersion):
             // An edit may be the first to mention a remote user.
-            return state.federatedPosts.isSent(id) || state.federatedPosts.mayLeave(newVersion) ? [makeEntry(.edit, on: id).step()] : []
+            return state.federatedPosts.isSent(id) || state.federatedPosts.mayLeave(newVersion)
+                ? [makeEntry(.edit, on: id).step()] : []
         case .acceptFollower(let name, let follow):
             guard name.isRemote, let person else { return [] }
             var entry = makeEntry(.accept)
@@ -113,7 +118,8 @@ package struct OutboxSteps {
         case .boost(_, let post, _):
             guard !state.limited.isMembersOnly(post) else { return nil }
             // If the post is gone or hidden, other instances still have to learn that the boost is undone.
-            guard state.author(ofPost: post).map(state.isSuspended) ?? true ? isUndone : state.audiences.isForAll(post) else { return nil }
+            guard state.author(ofPost: post).map(state.isSuspended) ?? true ? isUndone : state.audiences.isForAll(post)
+            else { return nil }
             return isUndone ? .undoBoost : .boost
         case .block(_, let other): return other.isRemote ? isUndone ? .undoBlock : .block : nil
         case .follow(let follower, let followed):

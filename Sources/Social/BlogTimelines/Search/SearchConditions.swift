@@ -66,7 +66,8 @@ struct SearchConditions {
         case .time(let above, let below): return id > above && id < below
         case .topic(let name):
             let key = TopicTable.key(name)
-            return state.topicLists.hasTopic(id, name) && state.topicRules.shows(id, under: key) || state.limited[id]?.topic == key
+            return state.topicLists.hasTopic(id, name) && state.topicRules.shows(id, under: key)
+                || state.limited[id]?.topic == key
         case .library:
             guard let reader, let person else { return false }
             return state.author(ofPost: id) == reader || state.reactions.isMarked(id, .favourite, by: reader)

@@ -99,7 +99,9 @@ package final class SearchIndex: Sendable {
     /// - Throws: `notReady` while the index is being built.
     func search(_ expression: String, above: TupleID, below: TupleID, limit: Int) throws -> [TupleID] {
         try read { database in
-            try database.search(expression, above: Int64(clamping: above.rawValue), below: Int64(clamping: below.rawValue), limit: limit)
+            try database.search(
+                expression, above: Int64(clamping: above.rawValue), below: Int64(clamping: below.rawValue), limit: limit
+            )
         }.map { TupleID(UInt64($0)) }
     }
 

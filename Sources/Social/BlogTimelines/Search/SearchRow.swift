@@ -56,7 +56,8 @@ extension SearchRow {
         guard state.posts[id] != nil else { return nil }
         let tuple = state.limited[id]?.tuple
         return SearchRow.Facts(
-            limitedTuple: tuple, details: tuple == nil ? state.details(of: id) : nil, parentAuthor: state.parent(of: id)?.author,
+            limitedTuple: tuple, details: tuple == nil ? state.details(of: id) : nil,
+            parentAuthor: state.parent(of: id)?.author,
             isQuote: state.quoted(by: id) != nil)
     }
 }

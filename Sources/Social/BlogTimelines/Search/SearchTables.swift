@@ -131,7 +131,9 @@ extension SQLiteDatabase {
             try write(new, of: id, to: parts[place].table)
             parts[place].last = max(parts[place].last, id)
             parts[place].posts += (new == nil ? 0 : 1) - (old == nil ? 0 : 1)
-            if old != nil, parts[place].staleSince == 0 { parts[place].staleSince = max(1, Int64(clamping: now.milliseconds)) }
+            if old != nil, parts[place].staleSince == 0 {
+                parts[place].staleSince = max(1, Int64(clamping: now.milliseconds))
+            }
             changed.insert(place)
         }
         for place in changed.sorted() { try save(parts[place]) }

@@ -41,7 +41,10 @@ struct Discovery {
     /// Returns a test of whether the reader finds a person in the directory.
     func isInDirectory(for reader: Reader?) -> (AccountName) -> Bool {
         let isSeen = state.listings.isSeen(by: reader)
-        return { isSeen($0) && state.author($0).standing == .active && state.preferences(of: $0).isDiscoverable && !state.isLimited($0) }
+        return {
+            isSeen($0) && state.author($0).standing == .active && state.preferences(of: $0).isDiscoverable
+                && !state.isLimited($0)
+        }
     }
 
     /// The authors of the newest posts that the reader may know of, without duplicates.
@@ -49,7 +52,9 @@ struct Discovery {
         var (names, known) = ([AccountName](), Set<AccountName>())
         let access = state.access(for: reader)
         for id in state.topicLists.newestLocal(Self.lookedAt, for: reader.name) {
-            if access.allows(id), let author = state.author(ofPost: id), known.insert(author).inserted { names.append(author) }
+            if access.allows(id), let author = state.author(ofPost: id), known.insert(author).inserted {
+                names.append(author)
+            }
         }
         return names
     }
@@ -65,10 +70,12 @@ struct Discovery {
                 people[number, default: []].insert(place.author)
             }
         }
-        return newest.enumerated().map { (place: $0, people: people[$1]?.count ?? 0, topic: state.topicLists.topic($1)) }
-            // Most posts name no topic. They are in `general`, which is none that people choose.
-            .filter { $0.topic.name != Post.noTopic && state.topicRules.isVisible($0.topic.key, to: reader.name) }
-            .sorted { ($1.people, $0.place) < ($0.people, $1.place) }.map(\.topic)
+        return newest.enumerated().map {
+            (place: $0, people: people[$1]?.count ?? 0, topic: state.topicLists.topic($1))
+        }
+        // Most posts name no topic. They are in `general`, which is none that people choose.
+        .filter { $0.topic.name != Post.noTopic && state.topicRules.isVisible($0.topic.key, to: reader.name) }
+        .sorted { ($1.people, $0.place) < ($0.people, $1.place) }.map(\.topic)
     }
 
     func popular(for reader: Reader?) -> [TupleID] {

@@ -12,9 +12,13 @@ package enum Timeline: Hashable, Sendable {
     /// Finds the posts of the timeline. Tuples that are not three strings do not match.
     package var template: Template {
         switch self {
-        case .everyone: Post.layout.template(matching: [.author: .type(.string), .topic: .type(.string), .message: .type(.string)])
+        case .everyone:
+            Post.layout.template(matching: [.author: .type(.string), .topic: .type(.string), .message: .type(.string)])
         case .topic(let topic): Self.template(topic: PostRules.plain(topic: topic))
-        case .user(let user): Post.layout.template(matching: [.author: .literal(.name(user)), .topic: .type(.string), .message: .type(.string)])
+        case .user(let user):
+            Post.layout.template(matching: [
+                .author: .literal(.name(user)), .topic: .type(.string), .message: .type(.string),
+            ])
         }
     }
 
@@ -27,7 +31,9 @@ package enum Timeline: Hashable, Sendable {
     }
 
     private static func template(topic: String) -> Template {
-        Post.layout.template(matching: [.author: .type(.string), .topic: .literal(.string(topic)), .message: .type(.string)])
+        Post.layout.template(matching: [
+            .author: .type(.string), .topic: .literal(.string(topic)), .message: .type(.string),
+        ])
     }
 }
 

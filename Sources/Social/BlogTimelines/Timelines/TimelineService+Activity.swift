@@ -10,7 +10,9 @@ extension TimelineService {
             var (topics, people) = (Tally<ListedTopic>(), Tally<PersonID>())
             for id in state.topicLists.newestLocal(count, for: reader.name) {
                 guard isListed(id), let place = state.posts[id] else { continue }
-                topics.add(place.topic == .notPublic ? state.topicLists.listedTopics(of: id, at: place)[0] : .public(place.topic))
+                topics.add(
+                    place.topic == .notPublic
+                        ? state.topicLists.listedTopics(of: id, at: place)[0] : .public(place.topic))
                 people.add(place.author)
             }
             return Activity(

@@ -12,7 +12,9 @@ extension TimelineService {
         return try await conversations(index.conversations(of: user.name, page), for: user.name)
     }
 
-    private func conversations(_ summaries: [Conversations.Summary], for name: AccountName) async throws -> [Conversation] {
+    private func conversations(_ summaries: [Conversations.Summary], for name: AccountName) async throws
+        -> [Conversation]
+    {
         let posts = try await statuses(summaries.map { $0.last }, for: .member(name))
         let byID = Dictionary(posts.map { ($0.id, $0) }) { first, _ in first }
         return index.read { state in
@@ -144,6 +146,9 @@ extension TimelineService {
         var mark = index.read { $0.conversations.conversationMark(id, of: name) }
         body(&mark)
         let record = mark.record(by: name)
-        return [.takeIfAny(space: record.kind.space, .init(record.template(ignoring: .lastRead, .lastRemoved))), record.written]
+        return [
+            .takeIfAny(space: record.kind.space, .init(record.template(ignoring: .lastRead, .lastRemoved))),
+            record.written,
+        ]
     }
 }

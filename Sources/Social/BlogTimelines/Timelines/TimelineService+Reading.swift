@@ -87,7 +87,8 @@ extension TimelineService {
         if isLong {
             post.message.shorten(toBytes: isInList ? ResponseLimits.excerptBytes : ResponseLimits.messageBytes)
         }
-        let status = post.user.text.utf8.count > ResponseLimits.nameBytes ? nil : state.statuses.status(post, for: reader)
+        let status =
+            post.user.text.utf8.count > ResponseLimits.nameBytes ? nil : state.statuses.status(post, for: reader)
         if case .post(let content)? = status?.content, !content.details.hasOversizedField, !isLong,
             post.topic.utf8.count <= ResponseLimits.nameBytes
         {
@@ -252,7 +253,9 @@ extension TimelineService {
     ) {
         index.read { state in
             let name = state.topicRules.readName(ofTopic: name)
-            let topic = state.topicLists.topic(named: name, for: reader).flatMap { state.topicLists.isKnown(to: reader)($0) ? $0 : nil }
+            let topic = state.topicLists.topic(named: name, for: reader).flatMap {
+                state.topicLists.isKnown(to: reader)($0) ? $0 : nil
+            }
             return (
                 topic.map { state.topicLists.summary(of: $0, for: reader, now: now) } ?? TopicSummary(name: name),
                 reader.name.flatMap { state.people.topics(followedBy: $0)[TopicTable.key(name)] } != nil
@@ -266,7 +269,8 @@ extension TimelineService {
     }
 
     package func topics(followedBy name: AccountName, now: WallTime) -> [TopicSummary] {
-        let keys = index.read { state in state.people.topics(followedBy: name).sorted { $0.value > $1.value }.map(\.key) }
+        let keys = index.read { state in state.people.topics(followedBy: name).sorted { $0.value > $1.value }.map(\.key)
+        }
         return keys.map { topic($0, for: .member(name), now: now).summary }
     }
 

@@ -41,7 +41,9 @@ extension TimelineService {
             let batch = wanted << min(round, 6)
             let ids = try words.search(expression, above: first, below: last, limit: batch)
             found += index.read { state in
-                let (isFound, meets) = (state.listings.isFound(by: reader), SearchConditions(state: state).meets(query, for: reader))
+                let (isFound, meets) = (
+                    state.listings.isFound(by: reader), SearchConditions(state: state).meets(query, for: reader)
+                )
                 return ids.filter { id in
                     isFound(id) && meets(id)
                         && author.map { state.author(ofPost: id) == $0 } ?? true
@@ -67,7 +69,8 @@ extension TimelineService {
             case .library: return reader == nil ? BlogError.signedOut.phrase : nil
             case .topic(let name):
                 let topic = state.topicLists.topic(named: state.topicRules.readName(ofTopic: name), for: reader)
-                return topic.map(state.topicLists.isKnown(to: reader)) ?? false ? nil : Phrase("No posts about “\(name)”")
+                return topic.map(state.topicLists.isKnown(to: reader)) ?? false
+                    ? nil : Phrase("No posts about “\(name)”")
             default: return nil
             }
         }

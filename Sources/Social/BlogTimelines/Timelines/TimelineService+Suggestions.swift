@@ -20,7 +20,9 @@ extension TimelineService {
             let isNew = Discovery(state: state).isSuggested(to: name)
             let friends = Discovery(state: state).followed(byFriendsOf: name).filter(isNew)
             let known = Set(friends)
-            let others = Discovery(state: state).lastToPost(for: .member(name)).filter { isNew($0) && !known.contains($0) }
+            let others = Discovery(state: state).lastToPost(for: .member(name)).filter {
+                isNew($0) && !known.contains($0)
+            }
             let all = friends.map { ($0, SuggestionReason.friends) } + others.map { ($0, .active) }
             return all.prefix(limit).map { (state.author($0.0), $0.1) }
         }
@@ -29,7 +31,11 @@ extension TimelineService {
     /// The directory of people who want to be found. Those who posted or joined last come first.
     package func directory(_ order: DirectoryOrder, limit: Int, offset: Int, for reader: Reader?) -> [Account] {
         let active =
-            order == .new ? [] : index.read { Discovery(state: $0).lastToPost(for: reader).filter(Discovery(state: $0).isInDirectory(for: reader)) }
+            order == .new
+            ? []
+            : index.read {
+                Discovery(state: $0).lastToPost(for: reader).filter(Discovery(state: $0).isInDirectory(for: reader))
+            }
         var others: [Account] = []
         if active.count < limit + offset {
             // This looks at all accounts, so do it without holding the index's lock.
@@ -46,10 +52,13 @@ extension TimelineService {
     /// The followers of `other` whom the user follows.
     package func familiarFollowers(of other: AccountName, for name: AccountName) -> [Account] {
         index.read { state in
-            guard state.listings.seesFollows(of: other, .member(name)), let followers = state.followers[other] else { return [] }
+            guard state.listings.seesFollows(of: other, .member(name)), let followers = state.followers[other] else {
+                return []
+            }
             let (following, isSeen) = (state.people.followed(by: name), state.listings.isSeen(by: .member(name)))
             let found = following.filter { follower, _ in
-                followers[follower] != nil && isSeen(follower) && state.listings.seesFollows(of: follower, .member(name))
+                followers[follower] != nil && isSeen(follower)
+                    && state.listings.seesFollows(of: follower, .member(name))
             }
             return state.newestFirst(found).prefix(80).map(state.author)
         }
@@ -63,7 +72,9 @@ extension TimelineService {
         let now = clock.now
         return index.read { state in
             let followed = isNew ? reader.name.flatMap(state.person)?.topics ?? [:] : [:]
-            return Discovery(state: state).popularTopics(for: reader).filter { followed[$0.key] == nil }.dropFirst(offset).prefix(limit)
+            return Discovery(state: state).popularTopics(for: reader).filter { followed[$0.key] == nil }.dropFirst(
+                offset
+            ).prefix(limit)
                 .map { state.topicLists.summary(of: $0, for: reader, now: now) }
         }
     }

@@ -102,7 +102,9 @@ extension TimelineService {
         var found = PageIDs(isUpwards: page.minID != nil)
         var rest = page
         for _ in 0..<Self.searchRounds {
-            guard let part = index.read({ Self.ids(of: selection, rest, for: reader, in: $0) }) else { throw BlogError.noRecord }
+            guard let part = index.read({ Self.ids(of: selection, rest, for: reader, in: $0) }) else {
+                throw BlogError.noRecord
+            }
             found.append(part)
             guard let end = part.end, found.ids.count < enough ?? page.limit else { break }
             rest.limit = page.limit - found.ids.count
@@ -124,13 +126,16 @@ extension PostSelection {
 
 extension TimelineService {
     /// Returns nil if the reader has no such list.
-    private static func ids(of selection: PostSelection, _ page: StatusPage, for reader: Reader?, in state: BlogIndex.State) -> PageIDs? {
+    private static func ids(
+        of selection: PostSelection, _ page: StatusPage, for reader: Reader?, in state: BlogIndex.State
+    ) -> PageIDs? {
         switch selection {
         case .home: return state.homeTimeline.page(of: reader.name ?? "", withRepeats: true, page)
         case .homeInApps: return state.homeTimeline.page(of: reader.name ?? "", withRepeats: false, page)
         case .everything: return state.timelines.everything(for: reader, page)
         case .topic(let topic): return state.timelines.topic(topic, for: reader, page)
-        case .some(let conditions, let topic): return state.timelines.posts(under: topic, with: conditions, for: reader, page)
+        case .some(let conditions, let topic):
+            return state.timelines.posts(under: topic, with: conditions, for: reader, page)
         case .list(let list): return state.listTimelines.posts(onList: list, of: reader.name ?? "", page)
         case .by(
             let author, let withoutReplies, let withoutBoosts, let onlyImages, let withoutSensitive, let withoutDirect,

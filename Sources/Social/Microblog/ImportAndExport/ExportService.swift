@@ -17,7 +17,9 @@ package final class ExportService: BlogService {
     let memory: ExportMemory
 
     init(
-        database: BlogDatabase, pictures: PictureService, timelines: TimelineService, relationships: RelationshipService, accounts: AccountService, federation: FederationService, outbox: OutboxService, mailboxes: MailboxService, memory: ExportMemory
+        database: BlogDatabase, pictures: PictureService, timelines: TimelineService,
+        relationships: RelationshipService, accounts: AccountService, federation: FederationService,
+        outbox: OutboxService, mailboxes: MailboxService, memory: ExportMemory
     ) {
         self.database = database
         self.pictures = pictures
@@ -88,7 +90,9 @@ package final class ExportService: BlogService {
                 if let answered = later.draft.answers {
                     // Apps may reply to a boost by the boost's own id.
                     let id = state.facts.original(of: answered)
-                    if access.allows(id) { post.answers = state.author(ofPost: id).map { .init(id: id.description, user: $0) } }
+                    if access.allows(id) {
+                        post.answers = state.author(ofPost: id).map { .init(id: id.description, user: $0) }
+                    }
                 }
                 return post
             }

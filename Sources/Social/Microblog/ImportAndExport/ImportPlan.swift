@@ -210,7 +210,8 @@ private struct KnownMessages {
     /// Compares times by the second, because other services do not export more.
     mutating func take(_ message: String, at time: WallTime?) -> TupleID? {
         let message = Self.key(PostRules.plain(message: message))
-        guard let time, let index = ids[message]?.lastIndex(where: { corrections.wallTime(of: $0).seconds == time.seconds })
+        guard let time,
+            let index = ids[message]?.lastIndex(where: { corrections.wallTime(of: $0).seconds == time.seconds })
         else {
             return nil
         }

@@ -31,7 +31,9 @@ package final class ImportService: BlogService {
     let pictureTurns: FairSemaphore
 
     init(
-        database: BlogDatabase, pictures: PictureService, timelines: TimelineService, posts: PostService, relationships: RelationshipService, accounts: AccountService, federation: FederationService, site: SiteService, exports: ExportService, uploads: UploadSpace, pictureTurns: FairSemaphore
+        database: BlogDatabase, pictures: PictureService, timelines: TimelineService, posts: PostService,
+        relationships: RelationshipService, accounts: AccountService, federation: FederationService, site: SiteService,
+        exports: ExportService, uploads: UploadSpace, pictureTurns: FairSemaphore
     ) {
         self.database = database
         self.pictures = pictures
@@ -274,7 +276,9 @@ package final class ImportService: BlogService {
         for post in export.bookmarks where !bookmarks.contains(post.id) {
             let id = TupleID(post.id)
             // A post that is hidden from the user counts as missing, so that the result does not reveal it.
-            let author = id.flatMap { id in index.read { $0.access(for: .member(name)).allows(id) ? $0.author(ofPost: id) : nil } }
+            let author = id.flatMap { id in
+                index.read { $0.access(for: .member(name)).allows(id) ? $0.author(ofPost: id) : nil }
+            }
             guard let id, let author, ["", author].contains(post.user) else {
                 leftOut.add("Bookmarks of posts that are not here", id == nil ? post.id : nil)
                 continue

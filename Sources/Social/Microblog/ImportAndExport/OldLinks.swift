@@ -49,7 +49,8 @@ package struct OldLinks: BlogService {
             }
         }
         for (old, new) in found where known.insert(old).inserted && known.insert(new).inserted {
-            steps.append(.write(OldLink.fields(key: .string(user.name.key), oldID: old, post: new), to: BlogSpaces.settings))
+            steps.append(
+                .write(OldLink.fields(key: .string(user.name.key), oldID: old, post: new), to: BlogSpaces.settings))
         }
         let size = database.offers(.longImportBatches) ? Limits.steps / 2 : Limits.fewSteps
         for start in stride(from: 0, to: steps.count, by: size) {

@@ -26,7 +26,8 @@ final class KnownSigners: Sendable {
     func check(_ request: SignedRequest, date: UInt64?, at site: SiteAddress) async -> Int? {
         let key = request.signature?.keyID ?? ""
         var check = SignerCheck(
-            request, at: site, date: date, now: microblog.clock.now.milliseconds, remembered: signers.withLock { $0.value(for: key) }
+            request, at: site, date: date, now: microblog.clock.now.milliseconds,
+            remembered: signers.withLock { $0.value(for: key) }
         )
         var step = check.begin(microblog.federation)
         while case .fetch(let fetch) = step {

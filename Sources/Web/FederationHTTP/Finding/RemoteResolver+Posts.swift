@@ -132,7 +132,10 @@ extension RemoteResolver {
     }
 
     private func store(_ uri: String, at site: SiteAddress) async -> FetchedNote? {
-        guard case .found(let fetched) = await client.find(NoteSearch(uri, now: microblog.clock.now.milliseconds), at: site) else {
+        guard
+            case .found(let fetched) = await client.find(
+                NoteSearch(uri, now: microblog.clock.now.milliseconds), at: site)
+        else {
             return nil
         }
         await microblog.log.attempt(to: "store a remote post") { try await microblog.inbox.store([fetched]) }
@@ -142,7 +145,9 @@ extension RemoteResolver {
     /// Fetches the present numbers of a post that a local user looks at, and tries its references again.
     func beginRefresh(ofPost uri: String, at site: SiteAddress) -> Task<Void, Never>? {
         background.begin("post \(uri)", at: RemotePerson.host(of: uri)) { [self] in
-            guard case .found(let fetched) = await client.find(NoteSearch(uri, now: microblog.clock.now.milliseconds), at: site)
+            guard
+                case .found(let fetched) = await client.find(
+                    NoteSearch(uri, now: microblog.clock.now.milliseconds), at: site)
             else { return false }
             await microblog.log.attempt(to: "store a remote post") { try await microblog.inbox.refresh(fetched) }
             resolveReferences(in: fetched.note, at: site)

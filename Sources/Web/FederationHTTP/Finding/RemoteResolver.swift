@@ -115,7 +115,8 @@ final class RemoteResolver: RemoteFinder {
             if person.outbox == nil || person.noteSpans == nil
                 || person.fetched + FederationLimits.profileMilliseconds <= microblog.clock.now.milliseconds
             {
-                let found = await client.find(ActorResolver(refreshing: person, now: microblog.clock.now.milliseconds), at: site)
+                let found = await client.find(
+                    ActorResolver(refreshing: person, now: microblog.clock.now.milliseconds), at: site)
                 if found.isSilent { return false }
                 if found.isGone {
                     await microblog.log.attempt(to: "delete a remote user") { try await federation.forget(person.id) }

@@ -48,7 +48,8 @@ extension FederationHTTP {
         try limits.check(.refusedActivity, of: context.origin.network)
         var request = InboxRequest(
             SignedRequest(context, body: try await context.body(upTo: FederationLimits.documentBytes)), at: site,
-            date: context.request.headers[.date].flatMap(Timestamp.seconds(http:)), now: microblog.clock.now.milliseconds)
+            date: context.request.headers[.date].flatMap(Timestamp.seconds(http:)),
+            now: microblog.clock.now.milliseconds)
         guard case .apply(let activity) = request.beginWhileOff(microblog.federation) else {
             try limits.count(.refusedActivity, of: context.origin.network)
             throw notFound

@@ -56,7 +56,8 @@ extension FederationHTTP {
         if activity.isRelayed {
             isDone = await finder.store(relayed: activity.object, at: site)
         } else {
-            let (request, step) = InboxRequest.retry(activity, at: site, now: microblog.clock.now.milliseconds, microblog.federation)
+            let (request, step) = InboxRequest.retry(
+                activity, at: site, now: microblog.clock.now.milliseconds, microblog.federation)
             isDone = await attempt(request, step, at: site) == .success(202)
         }
         guard isDone || activity.retries + 1 >= times.thirdInstance.count, !Task.isCancelled else { return }

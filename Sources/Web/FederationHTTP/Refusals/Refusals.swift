@@ -66,7 +66,8 @@ final class Refusals: Sendable {
             return counts
         }
         let records = taken.map { key, count in
-            RefusalRecord(host: key.host, reason: key.reason.rawValue, count: count.count, latest: count.latest.milliseconds)
+            RefusalRecord(
+                host: key.host, reason: key.reason.rawValue, count: count.count, latest: count.latest.milliseconds)
         }
         guard !records.isEmpty else { return }
         if await log.attempt(to: "record refused requests", { try await federationAdmin.add(records) }) != nil {

@@ -123,7 +123,8 @@ struct DeliveryWorker: Sendable {
     private func refresh(_ people: [RemotePerson]) async -> DeliveryScheduler.Outcome {
         var outcome = DeliveryScheduler.Outcome.refreshed
         for person in people {
-            let found = await client.find(ActorResolver(refreshing: person, now: microblog.clock.now.milliseconds), at: site)
+            let found = await client.find(
+                ActorResolver(refreshing: person, now: microblog.clock.now.milliseconds), at: site)
             if found.isSilent { outcome = .silence }
             do {
                 // Some instances respond with 404 for a while. That does not mean that the actor is gone.

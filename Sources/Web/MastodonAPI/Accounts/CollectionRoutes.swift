@@ -22,7 +22,8 @@ final class CollectionRoutes: APIArea {
             routes.on(.get, "/api/\(version)/accounts/:id/collections") { [self] call in
                 call.collections(relationships.collections(of: try call.account().name, for: call.reader))
             }
-            routes.on(.get, "/api/\(version)/accounts/:id/in_collections", needs: "read:collections") { [self] call, user in
+            routes.on(.get, "/api/\(version)/accounts/:id/in_collections", needs: "read:collections") {
+                [self] call, user in
                 guard try call.account().name == user.name else { throw APIError.notAllowed }
                 return call.collections(relationships.collections(with: user))
             }

@@ -143,7 +143,8 @@ final class InstanceRoutes: APIArea {
             // Clients expect only the host and port as `uri`, and fail if `streaming_api` is null.
             "uri": .string(federation.setting?.accountDomain ?? call.context.origin.host),
             "title": .string(site.current.name),
-            "short_description": .string(site.current.shownDescription), "description": .string(site.current.shownDescription), "email": email,
+            "short_description": .string(site.current.shownDescription),
+            "description": .string(site.current.shownDescription), "email": email,
             "version": .string(Self.version), "urls": ["streaming_api": .string(streaming(call))],
             "stats": [
                 "user_count": .count(counts.accounts), "status_count": .count(counts.posts),

@@ -99,7 +99,8 @@ final class NotificationPolicyRoutes: APIArea {
             return call.respond(call.entities.notificationRequest(found))
         }
         for (path, isHeard) in [("accept", true), ("dismiss", false)] {
-            routes.on(.post, "/api/v1/notifications/requests/\(path)", needs: "write:notifications") { [self] call, user in
+            routes.on(.post, "/api/v1/notifications/requests/\(path)", needs: "write:notifications") {
+                [self] call, user in
                 let ids = call.parameters.all("id").compactMap { TupleID($0) }
                 try await notifications.answerRequests(of: ids, isHeard: isHeard, as: user)
                 return call.respond([:])

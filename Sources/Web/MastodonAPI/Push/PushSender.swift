@@ -30,7 +30,10 @@ final class PushSender: Sendable {
     /// The number of responses with each status.
     private let answers = Mutex<[String: Int]>([:])
 
-    init(notifications: NotificationService, clock: BlogClock, http: OutgoingHTTP, log: PushLog, server: @escaping @Sendable () async -> String) {
+    init(
+        notifications: NotificationService, clock: BlogClock, http: OutgoingHTTP, log: PushLog,
+        server: @escaping @Sendable () async -> String
+    ) {
         self.notifications = notifications
         self.clock = clock
         self.http = http

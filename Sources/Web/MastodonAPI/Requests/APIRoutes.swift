@@ -139,7 +139,9 @@ struct APIRoutes {
     }
 
     /// Translates error messages into the language of the request, if there is a translation, because apps show them to people.
-    private static func inLanguage(of context: RequestContext, _ answer: () async throws -> Response) async throws -> Response {
+    private static func inLanguage(of context: RequestContext, _ answer: () async throws -> Response) async throws
+        -> Response
+    {
         do {
             return try await answer()
         } catch {

@@ -51,7 +51,9 @@ final class SearchRoutes: APIArea {
         var results = SearchResults()
         if let address = PagePath.target(ofCopied: text, origin: call.context.origin) {
             results = try await resolver.resolve(address, call)
-        } else if call.wantsStrangers, type != "hashtags", let found = try await resolver.find(text, call, "read:search") {
+        } else if call.wantsStrangers, type != "hashtags",
+            let found = try await resolver.find(text, call, "read:search")
+        {
             results = found
             if found.isEmpty {
                 results.accounts = accounts(found, like: text, try call.parameters.page(default: 20).limit, call)

@@ -173,7 +173,10 @@ final class DraftReader: Sendable {
         }
         // No response says whether the totals are hidden, so an app cannot send that again.
         let hidesTotals = parameters["poll[hide_totals]"].map(Parameters.isTrue) ?? same?.hidesTotals ?? false
-        if var poll = same, abs((Double(poll.end.milliseconds) - Double(now.milliseconds)) / 1_000 - Double(seconds)) < Self.sameEndSeconds {
+        if var poll = same,
+            abs((Double(poll.end.milliseconds) - Double(now.milliseconds)) / 1_000 - Double(seconds))
+                < Self.sameEndSeconds
+        {
             poll.hidesTotals = hidesTotals
             return poll
         }

@@ -33,7 +33,8 @@ final class EmbeddingRoutes: APIArea {
                 "type": "rich", "version": "1.0", "author_name": .string(author.displayName ?? author.handle.text),
                 "author_url": .string(call.entities.url(author)),
                 "provider_name": .string(site.current.name),
-                "provider_url": .string("\(call.entities.origin)/"), "cache_age": 86_400, "html": .string(frame.html.markup),
+                "provider_url": .string("\(call.entities.origin)/"), "cache_age": 86_400,
+                "html": .string(frame.html.markup),
                 "width": .count(frame.width), "height": .count(frame.height),
             ])
         }

@@ -21,7 +21,10 @@ struct StreamSession: Sendable {
         var ticket: OpenRequests.Ticket?
     }
 
-    init(call: Call, streams: MastodonStreams, relationships: RelationshipService, openRequests: OpenRequests, socket: WebSocket) {
+    init(
+        call: Call, streams: MastodonStreams, relationships: RelationshipService, openRequests: OpenRequests,
+        socket: WebSocket
+    ) {
         self.call = call
         self.streams = streams
         self.relationships = relationships

@@ -43,7 +43,9 @@ final class StreamingRoutes: APIArea {
                 let name = path.replacing("/", with: ":") + (onlyMedia ? ":media" : "")
                 if call.context.asksForWebSocket { return try await webSocket(call, name) }
                 return serverSentEvents(
-                    call, try StreamName(name, tag: call.parameters["tag"], list: call.parameters["list"], for: call, relationships))
+                    call,
+                    try StreamName(
+                        name, tag: call.parameters["tag"], list: call.parameters["list"], for: call, relationships))
             }
         }
     }
@@ -84,7 +86,8 @@ final class StreamingRoutes: APIArea {
     private func webSocket(_ call: Call, _ name: String?) async throws -> Response {
         let ticket = try openRequests.enter(.stream, for: call.context.caller.name)
         return try call.context.webSocket { [self] socket in
-            let session = StreamSession(call: call, streams: streams, relationships: relationships, openRequests: openRequests, socket: socket)
+            let session = StreamSession(
+                call: call, streams: streams, relationships: relationships, openRequests: openRequests, socket: socket)
             _ = try? await ticket.run(on: call.context.connection) {
                 await withThrowingTaskGroup(of: Void.self) { group in
                     group.addTask { await session.listen(beginningWith: name) }

@@ -21,7 +21,8 @@ final class ConversationRoutes: APIArea {
                 try await oldest == nil
                 ? [] : timelines.conversations(StatusPage(limit: 1, maxID: oldest), of: user)
             return call.respond(
-                found.map { call.entities.conversation($0, oneOf: found.count) }, oldest: oldest, newest: found.first?.last.id,
+                found.map { call.entities.conversation($0, oneOf: found.count) }, oldest: oldest,
+                newest: found.first?.last.id,
                 hasOlder: !older.isEmpty)
         }
         routes.on(.delete, "/api/v1/conversations/:id", needs: "write:conversations") { [self] call, user in

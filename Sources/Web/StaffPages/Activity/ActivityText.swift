@@ -141,7 +141,9 @@ enum ActivityText {
         }
     }
 
-    private static func aboutDecisions(_ record: AuditRecord, _ who: String, _ about: String, _ say: Language) -> String? {
+    private static func aboutDecisions(_ record: AuditRecord, _ who: String, _ about: String, _ say: Language)
+        -> String?
+    {
         switch record.what {
         case "warn": say("\(who) warned \(about)")
         case "withdraw warning": say("\(who) withdrew a warning to \(about)")

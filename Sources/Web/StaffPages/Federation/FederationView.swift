@@ -129,7 +129,8 @@ struct FederationView: FramedView {
         silent = overview.silent.prefix(Self.shownHosts).map { record in
             Silent(
                 host: record.host, since: say.time(WallTime(milliseconds: record.silentSince), now: now),
-                next: record.nextTry > now.milliseconds ? say.span(Double(record.nextTry - now.milliseconds) / 1_000) : nil)
+                next: record.nextTry > now.milliseconds
+                    ? say.span(Double(record.nextTry - now.milliseconds) / 1_000) : nil)
         }
         refused = overview.refused.prefix(Self.shownRefusals).map { record in
             Refused(

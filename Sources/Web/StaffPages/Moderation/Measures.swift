@@ -113,7 +113,8 @@ final class Measures: Sendable {
         return FlashMessage(
             text,
             undo: .init(
-                action: "/admin/users/\(PagePath.segment(name))/\(kind == .limit ? "limit" : "suspend")", fields: [field]))
+                action: "/admin/users/\(PagePath.segment(name))/\(kind == .limit ? "limit" : "suspend")",
+                fields: [field]))
     }
 
     /// - Parameter base: `/admin` or `/moderation`.

@@ -168,7 +168,8 @@ final class PersonPages: Sendable {
             pictures: StorageView.text(pictures.pictureUsage(of: name), say),
             logURL: isAdmin ? "\(AdminPage.log.rawValue)?person=\(PercentCoding.encode(name.text))" : nil)
         if view.canModerate, !isLocal || !account.isStranger {
-            view.decisions = try await decisionViews.views(of: decisions.decisions(about: name, for: .user(user)), viewer)
+            view.decisions = try await decisionViews.views(
+                of: decisions.decisions(about: name, for: .user(user)), viewer)
             view.notes = try await decisions.notes(about: name, for: .user(user)).map {
                 .init(
                     id: $0.id.description, text: $0.text, author: $0.author.text,
@@ -228,14 +229,16 @@ final class PersonPages: Sendable {
         }
         routes.on(.post, "/admin/users/:name/notes") { [self] context in
             try await perform(context) { user, form in
-                try await decisions.addNote(form["note"] ?? "", about: accounts.moderatedAccount(context).name, by: .user(user))
+                try await decisions.addNote(
+                    form["note"] ?? "", about: accounts.moderatedAccount(context).name, by: .user(user))
                 let say = context.language
                 return FlashMessage(say("The note is saved."))
             }
         }
         routes.on(.post, "/admin/users/:name/notes/:id/delete") { [self] context in
             try await perform(context) { user, _ in
-                try await decisions.deleteNote(context.recordID(), about: accounts.moderatedAccount(context).name, by: user)
+                try await decisions.deleteNote(
+                    context.recordID(), about: accounts.moderatedAccount(context).name, by: user)
                 let say = context.language
                 return FlashMessage(say("The note is deleted."))
             }

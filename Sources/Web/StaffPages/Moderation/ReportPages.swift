@@ -80,7 +80,9 @@ final class ReportPages: Sendable {
             }
         }
         routes.on(.post, "/moderation/posts/:id/delete") { [self] in try await deleteReported($0) }
-        viewers.onPage(&routes, ModerationTab.resolved.rawValue, needs: .moderator) { [self] in try await resolvedPage($0, $1, $2) }
+        viewers.onPage(&routes, ModerationTab.resolved.rawValue, needs: .moderator) { [self] in
+            try await resolvedPage($0, $1, $2)
+        }
         addDecisionsAboutReports(to: &routes)
     }
 

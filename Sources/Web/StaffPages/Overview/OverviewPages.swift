@@ -117,7 +117,8 @@ final class OverviewPages: Sendable {
             lines.insert(.init(AdminPage.federation.rawValue, say("Federation"), state, isWarning: true), at: 0)
         }
         let view = OverviewView(
-            frame: await frames.frame(say("Administration"), at: "/admin", viewer), tabs: adminTabs.tabs(.overview, viewer),
+            frame: await frames.frame(say("Administration"), at: "/admin", viewer),
+            tabs: adminTabs.tabs(.overview, viewer),
             token: viewer.formToken, problem: outcome.problem,
             interruption: interruption.map { say(FederationAdmin.sentence(for: $0)) },
             guide: try await guide.view(user, say), lines: lines)

@@ -23,7 +23,9 @@ final class InvitationPages: Sendable {
     }
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/admin/invitations", needs: .moderator) { [self] in try await invitationsPage($1, $2, .none, $0) }
+        viewers.onPage(&routes, "/admin/invitations", needs: .moderator) { [self] in
+            try await invitationsPage($1, $2, .none, $0)
+        }
         // By default, an invitation is for one person and lasts a week.
         routes.on(.post, "/admin/invitations") { [self] context in
             try await invite(context) { user, form in

@@ -24,7 +24,9 @@ final class TopicPages: Sendable {
     }
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, AdminPage.topics.rawValue, needs: .admin) { [self] in try await topicsPage($1, $2, .none) }
+        viewers.onPage(&routes, AdminPage.topics.rawValue, needs: .admin) { [self] in
+            try await topicsPage($1, $2, .none)
+        }
         routes.on(.post, AdminPage.topics.rawValue) { [self] context in
             try await forms.answer(context, needs: .admin, showing: topicsPage) { user, form in
                 let topic = form["topic"] ?? ""

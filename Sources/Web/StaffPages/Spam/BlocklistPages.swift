@@ -61,7 +61,8 @@ final class BlocklistPages: Sendable {
         if case .done = outcome { return .redirect(SpamPage.blocklists.rawValue) }
         let say = viewer.say
         var view = BlocklistsView(
-            frame: await spamFrames.frame(of: .blocklists, viewer), head: spamFrames.head(of: .blocklists, viewer, outcome),
+            frame: await spamFrames.frame(of: .blocklists, viewer),
+            head: spamFrames.head(of: .blocklists, viewer, outcome),
             token: viewer.formToken)
         for list in try await blocklists.subscriptions() {
             let details = [

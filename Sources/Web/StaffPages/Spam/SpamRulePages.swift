@@ -23,7 +23,9 @@ final class SpamRulePages: Sendable {
     }
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, SpamPage.rules.rawValue, needs: .admin) { [self] in try await spamRulesPage($1, $2, .none) }
+        viewers.onPage(&routes, SpamPage.rules.rawValue, needs: .admin) { [self] in
+            try await spamRulesPage($1, $2, .none)
+        }
         routes.on(.post, SpamPage.rules.rawValue) { [self] context in
             // Only admins can make this server read so much. A form needs up to three bytes for each byte of a word.
             let words = try await viewers.viewer(context).user?.role == .admin ? BlogLimits.refusedWords : 0
@@ -68,7 +70,8 @@ final class SpamRulePages: Sendable {
             (.all, say("All accounts that are new to this site")),
         ]
         var view = SpamRulesView(
-            frame: await spamFrames.frame(of: .rules, viewer), head: spamFrames.head(of: .rules, viewer, outcome), token: viewer.formToken,
+            frame: await spamFrames.frame(of: .rules, viewer), head: spamFrames.head(of: .rules, viewer, outcome),
+            token: viewer.formToken,
             version: String(rules.version), words: rules.words.joined(separator: "\n"),
             links: rules.links.joined(separator: "\n"),
             mentions: rules.mentions == 0 ? "" : String(rules.mentions), isFederated: viewer.isFederated,

@@ -178,7 +178,8 @@ final class SpamWavePages: Sendable {
             outcome = .problem(viewer.say(problem))
         }
         var view = SpamWaveView(
-            frame: await spamFrames.frame(of: search.page, viewer), head: spamFrames.head(of: search.page, viewer, outcome), search, wave,
+            frame: await spamFrames.frame(of: search.page, viewer),
+            head: spamFrames.head(of: search.page, viewer, outcome), search, wave,
             clock, viewer)
         view.isFederated = viewer.isFederated
         return .page(view, template: "spam", status: outcome.status)

@@ -71,8 +71,7 @@ struct SpamWaveView: FramedView {
     let instances: [Instance]
     let reasonLength = BlogLimits.suspensionReasonLength
 
-    init(frame: Frame, head: SpamHead, _ search: SpamSearch, _ wave: SpamWave, _ clock: BlogClock, _ viewer: Viewer)
-    {
+    init(frame: Frame, head: SpamHead, _ search: SpamSearch, _ wave: SpamWave, _ clock: BlogClock, _ viewer: Viewer) {
         let (say, query) = (viewer.say, search.query)
         self.frame = frame
         self.head = head

@@ -148,7 +148,9 @@ final class FeedRoutes: Sendable {
     /// Adds the feeds' former addresses. The current ones are the pages' addresses with a suffix, and belong to the timelines.
     func addRoutes(to routes: inout Routes) {
         routes.on(.get, "/topics/:topic/atom") { [self] in try await feed(.topic($0.parameter("topic")), .atom, $0) }
-        routes.on(.get, "/users/:user/atom") { [self] in try await feed(.user(AccountName($0.parameter("user"))), .atom, $0) }
+        routes.on(.get, "/users/:user/atom") { [self] in
+            try await feed(.user(AccountName($0.parameter("user"))), .atom, $0)
+        }
     }
 
     /// Shows only posts that everybody can read, because feed readers are not signed in.

@@ -28,7 +28,8 @@ package struct FormPage: FramedView {
         var needsChoice = false
 
         package init(
-            name: String, label: String, type: String = "text", value: String = "", autocomplete: String = "off", hint: String? = nil, isRequired: Bool = true, isProse: Bool = false, isLong: Bool = false
+            name: String, label: String, type: String = "text", value: String = "", autocomplete: String = "off",
+            hint: String? = nil, isRequired: Bool = true, isProse: Bool = false, isLong: Bool = false
         ) {
             self.name = name
             self.label = label

@@ -18,7 +18,9 @@ package struct Frame: Encodable, Sendable {
         var id: String?
     }
 
-    package enum Place: Sendable { case home, everyone, explore, compose, notifications, messages, bookmarks, likes, lists }
+    package enum Place: Sendable {
+        case home, everyone, explore, compose, notifications, messages, bookmarks, likes, lists
+    }
 
     /// The signed-in user.
     struct Reader: Encodable, Sendable {

@@ -73,9 +73,9 @@ package final class Frames: Sendable {
         frame.isInner = viewer.user != nil && !tabs.main.contains { $0.isCurrent && $0.url == path }
         frame.showsServers = !viewer.hasAccounts || viewer.user.map { $0.role == .admin } ?? true
         if frame.hasSettingsStyle { frame.guide = await guide.view(at: path, viewer) }
-        frame.announcements = announcementViews.announcements(for: viewer, onTimeline: place == .home || place == .everyone)
-        if place == .home, frame.banner == nil, let user = viewer.user, autoDeletion.isPaused(for: user.name)
-        {
+        frame.announcements = announcementViews.announcements(
+            for: viewer, onTimeline: place == .home || place == .everyone)
+        if place == .home, frame.banner == nil, let user = viewer.user, autoDeletion.isPaused(for: user.name) {
             frame.banner = Frame.autoDeletionPause(say)
         }
         return frame

@@ -24,7 +24,8 @@ extension LinkPreview {
     /// - Parameter origin: the beginning of this site's addresses.
     /// - Parameter description: the site's description.
     init(
-        _ timeline: Timeline, _ words: (path: String, title: String), _ site: SiteService, _ accounts: AccountService, _ origin: String,
+        _ timeline: Timeline, _ words: (path: String, title: String), _ site: SiteService, _ accounts: AccountService,
+        _ origin: String,
         description: String, _ say: Language
     ) {
         let siteName = site.current.name

@@ -25,5 +25,7 @@ extension PagePath {
     package static func moderation(of name: AccountName) -> String { "/admin/people/\(segment(name))" }
 
     /// A name as a part of a path.
-    package static func segment(_ name: AccountName) -> String { PercentCoding.encode(name.text).replacing("%40", with: "@") }
+    package static func segment(_ name: AccountName) -> String {
+        PercentCoding.encode(name.text).replacing("%40", with: "@")
+    }
 }

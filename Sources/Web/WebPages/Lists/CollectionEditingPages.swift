@@ -34,7 +34,9 @@ final class CollectionEditingPages: Sendable {
     }
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/collections/:id/edit", needs: .user) { [self] in try await editCollectionPage($0, $1, $2, .none) }
+        viewers.onPage(&routes, "/collections/:id/edit", needs: .user) { [self] in
+            try await editCollectionPage($0, $1, $2, .none)
+        }
         routes.on(.post, "/collections/:id/edit") { [self] context in
             try await forms.reply(to: context, showing: { try await editCollectionPage(context, $0, $1, $2) }) {
                 user, form in

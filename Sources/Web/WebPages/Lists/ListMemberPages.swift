@@ -151,7 +151,8 @@ final class ListMemberPages: Sendable {
             collections: collections.map { shown in
                 let url = PagePath.collection(shown.collection.id)
                 let isSet = shown.people.contains { $0.account.name == account.name }
-                var button = CollectionEditingPages.membership(of: account, inCollection: url, isSet: isSet, back: path, viewer)
+                var button = CollectionEditingPages.membership(
+                    of: account, inCollection: url, isSet: isSet, back: path, viewer)
                 button.whose = shown.collection.name
                 return .init(title: shown.collection.name, url: url, membership: button)
             })

@@ -83,7 +83,8 @@ final class ListPages: Sendable {
     ) async throws -> Response {
         let list = try relationships.list(try Self.listID(context), of: user.name)
         let say = viewer.say
-        var view = try await timelineViews.view(.list(list.id), list.title, at: PagePath.list(list), .lists, context, viewer)
+        var view = try await timelineViews.view(
+            .list(list.id), list.title, at: PagePath.list(list), .lists, context, viewer)
         view.emptyText = say("Nothing yet. Posts of the people on this list appear here.")
         view.scopes = timelineViews.listTabs(of: user, at: PagePath.list(list), say)
         view.listURL = "\(PagePath.list(list))/edit"

@@ -69,7 +69,9 @@ enum LiveList: Sendable {
     }
 
     /// Counts the posts that are newer than `newest` and visible to the reader.
-    func countNewer(than newest: TupleID, for reader: Reader?, _ accounts: AccountService, _ timelines: TimelineService) async throws -> Int {
+    func countNewer(than newest: TupleID, for reader: Reader?, _ accounts: AccountService, _ timelines: TimelineService)
+        async throws -> Int
+    {
         if case .home = self, let reader, case let preferences = accounts.preferences(of: reader.name),
             preferences.narrowsHome
         {

@@ -150,7 +150,8 @@ final class LiveRoutes: Sendable {
     private func news(_ list: LiveList?, after newest: TupleID, for user: SignedInUser?) async throws -> JSON {
         var news: [JSON.Member] = []
         if let list {
-            news.append(.init("posts", .count(try await list.countNewer(than: newest, for: user?.reader, accounts, timelines))))
+            news.append(
+                .init("posts", .count(try await list.countNewer(than: newest, for: user?.reader, accounts, timelines))))
         }
         if let user {
             news.append(.init("notifications", .count(await frames.unreadNotifications(of: user, upTo: 100))))

@@ -37,7 +37,9 @@ final class MessagePages: Sendable {
 
     func addRoutes(to routes: inout Routes) {
         viewers.onPage(&routes, "/messages", needs: .user) { [self] in try await conversations($0, $1, $2) }
-        viewers.onPage(&routes, "/messages/new", needs: .user) { [self] context, viewer, _ in try await newMessage(context, viewer) }
+        viewers.onPage(&routes, "/messages/new", needs: .user) { [self] context, viewer, _ in
+            try await newMessage(context, viewer)
+        }
         // Notifications lead here, because a post does not tell its conversation.
         viewers.onPage(&routes, "/messages/post/:id", needs: .user) { [self] context, _, user in
             .redirect(messageRecipients.path(ofMessage: try context.postID(), for: user))
@@ -116,7 +118,8 @@ final class MessagePages: Sendable {
         let found = try await timelines.conversations(wanted, of: user)
         let say = viewer.say
         var view = ConversationsView(
-            frame: await frames.frame(say("Messages"), at: "/messages", viewer, place: .messages), token: viewer.formToken,
+            frame: await frames.frame(say("Messages"), at: "/messages", viewer, place: .messages),
+            token: viewer.formToken,
             conversations: found.map { ConversationsView.Entry($0, for: user, clock, say) })
         view.hasUnread = timelines.unreadConversations(of: user) > 0
         if before == nil { view.stream = LiveList.messages(nil).address(from: newest) }

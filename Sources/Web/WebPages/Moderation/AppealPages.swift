@@ -53,7 +53,8 @@ final class AppealPages: Sendable {
         routes.on(.post, PagePath.appeal) { [self] in try await appealSuspension($0) }
         routes.on(.get, "\(PagePath.appeal)/sent") { [self] context in
             let viewer = try await viewers.viewer(context)
-            return await signInForms.waitingPage(viewer.say("Your appeal is waiting for the moderators."), context, viewer)
+            return await signInForms.waitingPage(
+                viewer.say("Your appeal is waiting for the moderators."), context, viewer)
         }
     }
 

@@ -58,7 +58,8 @@ final class ReportingPages: Sendable {
 
     private func addReportPost(to routes: inout Routes) {
         viewers.onPage(&routes, "/posts/:id/report", needs: .user) { [self] context, viewer, user in
-            Response.form(await reportForm(try await reported(context, user), viewer, back: WayBack.formerPage(context)))
+            Response.form(
+                await reportForm(try await reported(context, user), viewer, back: WayBack.formerPage(context)))
         }
         routes.on(.post, "/posts/:id/report") { [self] context in
             let (form, viewer, user) = try await forms.submitted(context)

@@ -128,7 +128,9 @@ final class NotificationPages: Sendable {
     }
 
     /// Returns nil if there are no older notifications. The size of a page does not tell, because filters may have hidden some groups.
-    private func address(of tab: NotificationTab, before id: NotificationID?, for user: SignedInUser) async throws -> String? {
+    private func address(of tab: NotificationTab, before id: NotificationID?, for user: SignedInUser) async throws
+        -> String?
+    {
         guard let id else { return nil }
         let older = try await notifications.notifications(
             of: user, only: tab.selection, StatusPage(limit: 1, maxID: id.tuple))
@@ -146,7 +148,8 @@ final class NotificationPages: Sendable {
         return groups.map { group in
             var row = NotificationsView.Row(isNew: group.latest.id > lastRead)
             guard let status = group.wholePost, shown.insert(status.id).inserted else {
-                row.summary = NotificationSummary(group, notifications, decisions, relationships, clock, back: back, viewer)
+                row.summary = NotificationSummary(
+                    group, notifications, decisions, relationships, clock, back: back, viewer)
                 return row
             }
             var post = PostView(status, clock, back: back, viewer: viewer, in: .notifications)
@@ -192,7 +195,9 @@ final class NotificationPages: Sendable {
 
     /// The people whose notifications are held until the user accepts them. For example, an admin limits their
     /// instance.
-    private func peopleWithHeldNotifications(for user: SignedInUser, _ viewer: Viewer) async throws -> [FollowsView.Person] {
+    private func peopleWithHeldNotifications(for user: SignedInUser, _ viewer: Viewer) async throws -> [FollowsView
+        .Person]
+    {
         let back = "/notifications"
         return try await notifications.notificationRequests(of: user).prefix(Self.shownStrangers).map {
             held in

@@ -32,7 +32,10 @@ struct NotificationSummary: Encodable, Sendable {
     /// The buttons for somebody who still waits for the reader to accept their follow.
     var request: FollowRequestView?
 
-    init(_ group: ShownNotificationGroup, _ notifications: NotificationService, _ decisions: DecisionService, _ relationships: RelationshipService, _ clock: BlogClock, back: String, _ viewer: Viewer) {
+    init(
+        _ group: ShownNotificationGroup, _ notifications: NotificationService, _ decisions: DecisionService,
+        _ relationships: RelationshipService, _ clock: BlogClock, back: String, _ viewer: Viewer
+    ) {
         let say = viewer.say
         let kind = group.latest.kind
         let post = group.status?.original.post
@@ -73,8 +76,7 @@ struct NotificationSummary: Encodable, Sendable {
                 name: "+" + say.number(group.peopleCount - people.count),
                 url: list ?? PagePath.person(reader.name).map { $0 + Follows.followers.rawValue })
         }
-        if kind == .followRequest, relationships.relationship(of: reader.name, to: group.account.name).isAsked
-        {
+        if kind == .followRequest, relationships.relationship(of: reader.name, to: group.account.name).isAsked {
             request = FollowRequestView(group.account, back: back, viewer)
         }
     }

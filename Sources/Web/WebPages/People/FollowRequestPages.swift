@@ -89,7 +89,8 @@ final class FollowRequestPages: Sendable {
             frame: await frames.frame(say("Follow requests"), at: path, viewer),
             name: user.account.displayName ?? user.name.text,
             personURL: PagePath.person(user.name) ?? PagePath.id(ofPerson: user.name),
-            tabs: peopleLists.peopleTabs(of: user.name, on: path, viewer), emptyText: say("Nobody is waiting for your answer."),
+            tabs: peopleLists.peopleTabs(of: user.name, on: path, viewer),
+            emptyText: say("Nobody is waiting for your answer."),
             people: found.accounts.map { account in
                 var person = peopleLists.personInList(account, back: back, viewer)
                 person.follow = nil

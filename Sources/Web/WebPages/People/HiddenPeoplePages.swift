@@ -92,7 +92,8 @@ final class HiddenPeoplePages: Sendable {
     ) async throws -> Response {
         let say = viewer.say
         let wanted = StatusPage(
-            limit: PeopleLists.accountsPerPage, maxID: try context.query(allowing: "before")["before"].flatMap(TupleID.init))
+            limit: PeopleLists.accountsPerPage,
+            maxID: try context.query(allowing: "before")["before"].flatMap(TupleID.init))
         var (frame, head) = await settingsFrames.frame(.hidden, viewer, .none)
         frame.path = list.rawValue
         var view = HiddenView(frame: frame, settings: head, tabs: HiddenList.tabs(list, viewer), hint: list.hint(say))

@@ -163,7 +163,8 @@ final class PersonViews: Sendable {
                 ]
             }
             if let host = name.host {
-                others.append(HiddenPeoplePages.blockButton(host: String(host), known.isBlockingHost, back: back, viewer))
+                others.append(
+                    HiddenPeoplePages.blockButton(host: String(host), known.isBlockingHost, back: back, viewer))
             }
         }
         let profile = account.shownProfile

@@ -157,7 +157,8 @@ final class PostingRoutes: Sendable {
         {
             return await refusedPosts.refused(lostAnswer: entered, viewer)
         } catch let problem as BlogError {
-            return await refusedPosts.refused(entered, [], others: [viewer.say(problem)], viewer, status: APIError(problem).status)
+            return await refusedPosts.refused(
+                entered, [], others: [viewer.say(problem)], viewer, status: APIError(problem).status)
         }
     }
 
@@ -201,7 +202,8 @@ final class PostingRoutes: Sendable {
             // Another site's form may have led the user here. Show its content, and post it only when the user presses the button of our own form.
             var entered = entered
             entered.user = user.name.text
-            let problems = try? await attachments.addPictures(to: &entered, form, of: user, isConfirmed: false, viewer.say)
+            let problems = try? await attachments.addPictures(
+                to: &entered, form, of: user, isConfirmed: false, viewer.say)
             throw ResponseInstead(
                 await refusedPosts.refused(
                     entered, viewer.say("Press Post again"),

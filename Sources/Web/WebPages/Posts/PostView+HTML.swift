@@ -53,7 +53,8 @@ extension PostView {
             html += "<p class=\"about\">\(label)\(Self.anchor(topic.url, "topic", Self.name(topic.name)))</p>"
         }
         if isMain {
-            let links = figures.map { Self.anchor($0.url, "", HTML(text: $0.text)) } + [linkToOriginal].compactMap { $0 }
+            let links =
+                figures.map { Self.anchor($0.url, "", HTML(text: $0.text)) } + [linkToOriginal].compactMap { $0 }
             html += "<div class=\"counts\" lang=\"\(say.code)\">\(links.joined())</div>"
         }
         if filtered != nil { html += "</details>" }

@@ -54,7 +54,9 @@ final class ExplorePages: Sendable {
         guard let order = DirectoryOrder(rawValue: query["order"] ?? "active") else {
             throw APIError.malformed("'order' is active or new")
         }
-        let (viewer, back, limit) = (try await viewers.viewer(context), WayBack.address(context), GatewayLimits.postsPerPage)
+        let (viewer, back, limit) = (
+            try await viewers.viewer(context), WayBack.address(context), GatewayLimits.postsPerPage
+        )
         let reader = viewer.user?.reader
         let say = viewer.say
         var view = ExploreView(

@@ -47,7 +47,8 @@ final class SearchPages: Sendable {
         let query = PostQuery(text, clock, localName: context.origin.localName)
         let title = query.parts.isEmpty ? say("Search") : say("Search for “\(text.prefix(64))”")
         var view = SearchView(
-            frame: await frames.frame(title, at: query.parts.isEmpty ? "/search" : back, viewer, place: .explore), text: text,
+            frame: await frames.frame(title, at: query.parts.isEmpty ? "/search" : back, viewer, place: .explore),
+            text: text,
             additions: Self.additions(viewer))
         guard !query.parts.isEmpty else {
             view.suggestions = peopleLists.suggestions(viewer, back: "/search")

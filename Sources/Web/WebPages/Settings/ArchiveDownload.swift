@@ -19,7 +19,9 @@ package enum ArchiveDownload {
     }
 
     /// Sends the archive piece by piece, as fast as the client reads it.
-    package static func response(_ archive: OutgoingArchive, of name: String, _ context: RequestContext) throws -> Response {
+    package static func response(_ archive: OutgoingArchive, of name: String, _ context: RequestContext) throws
+        -> Response
+    {
         try context.memory?.add(archive.memoryBytes)
         let headers: HTTPFields = [
             .contentType: "application/zip", .contentDisposition: "attachment; filename=\"starling-\(name).zip\"",

@@ -29,7 +29,8 @@ final class FilterPages: Sendable {
     func addRoutes(to routes: inout Routes) {
         let path = SettingsPage.filters.rawValue
         viewers.onPage(&routes, path, needs: .user) { [self] in await filtersPage($1, $2, .none) }
-        viewers.onPage(&routes, "\(path)/new", needs: .user) { [self] in await filterForm(Self.newFilter, $1, $2, .none) }
+        viewers.onPage(&routes, "\(path)/new", needs: .user) { [self] in await filterForm(Self.newFilter, $1, $2, .none)
+        }
         routes.on(.post, path) { [self] context in
             try await save(context, Self.newFilter) { filter, form, user in
                 let new = try changed(filter, form)

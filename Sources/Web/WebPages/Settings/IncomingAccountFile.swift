@@ -49,7 +49,8 @@ struct IncomingAccountFile {
     }
 
     /// Reads a file that a program sends as the whole body. The query parameter `name` holds the file's name.
-    static func read(_ context: RequestContext, for imports: ImportService, by name: AccountName) async throws -> Content
+    static func read(_ context: RequestContext, for imports: ImportService, by name: AccountName) async throws
+        -> Content
     {
         try await read(context, incoming(context, to: imports, by: name)) {
             $0

@@ -33,7 +33,9 @@ final class OwnDataPages: Sendable {
     }
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, SettingsPage.data.rawValue, needs: .user) { [self] _, viewer, _ in await dataPage(viewer) }
+        viewers.onPage(&routes, SettingsPage.data.rawValue, needs: .user) { [self] _, viewer, _ in
+            await dataPage(viewer)
+        }
         viewers.onPage(&routes, "/account/data", needs: .user) { [self] context, _, user in
             try await ownData(of: user, pictures: try context.query(allowing: "pictures")["pictures"], context)
         }
@@ -82,7 +84,8 @@ final class OwnDataPages: Sendable {
             throw APIError.malformed("'pictures' is true or false")
         }
         if pictures == "true" {
-            return try ArchiveDownload.response(await exports.archive(of: user, ArchiveDownload.links(context)), of: user.name.text, context)
+            return try ArchiveDownload.response(
+                await exports.archive(of: user, ArchiveDownload.links(context)), of: user.name.text, context)
         }
         var response = Response.json(try await exports.export(of: user).json(of: user.name, now: clock.now))
         response.headers[.contentDisposition] = "attachment; filename=\"starling-\(user.name).json\""

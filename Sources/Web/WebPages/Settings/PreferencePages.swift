@@ -19,7 +19,9 @@ final class PreferencePages: Sendable {
     }
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, SettingsPage.preferences.rawValue, needs: .user) { [self] in await preferencesPage($1, $2) }
+        viewers.onPage(&routes, SettingsPage.preferences.rawValue, needs: .user) { [self] in
+            await preferencesPage($1, $2)
+        }
         routes.on(.post, SettingsPage.preferences.rawValue) { [self] context in
             try await forms.answer(context, showing: { await preferencesPage($0, $1, $2) }) { user, form in
                 try await accounts.set(

@@ -29,7 +29,9 @@ final class ProfilePages: Sendable {
     }
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, SettingsPage.profile.rawValue, needs: .user) { [self] in await profilePage($1, $2, .none) }
+        viewers.onPage(&routes, SettingsPage.profile.rawValue, needs: .user) { [self] in
+            await profilePage($1, $2, .none)
+        }
         routes.on(.get, "/account/profile") { _ in .redirect(SettingsPage.profile.rawValue) }
         routes.on(.post, "/account/profile") { [self] context in
             let sender = try await webSessions.user(context)

@@ -114,7 +114,8 @@ final class SecurityPages: Sendable {
             page.frame.path = Self.security
             page.links = [.init(text: say("Cancel"), url: Self.security)]
             guard change.form["password"] != nil else { return .form(page) }
-            do { return try await forms.checkingPassword(change.user, change.context) { try await body(change) } } catch {
+            do { return try await forms.checkingPassword(change.user, change.context) { try await body(change) } } catch
+            {
                 return try .refused(page, error)
             }
         }

@@ -27,7 +27,9 @@ final class SuspendedDataPages: Sendable {
     }
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, PagePath.suspendedData) { [self] in Response.form(await suspendedDataForm(try await viewers.viewer($0))) }
+        routes.on(.get, PagePath.suspendedData) { [self] in
+            Response.form(await suspendedDataForm(try await viewers.viewer($0)))
+        }
         routes.on(.post, PagePath.suspendedData) { [self] context in
             let entered = try await Parameters.read(context)
             let (name, password, code) = (

@@ -85,7 +85,8 @@ final class SecondStepPages: Sendable {
             }
             return try await proceed(.done(session), viewer, context, to: back)
         } catch {
-            return Response.uncached(try Response.refused(await secondStepForm(pending, viewer, context, back: back), error))
+            return Response.uncached(
+                try Response.refused(await secondStepForm(pending, viewer, context, back: back), error))
         }
     }
 

@@ -146,7 +146,9 @@ final class SignInPages: Sendable {
             asksForInvitation = !rule.isPublic
             if rule == .approval { form.askForReason(say) }
             if asksForInvitation {
-                form.paragraphs = [say("You need an invitation. Ask for one: \(signInForms.helpers(say))")] + signInForms.howToAsk(say)
+                form.paragraphs =
+                    [say("You need an invitation. Ask for one: \(signInForms.helpers(say))")]
+                    + signInForms.howToAsk(say)
             }
         }
         if asksForInvitation {

@@ -53,8 +53,11 @@ final class AboutPages: Sendable {
         let view = AboutView(
             frame: frame, name: site.name, description: description,
             about: site.about.isEmpty ? usual : isMarkdown ? [] : paragraphs(site.about),
-            formattedAbout: isMarkdown ? accounts.renderer(of: site.about).html(ofMarkdown: site.about, headingLevel: 2) : nil,
-            ownPrivacy: self.site.privacy.map { accounts.renderer(of: $0.text).html(ofMarkdown: $0.text, headingLevel: 3) },
+            formattedAbout: isMarkdown
+                ? accounts.renderer(of: site.about).html(ofMarkdown: site.about, headingLevel: 2) : nil,
+            ownPrivacy: self.site.privacy.map {
+                accounts.renderer(of: $0.text).html(ofMarkdown: $0.text, headingLevel: 3)
+            },
             hasRules: !site.rules.isEmpty, rules: site.formattedRules.map { accounts.renderer(of: $0.text).line($0) },
             contact: site.contact.isEmpty ? nil : ContactView(site.contact), hasAdmins: !admins.isEmpty,
             admins: admins.prefix(20).map {

@@ -43,7 +43,8 @@ final class AnnouncementPages: Sendable {
 
     private func announcementsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
         let all = AnnouncementsView(
-            frame: await frames.frame(viewer.say("Announcements"), at: "/announcements", viewer), problem: outcome.problem,
+            frame: await frames.frame(viewer.say("Announcements"), at: "/announcements", viewer),
+            problem: outcome.problem,
             items: announcements.current(for: user.reader).reversed().map { announcementViews.view(of: $0, viewer) })
         return .page(all, template: "announcements", status: outcome.status)
     }

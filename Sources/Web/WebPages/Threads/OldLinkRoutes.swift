@@ -37,7 +37,8 @@ final class OldLinkRoutes: Sendable {
         else { return nil }
         let status = try await timelines.status(id, for: viewer.user?.reader)
         return Response(
-            status: .movedPermanently, headers: [.location: PagePath.status(status), .cacheControl: "private, no-cache"])
+            status: .movedPermanently,
+            headers: [.location: PagePath.status(status), .cacheControl: "private, no-cache"])
     }
 
     /// An archive decides the id of an imported post. Under another member's name, that id could be one of that member's old addresses.

@@ -25,7 +25,8 @@ final class QuotePages: Sendable {
             let viewer = try await viewers.viewer(context)
             let status = try await timelines.status(try context.postID(), for: viewer.user?.reader)
             let (id, say) = (status.original.id, viewer.say)
-            var view = try await timelineViews.view(.quotes(of: id), say("Quotes"), at: "/posts/\(id)/quotes", nil, context, viewer)
+            var view = try await timelineViews.view(
+                .quotes(of: id), say("Quotes"), at: "/posts/\(id)/quotes", nil, context, viewer)
             view.frame.isUnlisted = true
             view.subheading = status.original.post.excerpt(say)
             view.emptyText = say("Nobody has quoted this post.")

@@ -25,7 +25,8 @@ final class FederatedTimelinePages: Sendable {
             let found = try await TimelinePage(
                 .some(PostConditions(from: .any)), try context.statusPage(), timelines, user.reader)
             var view = TimelineView(
-                frame: await frames.frame(say("All instances"), at: path, viewer, place: .everyone), heading: say("Everyone"),
+                frame: await frames.frame(say("All instances"), at: path, viewer, place: .everyone),
+                heading: say("Everyone"),
                 emptyText: say("Nobody has said anything yet. You could be the first."), newestURL: path,
                 posts: try await postLists.html(found.statuses, back: WayBack.address(context), viewer, in: .public),
                 newerURL: found.hasNewer ? found.newest.map { "\(path)?after=\($0)" } ?? path : nil,

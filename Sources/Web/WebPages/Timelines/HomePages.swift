@@ -47,8 +47,12 @@ final class HomePages: Sendable {
             _ = try await notifications.setMarker(.home, to: post, as: user)
             return Response(status: .noContent)
         }
-        viewers.onPage(&routes, "/bookmarks", needs: .user) { [self] context, viewer, _ in try await bookmarks(context, viewer) }
-        viewers.onPage(&routes, "/favourites", needs: .user) { [self] context, viewer, _ in try await likes(context, viewer) }
+        viewers.onPage(&routes, "/bookmarks", needs: .user) { [self] context, viewer, _ in
+            try await bookmarks(context, viewer)
+        }
+        viewers.onPage(&routes, "/favourites", needs: .user) { [self] context, viewer, _ in
+            try await likes(context, viewer)
+        }
     }
 
     private func home(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser) async throws -> Response {
@@ -99,14 +103,16 @@ final class HomePages: Sendable {
 
     private func bookmarks(_ context: RequestContext, _ viewer: Viewer) async throws -> Response {
         let say = viewer.say
-        var view = try await timelineViews.view(.bookmarks, say("Bookmarks"), at: "/bookmarks", .bookmarks, context, viewer)
+        var view = try await timelineViews.view(
+            .bookmarks, say("Bookmarks"), at: "/bookmarks", .bookmarks, context, viewer)
         view.subheading = say("Only you can see them")
         view.emptyText = say("Nothing yet. Press Bookmark below a post to find it here again.")
         return .page(view, template: "timeline")
     }
 
     private func likes(_ context: RequestContext, _ viewer: Viewer) async throws -> Response {
-        var view = try await timelineViews.view(.favourites, viewer.say("Likes"), at: "/favourites", .likes, context, viewer)
+        var view = try await timelineViews.view(
+            .favourites, viewer.say("Likes"), at: "/favourites", .likes, context, viewer)
         view.emptyText = viewer.say("Nothing yet. Posts that you like will be here.")
         return .page(view, template: "timeline")
     }

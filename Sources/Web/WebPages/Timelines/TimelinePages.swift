@@ -71,12 +71,15 @@ final class TimelinePages: Sendable {
             if let feed = FeedKind.split(name) { return try await feeds.feed(.topic(feed.name), feed.kind, context) }
             return try await timeline(.topic(name), context)
         }
-        routes.on(.get, "/topics/:topic", by: .shared) { [self] in try await timeline(.topic($0.parameter("topic")), $0) }
+        routes.on(.get, "/topics/:topic", by: .shared) { [self] in try await timeline(.topic($0.parameter("topic")), $0)
+        }
     }
 
     private func addPeople(to routes: inout Routes) {
         for tab in PersonTab.usual where tab != .posts {
-            routes.on(.get, "/@:user\(tab.rawValue)", by: .shared) { [self] in try await timeline(.user(Self.user($0)), $0, tab) }
+            routes.on(.get, "/@:user\(tab.rawValue)", by: .shared) { [self] in
+                try await timeline(.user(Self.user($0)), $0, tab)
+            }
             for kind in FeedKind.allCases {
                 routes.on(.get, "/@:user\(tab.rawValue)\(kind.suffix)", by: .shared) { [self] in
                     try await feeds.feed(.user(Self.user($0)), kind, $0, tab)
@@ -93,7 +96,9 @@ final class TimelinePages: Sendable {
     }
 
     /// - Parameter tab: the tab of a person's page, or nil for other timelines.
-    private func timeline(_ timeline: Timeline, _ context: RequestContext, _ tab: PersonTab? = nil) async throws -> Response {
+    private func timeline(_ timeline: Timeline, _ context: RequestContext, _ tab: PersonTab? = nil) async throws
+        -> Response
+    {
         let wanted = try context.statusPage()
         let viewer = try await viewers.viewer(context)
         let (reader, say) = (viewer.user?.reader, viewer.say)
@@ -144,7 +149,8 @@ final class TimelinePages: Sendable {
         let page = try await TimelinePage(selection, wanted, timelines, reader)
         let back = WayBack.address(context)
         var words = TimelineTexts(
-            remoteUsers.withHandle(timeline), isKnown: !page.statuses.isEmpty || accounts.isSomebody(timeline), site.current, say)
+            remoteUsers.withHandle(timeline), isKnown: !page.statuses.isEmpty || accounts.isSomebody(timeline),
+            site.current, say)
         if let tab, case .user(let name) = timeline {
             words.path += tab.rawValue
             words.emptyText = personViews.emptyText(of: name, on: tab, for: viewer)

@@ -6,7 +6,9 @@ package enum TopicRightsForm {
     /// If the user types new names, the topic is limited to them, even if the button beside them still says `Everybody`, as it does at first.
     /// - Parameters:
     ///   - shown: the names on the page when it was made. If `text` has no others, `Everybody` lifts the limit, even if the form is sent twice.
-    package static func read(_ button: String?, _ text: String?, shown: String?) -> (isForSome: Bool, names: [AccountName]) {
+    package static func read(_ button: String?, _ text: String?, shown: String?) -> (
+        isForSome: Bool, names: [AccountName]
+    ) {
         let names = names(text)
         let isForSome = button == "some" || !Set(names).isSubset(of: Self.names(shown))
         return (isForSome, isForSome ? names : [])

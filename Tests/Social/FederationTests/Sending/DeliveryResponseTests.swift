@@ -20,7 +20,8 @@ struct DeliveryResponseTests {
     /// - Parameter person: nil for a post.
     private func entry(_ number: Int, _ action: OutboxEntry.Action = .accept, to person: String?) -> OutboxEntry {
         var entry = OutboxEntry(
-            person == nil ? .post : action, by: "ada", isByServer: true, id: id(number), object: TupleID(UInt64(number)))
+            person == nil ? .post : action, by: "ada", isByServer: true, id: id(number), object: TupleID(UInt64(number))
+        )
         entry.to = [person].compactMap { $0 }
         return entry
     }

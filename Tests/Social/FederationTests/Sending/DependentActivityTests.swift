@@ -19,7 +19,9 @@ struct DependentActivityTests {
 
     /// The times at which the parts of a thread, and then one other post, are delivered.
     private func times(ofThreadOf length: UInt64, down: Range<UInt64> = 0..<0) -> [UInt64: UInt64] {
-        let entries = (1...length + 1).map { OutboxEntry(.post, by: "ada", isByServer: true, id: TupleID($0), object: TupleID($0)) }
+        let entries = (1...length + 1).map {
+            OutboxEntry(.post, by: "ada", isByServer: true, id: TupleID($0), object: TupleID($0))
+        }
         return times(of: entries, Thread(length: length), down: down)
     }
 

@@ -34,7 +34,8 @@ struct ArchiveImportTests: ArchiveSuite {
             #expect(posts.avatarDescription == "a face" && posts.posts[0].pictures.first?.focus?.text == "0.5,-0.5")
             let again = try await bring(bytes, to: blog, as: carol)
             #expect(again.posts == 0 && again.knownPosts == 2, "\(again)")
-            #expect(try await blog.exports.export(of: carol).posts.flatMap(\.pictures) == posts.posts.flatMap(\.pictures))
+            #expect(
+                try await blog.exports.export(of: carol).posts.flatMap(\.pictures) == posts.posts.flatMap(\.pictures))
         }
     }
 

@@ -36,7 +36,8 @@ struct BackgroundTablesTests {
             #expect(before.totals.count == 1 && before.doomed.count == 1)
             process = try await IndexProcess(site.test.store, after: try await process.crash()).start()
             _ = IndexedRemotePosts(index: process.blog.index)
-            #expect(!process.hasBuilt && !process.blog.index.write { $0.ledger.update(upTo: 1, from: $0.retentionFacts) })
+            #expect(
+                !process.hasBuilt && !process.blog.index.write { $0.ledger.update(upTo: 1, from: $0.retentionFacts) })
             #expect(try await plan(process, at: late) == before)
 
             // A message stays only as long as its reader has an account.

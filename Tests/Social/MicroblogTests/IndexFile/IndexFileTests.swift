@@ -16,7 +16,9 @@ import Waiting
 @Suite("The index file")
 struct IndexFileTests {
     /// The parts in memory that have a limit, or that follow the number of people. They also depend on the history of the index.
-    private static let bounded = [".people.rows[].notifications", ".people.names", ".facts.names", ".people.numbers", ".polls.ended"]
+    private static let bounded = [
+        ".people.rows[].notifications", ".people.names", ".facts.names", ".people.numbers", ".polls.ended",
+    ]
 
     private func sizes(_ blog: Microblog) async throws -> [String: Int] {
         try await blog.database.catchUp(.local)

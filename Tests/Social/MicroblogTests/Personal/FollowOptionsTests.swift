@@ -51,10 +51,12 @@ struct FollowOptionsTests {
             try await blog.relationships.follow(topic: "tea", true, as: bob)
             blog.index.change { state in
                 for number in 1..<UInt64(BlogLimits.follows) {
-                    state.factIndexer.change(Fact.follow(by: "bob", AccountName("p\(number)")), TupleID(number), isPresent: true)
+                    state.factIndexer.change(
+                        Fact.follow(by: "bob", AccountName("p\(number)")), TupleID(number), isPresent: true)
                 }
                 for number in 1..<UInt64(BlogLimits.followedTopics) {
-                    state.factIndexer.change(Fact.followedTopic(by: "bob", "t\(number)"), TupleID(10_000 + number), isPresent: true)
+                    state.factIndexer.change(
+                        Fact.followedTopic(by: "bob", "t\(number)"), TupleID(10_000 + number), isPresent: true)
                 }
             }
             try await blog.relationships.relate("carol", .follow, true, as: bob)

@@ -243,7 +243,8 @@ private struct MadeUpState: KnownState {
     func isLocalUser(_ name: String) -> Bool { chance("here", name) }
     func post(uri: String) -> KnownPost? {
         guard chance("post", uri) else { return nil }
-        return KnownPost(id: TupleID(1), author: chance("author", uri) ? "ada" : "bea@b.example", isForAll: chance("all", uri))
+        return KnownPost(
+            id: TupleID(1), author: chance("author", uri) ? "ada" : "bea@b.example", isForAll: chance("all", uri))
     }
     func isBlocked(host: String) -> Bool { !chance("host", host) }
     func isBlocked(_ name: String, _ other: String) -> Bool { !chance(name, other) }

@@ -57,7 +57,9 @@ package final class FederationIndex: IndexTable {
     /// The account with exactly this key.
     package func account(of name: AccountName) -> Account? { setting == nil ? nil : shown(actors.account(of: name)) }
 
-    package func account(id: TupleID) -> Account? { setting == nil ? nil : actors.name(ofAccount: id).flatMap(account(of:)) }
+    package func account(id: TupleID) -> Account? {
+        setting == nil ? nil : actors.name(ofAccount: id).flatMap(account(of:))
+    }
 
     /// The preferences of a remote actor. Local users cannot put remote actors into collections or suggestions.
     func preferences(of name: AccountName) -> Preferences {

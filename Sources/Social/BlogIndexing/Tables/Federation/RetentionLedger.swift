@@ -86,7 +86,8 @@ package struct RetentionLedger {
 
     package func fingerprint(of post: RetentionPlan.Post) -> UInt64 {
         let numbers = [
-            post.tuple.rawValue, UInt64(post.bytes), post.active.milliseconds, post.parent?.rawValue ?? 0, UInt64(post.lifetime.rawValue),
+            post.tuple.rawValue, UInt64(post.bytes), post.active.milliseconds, post.parent?.rawValue ?? 0,
+            UInt64(post.lifetime.rawValue),
             claims.number(of: post.claim),
         ]
         return numbers.withUnsafeBytes(hash.of)
@@ -96,7 +97,8 @@ package struct RetentionLedger {
 
     /// Calls `visit` with at most `limit` posts. It may change the ledger.
     /// - Returns: the row with which to continue; nil at the end.
-    func forEach(by order: Order, from first: Row, to last: Row, limit: Int, _ visit: (TupleID, Entry) -> Void) -> Row? {
+    func forEach(by order: Order, from first: Row, to last: Row, limit: Int, _ visit: (TupleID, Entry) -> Void) -> Row?
+    {
         var rows: [Row] = []
         (order == .arrival ? queue : agenda).forEach(from: first, to: last) { row in
             rows.append(row)
@@ -229,7 +231,9 @@ package struct RetentionLedger {
 
     /// Notes that the places may be wrong from this post on.
     func unsettle(_ entry: Entry) {
-        if claim(of: entry).wantsQuota { progress.value.unsettled = min(progress.value.unsettled, entry.tuple.rawValue) }
+        if claim(of: entry).wantsQuota {
+            progress.value.unsettled = min(progress.value.unsettled, entry.tuple.rawValue)
+        }
     }
 
     /// The first tuple in `queue` whose place may be wrong with quotas of this size; nil if there is none.

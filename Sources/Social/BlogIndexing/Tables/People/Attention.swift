@@ -39,7 +39,8 @@ extension BlogIndex.Attention {
     }
 
     mutating func change(refused record: PersonalRecord, isPresent: Bool) {
-        guard record.isWellFormed, let other = record[.user].name, let last = record[.notification].notificationID else {
+        guard record.isWellFormed, let other = record[.user].name, let last = record[.notification].notificationID
+        else {
             return
         }
         refused[other] = isPresent ? last : nil

@@ -48,7 +48,9 @@ package final class FollowRequests: IndexTable {
     package func asked(by name: AccountName) -> Set<AccountName> { asked[name] ?? [] }
 
     func request(to other: AccountName, by name: AccountName) -> TupleID? { waiting[other]?[name] }
-    package func hasAsked(_ name: AccountName, toFollow other: AccountName) -> Bool { request(to: other, by: name) != nil }
+    package func hasAsked(_ name: AccountName, toFollow other: AccountName) -> Bool {
+        request(to: other, by: name) != nil
+    }
 
     /// The records of people who no longer approve followers. There may be many, so go through them outside the lock.
     package var acceptingRecords: [TupleID: PersonalRecord] { accepting }

@@ -18,9 +18,13 @@ package final class FollowerTable: IndexTable {
     /// The followers of a user, each with the id of the tuple; nil if there are none. The followed user need not exist.
     package subscript(followed: AccountName) -> [AccountName: TupleID]? { followers[followed] }
 
-    package func names(of followed: AccountName) -> Dictionary<AccountName, TupleID>.Keys { (followers[followed] ?? [:]).keys }
+    package func names(of followed: AccountName) -> Dictionary<AccountName, TupleID>.Keys {
+        (followers[followed] ?? [:]).keys
+    }
     func follow(of followed: AccountName, by follower: AccountName) -> TupleID? { followers[followed]?[follower] }
-    package func contains(_ follower: AccountName, of followed: AccountName) -> Bool { followers[followed]?[follower] != nil }
+    package func contains(_ follower: AccountName, of followed: AccountName) -> Bool {
+        followers[followed]?[follower] != nil
+    }
 
     /// The users who want a notification of each new post, each with the id after which they want it.
     package func watchers(of author: AccountName) -> [AccountName: TupleID] { watchers[author] ?? [:] }
@@ -68,7 +72,8 @@ package final class FollowerTable: IndexTable {
     }
 
     private static func set(
-        _ name: AccountName, of other: AccountName, to id: TupleID?, in table: inout [AccountName: [AccountName: TupleID]]
+        _ name: AccountName, of other: AccountName, to id: TupleID?,
+        in table: inout [AccountName: [AccountName: TupleID]]
     ) {
         table[other, default: [:]][name] = id
         if table[other]?.isEmpty ?? false { table[other] = nil }

@@ -124,7 +124,9 @@ package struct NotificationList: RandomAccessCollection, Sendable {
 
     private static func row(_ item: Item) -> Row {
         let kind = UInt32(kinds.firstIndex(of: item.kind) ?? 0)
-        return Row(id: Halves(item.id.tuple), post: Halves(item.post ?? .zero), tag: kind << personBits | UInt32(item.from.rawValue))
+        return Row(
+            id: Halves(item.id.tuple), post: Halves(item.post ?? .zero),
+            tag: kind << personBits | UInt32(item.from.rawValue))
     }
 
     private mutating func noteChange(of item: Item) {

@@ -53,16 +53,26 @@ package final class PeopleTable: IndexTable {
     func mutes(_ person: PersonID, _ other: AccountName) -> Bool { self[person].muted[other] != nil }
     func blocks(_ person: PersonID, _ other: AccountName) -> Bool { self[person].blocked[other] != nil }
 
-    package func follows(_ name: AccountName, _ other: AccountName) -> Bool { numbers[name].map { follows($0, other) } ?? false }
-    package func mutes(_ name: AccountName, _ other: AccountName) -> Bool { numbers[name].map { mutes($0, other) } ?? false }
-    package func blocks(_ name: AccountName, _ other: AccountName) -> Bool { numbers[name].map { blocks($0, other) } ?? false }
+    package func follows(_ name: AccountName, _ other: AccountName) -> Bool {
+        numbers[name].map { follows($0, other) } ?? false
+    }
+    package func mutes(_ name: AccountName, _ other: AccountName) -> Bool {
+        numbers[name].map { mutes($0, other) } ?? false
+    }
+    package func blocks(_ name: AccountName, _ other: AccountName) -> Bool {
+        numbers[name].map { blocks($0, other) } ?? false
+    }
     package func blocksAnybody(_ name: AccountName) -> Bool { numbers[name].map { !self[$0].blocked.isEmpty } ?? false }
 
     /// The people whom somebody follows, each with the id of the follow.
-    package func followed(by name: AccountName) -> [AccountName: TupleID] { numbers[name].map { self[$0].following } ?? [:] }
+    package func followed(by name: AccountName) -> [AccountName: TupleID] {
+        numbers[name].map { self[$0].following } ?? [:]
+    }
 
     /// The keys of the topics that somebody follows, each with the id of the tuple.
-    package func topics(followedBy name: AccountName) -> [String: TupleID] { numbers[name].map { self[$0].topics } ?? [:] }
+    package func topics(followedBy name: AccountName) -> [String: TupleID] {
+        numbers[name].map { self[$0].topics } ?? [:]
+    }
 
     /// By tuple id.
     package func records(_ kind: PersonalRecord.Kind, of name: AccountName) -> [TupleID: PersonalRecord] {
@@ -180,7 +190,9 @@ package final class PeopleTable: IndexTable {
 
     /// - Parameter kind: nil for all notifications with this id.
     func withdraw(_ id: NotificationID, only kind: NotificationKind?, from person: PersonID) {
-        if rows[person.index].notifications.remove(id, only: kind) { rows[person.index].attention.noteWithdrawal(of: id) }
+        if rows[person.index].notifications.remove(id, only: kind) {
+            rows[person.index].attention.noteWithdrawal(of: id)
+        }
     }
 
     func clearNotifications(of person: PersonID, upTo id: NotificationID) { rows[person.index].clearedUpTo = id }

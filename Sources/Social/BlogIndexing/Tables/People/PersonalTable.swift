@@ -21,7 +21,9 @@ package final class PersonalTable: IndexTable {
     package func collections(of name: AccountName) -> [TupleID: PeopleCollection] { rows[name]?.collections ?? [:] }
     package func list(_ id: TupleID, of name: AccountName) -> UserList? { rows[name]?.lists[id] }
 
-    package func members(ofList id: TupleID, of name: AccountName) -> [AccountName: TupleID] { rows[name]?.members[id] ?? [:] }
+    package func members(ofList id: TupleID, of name: AccountName) -> [AccountName: TupleID] {
+        rows[name]?.members[id] ?? [:]
+    }
 
     package func members(ofCollection id: TupleID, of name: AccountName) -> [AccountName: TupleID] {
         rows[name]?.collected[id] ?? [:]

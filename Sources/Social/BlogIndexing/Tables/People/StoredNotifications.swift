@@ -46,7 +46,9 @@ struct StoredNotifications {
     /// - Returns: by how many rows the table has grown.
     func copy(_ list: NotificationList, of person: PersonID, from id: NotificationID) -> Int {
         var growth = -remove(of: person, id...NotificationID.max)
-        if case let oldest = list.first?.id ?? .max, oldest > .zero { growth -= remove(of: person, NotificationID.zero...oldest.previous) }
+        if case let oldest = list.first?.id ?? .max, oldest > .zero {
+            growth -= remove(of: person, NotificationID.zero...oldest.previous)
+        }
         for position in list.position(of: id)..<list.count where list[position].kind.isStored {
             let row = list.row(at: position)
             rows.set(Row(key: .init(person: person, id: row.id, tag: row.tag), post: row.post))

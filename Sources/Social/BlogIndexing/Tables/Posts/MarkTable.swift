@@ -62,7 +62,9 @@ import TupleSpace
     private static let isMark: UInt32 = 1 << 31
 
     /// Claims come first, sorted by person, so that the claims of the author are side by side.
-    private static func tag(_ claim: Claim, by person: PersonID) -> UInt32 { UInt32(person.rawValue) << 3 | claim.rawValue }
+    private static func tag(_ claim: Claim, by person: PersonID) -> UInt32 {
+        UInt32(person.rawValue) << 3 | claim.rawValue
+    }
     private static func tag(_ kind: Kind, by person: PersonID) -> UInt32 {
         isMark | kind.rawValue << personBits | UInt32(person.rawValue)
     }
@@ -161,7 +163,8 @@ import TupleSpace
     package func count(_ kind: Kind, on post: TupleID) -> Int {
         let end = Self.tag(kind, by: Self.lastPerson)
         return rows.count(
-            from: .init(id: post, tag: Self.tag(kind, by: .zero), tuple: .zero), to: .init(id: post, tag: end, tuple: .max))
+            from: .init(id: post, tag: Self.tag(kind, by: .zero), tuple: .zero),
+            to: .init(id: post, tag: end, tuple: .max))
     }
 
     /// The people who marked a post, each with the id of the tuple.

@@ -24,7 +24,9 @@ package final class PollTable: IndexTable {
     package func vote(in post: TupleID, by voter: AccountName) -> Vote? { votes[post]?[voter] }
 
     /// The polls that have ended, and whose voters are not notified yet.
-    func due(at now: WallTime, limit: Int = 1_000) -> [(post: TupleID, time: WallTime)] { ends.due(at: now, limit: limit) }
+    func due(at now: WallTime, limit: Int = 1_000) -> [(post: TupleID, time: WallTime)] {
+        ends.due(at: now, limit: limit)
+    }
 
     func noteEnd(_ end: WallTime, of post: TupleID) {
         ended[post] = end

@@ -54,7 +54,9 @@ package final class PreviewTable: IndexTable {
     }
 
     /// The latest posts with links, oldest first.
-    package var latest: [TupleID] { latestPosts.newest(Self.latestLimit, above: nil, below: nil).reversed().map(\.value.wrappedValue) }
+    package var latest: [TupleID] {
+        latestPosts.newest(Self.latestLimit, above: nil, below: nil).reversed().map(\.value.wrappedValue)
+    }
 
     /// The link of a post; nil unless it is one of the latest.
     package func latestLink(of post: TupleID) -> PreviewedLink? {

@@ -18,7 +18,9 @@ package final class AnnouncementTable: IndexTable {
     var isEmpty: Bool { all.isEmpty && readers.isEmpty && reactions.isEmpty }
 
     package func current(at now: WallTime) -> [Announcement] { all.values.filter { $0.isCurrent(at: now) } }
-    package func isRead(_ announcement: TupleID, by member: AccountName) -> Bool { readers[announcement]?[member] != nil }
+    package func isRead(_ announcement: TupleID, by member: AccountName) -> Bool {
+        readers[announcement]?[member] != nil
+    }
     func reactions(to announcement: TupleID) -> Reactions { reactions[announcement] ?? [:] }
 
     func change(_ announcement: Announcement, isPresent: Bool) {

@@ -32,7 +32,9 @@ package final class ModerationTable: IndexTable {
     package var applicantCount: Int { applicants.count }
 
     func openReport(_ id: TupleID) -> OpenReport? { reports[id] }
-    package func hasApplicant(withSession digest: TokenDigest) -> Bool { applicants.values.contains { $0.session?.digest == digest } }
+    package func hasApplicant(withSession digest: TokenDigest) -> Bool {
+        applicants.values.contains { $0.session?.digest == digest }
+    }
 
     func add(_ report: OpenReport) { reports[report.id] = report }
     func remove(report id: TupleID) -> OpenReport? { reports.removeValue(forKey: id) }
