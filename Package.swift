@@ -40,22 +40,22 @@ let base = folder(
         module("StarlingCrypto", imports: "CStarlingOpenSSL"),
         module("StarlingSockets", imports: "CStarlingSockets"),
         module("HTTPMessages"),
-        module("Threads"),
-        module("InputFiles", imports: "Threads"),
+        module("StarlingThreads"),
+        module("InputFiles", imports: "StarlingThreads"),
         module("Localization"),
         module("Timeouts"),
         module("Semaphores"),
         module("Sodium", imports: "CSodium"),
-        module("ZeroMQ", imports: "CZeroMQ", "Threads", "WebBasics"),
+        module("ZeroMQ", imports: "CZeroMQ", "StarlingThreads", "WebBasics"),
         module("Zlib", imports: "CZlib"),
-        module("SMTP", imports: "CCurl", "Threads", "WebBasics"),
+        module("SMTP", imports: "CCurl", "StarlingThreads", "WebBasics"),
         module("Base64Coding"),
         module("HexCoding"),
         module(
             "Certificates", imports: "Base64Coding", "HexCoding", "InputFiles", "Sodium", "StarlingCrypto", "WebBasics",
             "ZeroMQ"),
-        module("OutgoingHTTP", imports: "CCurl", "InputFiles", "StarlingSockets", "Threads", "WebBasics"),
-        module("Clocks"),
+        module("OutgoingHTTP", imports: "CCurl", "InputFiles", "StarlingSockets", "StarlingThreads", "WebBasics"),
+        module("StarlingClocks"),
         module("FileSystems"),
     ])
 
@@ -63,7 +63,7 @@ let base = folder(
 let engine = folder(
     "Sources/Engine",
     [
-        module("Raft", imports: "ByteCoding", "Clocks", "HexCoding", "StarlingCollections"),
+        module("Raft", imports: "ByteCoding", "HexCoding", "StarlingClocks", "StarlingCollections"),
         module("TupleSpace", imports: "ByteCoding", "CRE2", "StarlingCollections"),
         module("TupleJSON", imports: "Base64Coding", "ByteCoding", "HexCoding", "TupleSpace"),
         module("ClientProtocol", imports: "ByteCoding", "TupleSpace"),
@@ -75,16 +75,16 @@ let engine = folder(
         module("Queues", imports: "TupleSpace", "WebBasics"),
         module(
             "StarlingClient", imports: "ByteCoding", "ClientProtocol", "InputFiles", "Queues", "Raft", "ServerLogging",
-            "Threads", "Timeouts", "TupleSpace", "ZeroMQ"),
+            "StarlingThreads", "Timeouts", "TupleSpace", "ZeroMQ"),
         module("ClusterStatus", imports: "ByteCoding", "Raft", "TupleSpace", "ZeroMQ"),
         module(
             "PeerTransport", imports: "Certificates", "InputFiles", "Raft", "StarlingCollections", "StarlingCrypto",
-            "StarlingSockets", "Threads", "WebBasics", "ZeroMQ"),
+            "StarlingSockets", "StarlingThreads", "WebBasics", "ZeroMQ"),
         module(
             "Cluster", imports: "Base64Coding", "Blobs", "ByteCoding", "Certificates", "ClientProtocol",
-            "ClusterStatus", "InputFiles", "PeerTransport", "Raft", "Replica", "Semaphores", "Sodium", "Storage",
-            "Threads", "Timeouts", "TupleFiles", "TupleSpace", "WebBasics", "WriteAheadLog", "ZeroMQ",
-            needs: "CProcessID"),
+            "ClusterStatus", "InputFiles", "PeerTransport", "Raft", "Replica", "Semaphores", "Sodium",
+            "StarlingThreads", "Storage", "Timeouts", "TupleFiles", "TupleSpace", "WebBasics", "WriteAheadLog",
+            "ZeroMQ", needs: "CProcessID"),
         module(
             "ObjectStorage", imports: "Blobs", "FileSystems", "HexCoding", "InputFiles", "OutgoingHTTP", "Sodium",
             "WebBasics"),
@@ -97,7 +97,7 @@ let social = folder(
         cModule(
             "WebResources", exclude: "Assets", "Languages", "Sample", "Templates", "Viewer", "common-passwords.txt",
             "openapi.json", "sample-people.json", "sample-posts.json"),
-        module("Pictures", imports: "CSandbox", "CVips", "InputFiles", "Semaphores", "Threads", "Zlib"),
+        module("Pictures", imports: "CSandbox", "CVips", "InputFiles", "Semaphores", "StarlingThreads", "Zlib"),
         module("WebPush", imports: "Base64Coding", "OutgoingHTTP", "Sodium", "StarlingCrypto"),
         module("RichText", imports: "CMD4C", "HTMLTemplates", "WebBasics"),
         module("RecordCoding", imports: "TupleSpace"),
@@ -122,8 +122,8 @@ let social = folder(
             "BlogStore", imports: "BlogIndexing", "BlogModel", "ByteCoding", "Federation", "Localization",
             "RecordCoding", "RichText", "Sodium", "TupleSpace", exclude: "README.md"),
         module(
-            "BlogJobs", imports: "BlogIndexing", "BlogModel", "BlogStore", "FileSystems", "InputFiles", "Threads",
-            "Timeouts", "TupleSpace", exclude: "README.md"),
+            "BlogJobs", imports: "BlogIndexing", "BlogModel", "BlogStore", "FileSystems", "InputFiles",
+            "StarlingThreads", "Timeouts", "TupleSpace", exclude: "README.md"),
         module(
             "BlogMedia", imports: "Blobs", "BlogIndexing", "BlogJobs", "BlogModel", "BlogStore", "BlogText",
             "Federation", "InputFiles", "Localization", "Pictures", "RecordCoding", "RichText", "Semaphores", "Sodium",
@@ -143,7 +143,7 @@ let social = folder(
         module(
             "BlogFederation", imports: "BlogActions", "BlogIndexing", "BlogJobs", "BlogModel", "BlogSignIn",
             "BlogStore", "BlogText", "BlogTimelines", "Federation", "IndexRuntime", "InputFiles", "Localization",
-            "RecordCoding", "RichText", "Sodium", "Threads", "Timeouts", "TupleJSON", "TupleSpace",
+            "RecordCoding", "RichText", "Sodium", "StarlingThreads", "Timeouts", "TupleJSON", "TupleSpace",
             exclude: "README.md"),
         module(
             "BlogOperations", imports: "Blobs", "BlogActions", "BlogIndexing", "BlogJobs", "BlogModel", "BlogSignIn",
@@ -156,7 +156,7 @@ let social = folder(
             "StarlingCollections", "Timeouts", "TupleSpace", "WebResources", exclude: "README.md"),
         module(
             "AccountArchives", imports: "Blobs", "Federation", "InputFiles", "Localization", "Microblog", "Pictures",
-            "RichText", "Threads", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
+            "RichText", "StarlingThreads", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
     ])
 
 /// Everything that is served over HTTP: pages, APIs and ActivityPub.
@@ -224,9 +224,9 @@ let programs: [Target] = [
         "Certificates", "CLibraryVersions", "ClientProtocol", "Cluster", "ClusterStatus", "CMemory", "CommandArguments",
         "CVersion", "Federation", "Gateways", "HTTPServer", "IndexRuntime", "InputFiles", "Lab", "LegacyClients",
         "Localization", "Microblog", "ObjectStorage", "OutgoingHTTP", "PeerTransport", "Pictures", "Queues", "Raft",
-        "Replica", "ServerLogging", "Simulation", "SMTP", "Sodium", "StarlingClient", "StarlingSockets", "Threads",
-        "Timeouts", "TupleAPI", "TupleFiles", "TupleJSON", "TupleSpace", "WebBasics", "WriteAheadLog", "YAMLNodes",
-        "ZeroMQ", needs: "CDescriptorGuard", path: "Sources/Command"),
+        "Replica", "ServerLogging", "Simulation", "SMTP", "Sodium", "StarlingClient", "StarlingSockets",
+        "StarlingThreads", "Timeouts", "TupleAPI", "TupleFiles", "TupleJSON", "TupleSpace", "WebBasics",
+        "WriteAheadLog", "YAMLNodes", "ZeroMQ", needs: "CDescriptorGuard", path: "Sources/Command"),
     program(
         "tuplespace-benchmark", imports: "ByteCoding", "TupleSpace", path: "Sources/Verification/TupleSpaceBenchmark"),
     program(
@@ -290,7 +290,7 @@ let baseTests = folder(
             "ZeroMQ"),
         tests(
             "OutgoingHTTPTests", imports: "CCurl", "Certificates", "CMemory", "OutgoingHTTP", "Repository", "SMTP",
-            "StarlingSockets", "TestPlan", "TestReceiver", "Threads", "Waiting", "WebBasics", "ZeroMQ",
+            "StarlingSockets", "StarlingThreads", "TestPlan", "TestReceiver", "Waiting", "WebBasics", "ZeroMQ",
             needs: "CDescriptorGuard"),
         tests("Base64CodingTests", imports: "Base64Coding"),
         tests("HexCodingTests", imports: "HexCoding"),
@@ -348,7 +348,7 @@ let socialTests = folder(
             "BlogText", "BlogTimelines", "ByteCoding", "Federation", "FileSystems", "HTMLTemplates", "IndexFixtures",
             "IndexRuntime", "InputFiles", "Localization", "Microblog", "MicroblogFixtures", "Pictures", "RecordCoding",
             "Repository", "RichText", "Semaphores", "Simulation", "Sodium", "StarlingCollections", "StarlingCrypto",
-            "Storage", "TestIDs", "TestPlan", "Threads", "Timeouts", "TupleJSON", "TupleSpace", "Waiting"),
+            "StarlingThreads", "Storage", "TestIDs", "TestPlan", "Timeouts", "TupleJSON", "TupleSpace", "Waiting"),
         tests(
             "FederationTests", imports: "Federation", "Raft", "Replica", "RichText", "Simulation", "Sodium",
             "StarlingCrypto", "TestIDs", "TestPlan", "TupleJSON", "TupleSpace"),
@@ -395,7 +395,8 @@ let webTests = folder(
         tests(
             "FederationHTTPTests", imports: "BlogIndexing", "BlogOperations", "BlogStore", "ByteCoding", "Federation",
             "FederationHTTP", "Gateways", "HTTPServer", "Microblog", "OutgoingHTTP", "Pictures", "Repository", "Sodium",
-            "TestGateway", "TestPlan", "TestReceiver", "Threads", "Timeouts", "TupleJSON", "TupleSpace", "WebBasics"),
+            "StarlingThreads", "TestGateway", "TestPlan", "TestReceiver", "Timeouts", "TupleJSON", "TupleSpace",
+            "WebBasics"),
         tests(
             "LegacyClientsTests", imports: "Gateways", "HTTPServer", "LegacyClients", "Microblog", "ServerLogging",
             "TestGateway", "TupleJSON", "TupleSpace", exclude: "calls.py"),
@@ -433,8 +434,8 @@ let otherTests: [Target] = [
     tests(
         "CommandTests", imports: "Blobs", "BlogModel", "BlogOperations", "BlogStore", "Certificates", "Cluster",
         "ClusterStatus", "CommandArguments", "Gateways", "HTTPServer", "InputFiles", "Microblog", "OutgoingHTTP",
-        "Raft", "Replica", "Repository", "ServerLogging", "starling", "StarlingSockets", "TestPlan", "TestReceiver",
-        "Threads", "TupleJSON", "TupleSpace", "Waiting", "WebBasics", "WriteAheadLog", "ZeroMQ",
+        "Raft", "Replica", "Repository", "ServerLogging", "starling", "StarlingSockets", "StarlingThreads", "TestPlan",
+        "TestReceiver", "TupleJSON", "TupleSpace", "Waiting", "WebBasics", "WriteAheadLog", "ZeroMQ",
         path: "Tests/CommandTests", exclude: "Admin/mail_server.py", "Adaptor/conversation.py",
         "Adaptor/first_design.py", "Adaptor/last_version.py", "Microblog/conversation.py",
         "Microblog/mastodon_arrangements.py", "Microblog/mastodon_daily.py", "Microblog/mastodon_functions.py",

@@ -1,2 +1,2 @@
 // Programs for earlier releases find this function here.
-@_exported import func Threads.blocking
+@_exported import func StarlingThreads.blocking

@@ -1,5 +1,5 @@
 import Glibc
-import Threads
+import StarlingThreads
 import WebBasics
 
 /// Asks the system for the addresses of names. An answer may take long, and a question cannot be cancelled, so each question has its own thread.

@@ -1,6 +1,6 @@
 internal import CCurl
 import Synchronization
-import Threads
+import StarlingThreads
 
 /// Runs the transfers of one client on one thread, and keeps their connections for later transfers.
 ///

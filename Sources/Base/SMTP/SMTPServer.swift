@@ -1,7 +1,7 @@
 internal import CCurl
 import Foundation
 import Synchronization
-import Threads
+import StarlingThreads
 import WebBasics
 
 /// A server to which messages are submitted. libcurl speaks SMTP and TLS with it.

@@ -1,5 +1,5 @@
 import Synchronization
-import Threads
+import StarlingThreads
 
 #if canImport(Glibc)
 import Glibc

@@ -4,7 +4,7 @@ import Microblog
 import ObjectStorage
 import Raft
 import Sodium
-import Threads
+import StarlingThreads
 import WriteAheadLog
 
 /// Backups in a bucket. A snapshot is stored in pieces, because services and memory limit the size of one file: `NAME.0000` and so on.

@@ -5,7 +5,7 @@ import Glibc
 import InputFiles
 import Microblog
 import Raft
-import Threads
+import StarlingThreads
 import TupleSpace
 import WriteAheadLog
 

@@ -2,7 +2,7 @@ import Blobs
 import ClientProtocol
 import Foundation
 import StarlingClient
-import Threads
+import StarlingThreads
 import WriteAheadLog
 
 /// The pictures of a backup that somebody saves, checks or restores by a command, and the messages about them.

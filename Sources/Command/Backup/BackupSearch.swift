@@ -3,7 +3,7 @@ import Foundation
 import Glibc
 import Microblog
 import Raft
-import Threads
+import StarlingThreads
 
 /// Finds out whether the site's last backup still exists.
 ///

@@ -8,7 +8,7 @@ import Microblog
 import Raft
 import Sodium
 import Synchronization
-import Threads
+import StarlingThreads
 import TupleSpace
 import WriteAheadLog
 

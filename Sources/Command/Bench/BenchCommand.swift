@@ -1,6 +1,6 @@
 import CommandArguments
 import StarlingClient
-import Threads
+import StarlingThreads
 
 struct BenchCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,5 +1,5 @@
 import Glibc
-import Threads
+import StarlingThreads
 
 /// Reads the commands that a person or a program gives during the demo.
 enum DemoConsole {

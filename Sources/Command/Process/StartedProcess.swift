@@ -1,6 +1,6 @@
 import Glibc
 import Synchronization
-import Threads
+import StarlingThreads
 
 /// A process that this one started. Its id is used only until the process is reaped, because the system may then give it to another one.
 final class StartedProcess: Sendable {

@@ -2,7 +2,7 @@ import CMemory
 import Foundation
 import Glibc
 import Replica
-import Threads
+import StarlingThreads
 
 /// The memory that a server may use, in bytes.
 enum ServerMemory {

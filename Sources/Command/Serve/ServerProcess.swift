@@ -10,7 +10,7 @@ import Microblog
 import ObjectStorage
 import Raft
 import ServerLogging
-import Threads
+import StarlingThreads
 import Timeouts
 import TupleAPI
 import TupleJSON

@@ -1,2 +1,2 @@
 // Callers pass the time to a node with each input.
-@_exported import Clocks
+@_exported import StarlingClocks

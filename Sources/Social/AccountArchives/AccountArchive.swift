@@ -1,7 +1,7 @@
 import Microblog
 import InputFiles
 import Localization
-import Threads
+import StarlingThreads
 import Zlib
 import Pictures
 

@@ -1,7 +1,7 @@
 import BlogModel
 import FileSystems
 import InputFiles
-import Threads
+import StarlingThreads
 
 /// The time by which this server lets data expire. A site may have only one server, and the clocks of several may be wrong together.
 ///

@@ -1,7 +1,7 @@
 import Glibc
 import InputFiles
 import Synchronization
-import Threads
+import StarlingThreads
 
 /// Makes the stored versions of pictures, each in its own process in a sandbox. If a file crashes its decoder, or needs too much time or memory, this
 /// harms nobody but the person who sent it.

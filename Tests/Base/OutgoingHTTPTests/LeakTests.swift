@@ -6,7 +6,7 @@ import StarlingSockets
 import TestPlan
 import TestReceiver
 import Testing
-import Threads
+import StarlingThreads
 import Waiting
 import WebBasics
 

@@ -4,7 +4,7 @@ import Foundation
 import Synchronization
 import TestReceiver
 import Testing
-import Threads
+import StarlingThreads
 import Waiting
 
 /// These tests contact only receivers in this process.

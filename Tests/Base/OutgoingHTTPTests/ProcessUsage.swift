@@ -1,7 +1,7 @@
 import CMemory
 import Foundation
 import Testing
-import Threads
+import StarlingThreads
 import Waiting
 
 /// The resources that this process holds. A test that compares them needs a process of its own.

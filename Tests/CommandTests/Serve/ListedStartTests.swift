@@ -3,7 +3,7 @@ import ClusterStatus
 import Foundation
 import Raft
 import Testing
-import Threads
+import StarlingThreads
 import Waiting
 
 @testable import starling

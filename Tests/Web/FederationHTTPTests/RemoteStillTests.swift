@@ -4,7 +4,7 @@ import Microblog
 import Pictures
 import TestReceiver
 import Testing
-import Threads
+import StarlingThreads
 import TupleJSON
 
 @testable import FederationHTTP

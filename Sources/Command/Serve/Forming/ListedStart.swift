@@ -5,7 +5,7 @@ import Gateways
 import Glibc
 import InputFiles
 import Raft
-import Threads
+import StarlingThreads
 import WriteAheadLog
 
 /// The start of a server that has a list of servers and a secret instead of a plan file.

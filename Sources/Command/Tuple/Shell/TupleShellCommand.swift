@@ -1,6 +1,6 @@
 import CommandArguments
 import Glibc
-import Threads
+import StarlingThreads
 
 struct TupleShellCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,5 +1,5 @@
 import Synchronization
-import Threads
+import StarlingThreads
 
 /// The thread that reads blobs for the gateways, so that the few threads of Swift's tasks do not wait for a disk.
 final class BlobReadThread: Sendable {

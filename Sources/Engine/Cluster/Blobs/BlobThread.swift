@@ -3,7 +3,7 @@ import ByteCoding
 import PeerTransport
 import Raft
 import Synchronization
-import Threads
+import StarlingThreads
 import WriteAheadLog
 
 /// The thread that writes, sends and receives blobs, so that neither the log nor the replica waits for them. It has normal priority, because people

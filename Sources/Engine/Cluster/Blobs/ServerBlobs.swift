@@ -2,7 +2,7 @@ import Blobs
 import Raft
 import Replica
 import Synchronization
-import Threads
+import StarlingThreads
 import TupleSpace
 import WriteAheadLog
 

@@ -4,7 +4,7 @@ import Raft
 import Replica
 import Semaphores
 import Synchronization
-import Threads
+import StarlingThreads
 import TupleSpace
 
 /// The tuplespace's client for the gateways of this process. Their requests without a session become commands of the server's own session, so that

@@ -1,6 +1,6 @@
 import Glibc
 import Replica
-import Threads
+import StarlingThreads
 
 /// The threads that answer queries about old or very many tuples, so that neither the replica nor any write waits for them.
 final class LongReadThreads: Sendable {

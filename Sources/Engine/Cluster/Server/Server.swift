@@ -6,7 +6,7 @@ import Glibc
 import PeerTransport
 import Raft
 import Replica
-import Threads
+import StarlingThreads
 import Timeouts
 import TupleFiles
 import TupleSpace

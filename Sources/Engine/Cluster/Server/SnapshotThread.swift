@@ -3,7 +3,7 @@ import Glibc
 import Raft
 import Replica
 import Synchronization
-import Threads
+import StarlingThreads
 import TupleFiles
 import TupleSpace
 import WriteAheadLog

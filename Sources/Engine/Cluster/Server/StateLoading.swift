@@ -1,6 +1,6 @@
 import Raft
 import Synchronization
-import Threads
+import StarlingThreads
 import TupleFiles
 import TupleSpace
 import WriteAheadLog

@@ -1,6 +1,6 @@
 import ByteCoding
 import Raft
-import Threads
+import StarlingThreads
 import WriteAheadLog
 
 /// The thread that makes the log durable. It makes one write and one `fdatasync` for all writes that have gathered while the last ones ran.

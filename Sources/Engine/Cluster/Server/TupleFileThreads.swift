@@ -1,7 +1,7 @@
 import PeerTransport
 import Raft
 import Replica
-import Threads
+import StarlingThreads
 import TupleFiles
 import TupleSpace
 

@@ -1,5 +1,5 @@
 import StarlingSockets
-import Threads
+import StarlingThreads
 import ZeroMQ
 
 /// Keeps a lane connected: it looks the peer's name up, tries the addresses, and begins again whenever the connection ends.

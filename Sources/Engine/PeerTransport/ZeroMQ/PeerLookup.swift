@@ -1,5 +1,5 @@
 import Synchronization
-import Threads
+import StarlingThreads
 import ZeroMQ
 
 /// Looks up a peer's name on a thread of its own. libzmq would do that on the thread that carries all messages, so one missing peer and a slow name

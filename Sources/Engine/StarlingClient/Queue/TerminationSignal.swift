@@ -1,6 +1,6 @@
 import Glibc
 import Synchronization
-import Threads
+import StarlingThreads
 
 /// Lets workers finish their current jobs after a SIGTERM, unless the program handles or ignores that signal itself.
 ///

@@ -4,7 +4,7 @@ import BlogStore
 import Federation
 import Localization
 import RecordCoding
-import Threads
+import StarlingThreads
 import TupleSpace
 
 extension FederationAdmin {

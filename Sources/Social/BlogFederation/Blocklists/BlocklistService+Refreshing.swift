@@ -5,7 +5,7 @@ import BlogStore
 import Federation
 import InputFiles
 import RecordCoding
-import Threads
+import StarlingThreads
 import TupleJSON
 import TupleSpace
 

@@ -1,7 +1,7 @@
 import Glibc
 import InputFiles
 import Synchronization
-import Threads
+import StarlingThreads
 
 /// A video or sound that all browsers play, without metadata.
 public struct ProcessedVideo: Sendable {

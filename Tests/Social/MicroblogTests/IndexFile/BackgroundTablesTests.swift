@@ -8,7 +8,7 @@ import InputFiles
 @testable import MicroblogFixtures
 import TestIDs
 import Testing
-import Threads
+import StarlingThreads
 import TupleSpace
 
 @Suite("The tables of background tasks in the index file")
