@@ -63,16 +63,21 @@ let base = folder(
 let engine = folder(
     "Sources/Engine",
     [
-        module("Raft", imports: "ByteCoding", "HexCoding", "StarlingClocks", "StarlingCollections"),
-        module("TupleSpace", imports: "ByteCoding", "CRE2", "StarlingCollections"),
+        module(
+            "Raft", imports: "ByteCoding", "HexCoding", "StarlingClocks", "StarlingCollections", exclude: "README.md"),
+        module("TupleSpace", imports: "ByteCoding", "CRE2", "StarlingCollections", exclude: "README.md"),
         module("TupleJSON", imports: "Base64Coding", "ByteCoding", "HexCoding", "TupleSpace"),
         module("ClientProtocol", imports: "ByteCoding", "TupleSpace"),
-        module("WriteAheadLog", imports: "ByteCoding", "FileSystems", "HexCoding", "Raft"),
-        module("Storage", imports: "ByteCoding", "CSQLite", "FileSystems"),
+        module("WriteAheadLog", imports: "ByteCoding", "FileSystems", "HexCoding", "Raft", exclude: "README.md"),
+        module("Storage", imports: "ByteCoding", "CSQLite", "FileSystems", exclude: "README.md"),
         module("TupleFiles", imports: "ByteCoding", "HexCoding", "Raft", "Storage", "TupleSpace", "WriteAheadLog"),
-        module("Replica", imports: "ByteCoding", "CVersion", "Raft", "StarlingCollections", "TupleSpace"),
-        module("Blobs", imports: "ByteCoding", "FileSystems", "HexCoding", "Raft", "Sodium", "StarlingCollections"),
-        module("Queues", imports: "TupleSpace", "WebBasics"),
+        module(
+            "Replica", imports: "ByteCoding", "CVersion", "Raft", "StarlingCollections", "TupleSpace",
+            exclude: "README.md"),
+        module(
+            "Blobs", imports: "ByteCoding", "FileSystems", "HexCoding", "Raft", "Sodium", "StarlingCollections",
+            exclude: "README.md"),
+        module("Queues", imports: "TupleSpace", "WebBasics", exclude: "README.md"),
         module(
             "StarlingClient", imports: "ByteCoding", "ClientProtocol", "InputFiles", "Queues", "Raft", "ServerLogging",
             "StarlingThreads", "Timeouts", "TupleSpace", "ZeroMQ"),
@@ -84,7 +89,7 @@ let engine = folder(
             "Cluster", imports: "Base64Coding", "Blobs", "ByteCoding", "Certificates", "ClientProtocol",
             "ClusterStatus", "InputFiles", "PeerTransport", "Raft", "Replica", "Semaphores", "Sodium",
             "StarlingThreads", "Storage", "Timeouts", "TupleFiles", "TupleSpace", "WebBasics", "WriteAheadLog",
-            "ZeroMQ", needs: "CProcessID"),
+            "ZeroMQ", needs: "CProcessID", exclude: "README.md"),
         module(
             "ObjectStorage", imports: "Blobs", "FileSystems", "HexCoding", "InputFiles", "OutgoingHTTP", "Sodium",
             "WebBasics"),
@@ -99,11 +104,11 @@ let social = folder(
             "openapi.json", "sample-people.json", "sample-posts.json"),
         module("Pictures", imports: "CSandbox", "CVips", "InputFiles", "Semaphores", "StarlingThreads", "Zlib"),
         module("WebPush", imports: "Base64Coding", "OutgoingHTTP", "Sodium", "StarlingCrypto"),
-        module("RichText", imports: "CMD4C", "HTMLTemplates", "WebBasics"),
+        module("RichText", imports: "CMD4C", "HTMLTemplates", "WebBasics", exclude: "README.md"),
         module("RecordCoding", imports: "TupleSpace"),
         module(
             "Federation", imports: "Base64Coding", "HexCoding", "RecordCoding", "RichText", "Sodium", "StarlingCrypto",
-            "TupleJSON", "TupleSpace", "WebBasics"),
+            "TupleJSON", "TupleSpace", "WebBasics", exclude: "README.md"),
         module(
             "BlogText", imports: "Localization", "TupleJSON", "TupleSpace", "WebBasics", "WebResources",
             exclude: "README.md"),
@@ -166,11 +171,12 @@ let web = folder(
         module(
             "HTTPServer", imports: "Base64Coding", "ByteCoding", "Certificates", "ClusterStatus", "HTTPMessages",
             "InputFiles", "Localization", "ServerLogging", "Sodium", "StarlingCollections", "StarlingCrypto",
-            "StarlingSockets", "TupleJSON", "TupleSpace", "WebBasics", "WebResources", "Zlib"),
+            "StarlingSockets", "TupleJSON", "TupleSpace", "WebBasics", "WebResources", "Zlib", exclude: "README.md"),
         module(
             "MicroblogHTTP", imports: "Base64Coding", "Blobs", "ClusterStatus", "Federation", "HexCoding",
             "HTMLTemplates", "HTTPMessages", "HTTPServer", "InputFiles", "Localization", "Microblog", "Pictures",
-            "RichText", "Semaphores", "Sodium", "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
+            "RichText", "Semaphores", "Sodium", "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics", "Zlib",
+            exclude: "README.md"),
         module(
             "TupleAPI", imports: "ClusterStatus", "HTTPMessages", "HTTPServer", "Raft", "Semaphores", "Sodium",
             "TupleJSON", "TupleSpace", "WebBasics", "ZeroMQ"),
@@ -187,7 +193,7 @@ let web = folder(
         module(
             "FederationHTTP", imports: "CVersion", "Federation", "HexCoding", "HTMLTemplates", "HTTPMessages",
             "HTTPServer", "Microblog", "MicroblogHTTP", "OutgoingHTTP", "Pictures", "RichText", "ServerLogging",
-            "Sodium", "StarlingCollections", "Timeouts", "TupleJSON", "TupleSpace", "WebBasics"),
+            "Sodium", "StarlingCollections", "Timeouts", "TupleJSON", "TupleSpace", "WebBasics", exclude: "README.md"),
         module(
             "LegacyClients", imports: "CStarlingExpat", "HTTPMessages", "HTTPServer", "Localization", "Microblog",
             "ServerLogging", "StarlingSockets", "Timeouts", "TupleJSON", "TupleSpace"),
@@ -203,7 +209,7 @@ let web = folder(
             "Gateways", imports: "Certificates", "ClusterStatus", "FederationHTTP", "HTTPMessages", "HTTPServer",
             "InputFiles", "LegacyClients", "LinkPreviews", "MastodonAPI", "Microblog", "MicroblogHTTP", "OutgoingHTTP",
             "Queues", "Raft", "ServerLogging", "StaffPages", "StarlingSockets", "TupleAPI", "TupleJSON", "TupleSpace",
-            "WebPages"),
+            "WebPages", exclude: "README.md"),
     ])
 
 /// The simulator and the models that check the engine.
@@ -226,7 +232,8 @@ let programs: [Target] = [
         "Localization", "Microblog", "ObjectStorage", "OutgoingHTTP", "PeerTransport", "Pictures", "Queues", "Raft",
         "Replica", "ServerLogging", "Simulation", "SMTP", "Sodium", "StarlingClient", "StarlingSockets",
         "StarlingThreads", "Timeouts", "TupleAPI", "TupleFiles", "TupleJSON", "TupleSpace", "WebBasics",
-        "WriteAheadLog", "YAMLNodes", "ZeroMQ", needs: "CDescriptorGuard", path: "Sources/Command"),
+        "WriteAheadLog", "YAMLNodes", "ZeroMQ", needs: "CDescriptorGuard", path: "Sources/Command",
+        exclude: "README.md"),
     program(
         "tuplespace-benchmark", imports: "ByteCoding", "TupleSpace", path: "Sources/Verification/TupleSpaceBenchmark"),
     program(
