@@ -7,7 +7,10 @@ import TupleSpace
 /// Keeps one user's programs from writing faster than this server's index follows.
 ///
 /// Each post waits until the index has applied everything before it, and the log commits much more than the index can apply. So a server answers
-/// the commands of the user who causes a backlog with `busy`, before they enter the log. As long as the index keeps up, nobody is refused.
+/// the commands of the user who causes a backlog with `busy`, before they enter the log.
+///
+/// That alone lets bulk commands take all processors, and fill every queue that a post passes. So while other users
+/// write, a user in debt may have only one bulk command in flight, and after a refusal none until the debt is paid.
 package final class IndexShares: Sendable {
     /// The bytes of a user's commands that may be on their way to the index, and one command more.
     static let pendingBytes = 256 << 10
@@ -20,6 +23,10 @@ package final class IndexShares: Sendable {
     /// In seconds: the debt from which a user counts as the cause of a backlog, and the highest debt.
     private static let debts = 0.03...0.5
     static let toleratedLag = Duration.milliseconds(200)
+    /// The size from which a command counts as bulk.
+    static let bulkBytes = 8 << 10
+    /// How long a user counts as active after a write.
+    static let activeTime = Duration.seconds(30)
     /// The table is emptied when it has this many users. A flood fills its own entry again at once.
     private static let userLimit = 10_000
 
@@ -27,10 +34,17 @@ package final class IndexShares: Sendable {
         var bytes = 0.0
         var debt = 0.0
         var lastCommand: (session: SessionID, sequence: UInt64)?
+        var lastBulkCommand: (session: SessionID, sequence: UInt64)?
+        /// Whether bulk commands are refused until the debt is paid.
+        var isPaused = false
         var time: ContinuousClock.Instant
     }
 
+    private typealias Write = (user: String, time: ContinuousClock.Instant)
+
     private let uses = Mutex<[String: Use]>([:])
+    /// The newest write, and the newest one of another user.
+    private let writes = Mutex<(last: Write?, other: Write?)>((nil, nil))
     private let index = Mutex<(progress: IndexProgress, log: FailureLog)?>(nil)
     private let now: @Sendable () -> ContinuousClock.Instant
 
@@ -61,7 +75,7 @@ package final class IndexShares: Sendable {
             return machine.isRepetition(operation, under: earlier)
         }
         func lag() -> Duration { progress.lag(behind: machine.lastPosition, at: now()) }
-        if let failure = refusal(for: user, isApplied: isApplied, lag: lag) {
+        if let failure = refusal(for: user, bytes: operation.count, isApplied: isApplied, lag: lag) {
             log.record(failure, failingTo: "accept a program's write")
             return failure
         }
@@ -70,18 +84,34 @@ package final class IndexShares: Sendable {
         return failure
     }
 
-    func refusal(for user: String, isApplied: (SessionID, UInt64) -> Bool, lag: () -> Duration) -> Failure? {
+    func refusal(for user: String, bytes: Int, isApplied: (SessionID, UInt64) -> Bool, lag: () -> Duration) -> Failure?
+    {
         let use = change(user) { _ in }
         // The bytes may be those of failed commands. So a user who waits for each response goes on while the index is close behind.
         let isAhead =
             use.bytes > Double(Self.pendingBytes)
             && (use.lastCommand.map(isApplied) == false || lag() > Self.toleratedLag / 4)
-        guard isAhead || use.debt > Self.debts.lowerBound && lag() > Self.toleratedLag
-        else { return nil }
+        let isInDebt = use.debt > Self.debts.lowerBound
+        let causesBacklog = isAhead || isInDebt && lag() > Self.toleratedLag
+        if isInDebt || use.isPaused, bytes >= Self.bulkBytes, hasActiveUser(besides: user),
+            use.isPaused || causesBacklog || use.lastBulkCommand.map(isApplied) == false
+        {
+            change(user) { $0.isPaused = true }
+            return Failure(
+                .busy,
+                "the bulk writes of \(user) have taken a tenth of this server's time for indexing, which is the limit while others write; try again in 5 seconds, with one command at a time"
+            )
+        }
+        guard causesBacklog else { return nil }
         return Failure(
             .busy,
             "this server's index of posts is behind the writes of \(user) by more than 256 KiB or 200 ms, which is the limit; try again"
         )
+    }
+
+    private func hasActiveUser(besides user: String) -> Bool {
+        guard let write = writes.withLock({ $0.last?.user == user ? $0.other : $0.last }) else { return false }
+        return now() - write.time < Self.activeTime
     }
 
     func admit(_ command: (SessionID, UInt64), bytes: Int, for user: String) {
@@ -89,14 +119,20 @@ package final class IndexShares: Sendable {
             use.bytes = min(Self.forgottenBytes, use.bytes + Double(bytes))
             use.debt = min(Self.debts.upperBound, use.debt + Double(bytes) * Self.advance)
             use.lastCommand = command
+            if bytes >= Self.bulkBytes { use.lastBulkCommand = command }
         }
     }
 
     /// Notes that the index has applied changes of a user.
     package func charge(_ user: String, bytes: Int, time: Duration) {
-        change(user) { use in
+        guard !user.isEmpty, !Credential.isServer(user) else { return }
+        let use = change(user) { use in
             use.bytes = max(0, use.bytes - Double(bytes))
             use.debt = min(Self.debts.upperBound, use.debt + time / .seconds(1))
+        }
+        writes.withLock { writes in
+            if writes.last?.user != user { writes.other = writes.last }
+            writes.last = (user, use.time)
         }
     }
 
@@ -108,6 +144,7 @@ package final class IndexShares: Sendable {
             let seconds = (now - use.time) / .seconds(1)
             use.bytes = max(0, use.bytes - seconds * Self.forgottenBytes)
             use.debt = max(0, use.debt - seconds * Self.share)
+            if use.debt == 0 { use.isPaused = false }
             use.time = now
             body(&use)
             if uses.count >= Self.userLimit { uses.removeAll() }

@@ -191,7 +191,7 @@ extension PostService {
         limited.isBackfilled = draft.written != nil
         // A name in an imported post may belong to somebody else here.
         if draft.visibility.isClosed, !limited.isBackfilled {
-            // The post lists its whole audience as mentioned: see `mentionedAccounts`.
+            // The post lists its whole audience as mentioned: see `Mentions.accounts`.
             let quoted = draft.quoted.flatMap { quoted in index.read { $0.author(ofPost: quoted.post) } }
             let names =
                 mentioned(in: message, draft.details)

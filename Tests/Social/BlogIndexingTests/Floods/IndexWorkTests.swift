@@ -61,7 +61,7 @@ struct IndexWorkTests {
         let time = Mutex(ContinuousClock.now)
         let shares = IndexShares { time.withLock { $0 } }
         func isBusy(_ user: String, lag: Duration, isApplied: Bool = false) -> Bool {
-            shares.refusal(for: user, isApplied: { _, _ in isApplied }, lag: { lag })?.code == .busy
+            shares.refusal(for: user, bytes: 100, isApplied: { _, _ in isApplied }, lag: { lag })?.code == .busy
         }
         shares.admit((SessionID(1), 1), bytes: IndexShares.pendingBytes + 1, for: "bob")
         #expect(isBusy("bob", lag: .zero) && !isBusy("ann", lag: .zero))
@@ -73,6 +73,35 @@ struct IndexWorkTests {
         #expect(!isBusy("bob", lag: .zero, isApplied: true) && isBusy("bob", lag: .milliseconds(99), isApplied: true))
         time.withLock { $0 += .seconds(5) }
         #expect(!isBusy("bob", lag: .seconds(1)))
+    }
+
+    @Test("pauses overlapping bulk commands, but only beside another user's writes")
+    func bulkShares() {
+        let time = Mutex(ContinuousClock.now)
+        let shares = IndexShares { time.withLock { $0 } }
+        func isBusy(bytes: Int = IndexShares.bulkBytes, isApplied: Bool) -> Bool {
+            shares.refusal(for: "bob", bytes: bytes, isApplied: { _, _ in isApplied }, lag: { .zero })?.code == .busy
+        }
+        func runIntoDebt() {
+            shares.admit((SessionID(1), 1), bytes: IndexShares.bulkBytes, for: "bob")
+            shares.charge("bob", bytes: IndexShares.bulkBytes, time: .seconds(1))
+        }
+        runIntoDebt()
+        shares.charge(Credential.serverName, bytes: 100, time: .zero)
+        #expect(!isBusy(isApplied: false), "nobody else writes")
+
+        shares.charge("ann", bytes: 100, time: .zero)
+        runIntoDebt()
+        #expect(!isBusy(isApplied: true), "one command at a time")
+        #expect(isBusy(isApplied: false))
+        #expect(isBusy(isApplied: true), "the refusal lasts")
+        #expect(!isBusy(bytes: 100, isApplied: false), "small commands pass")
+        time.withLock { $0 += .seconds(6) }
+        #expect(!isBusy(isApplied: false), "the debt is paid")
+
+        time.withLock { $0 += IndexShares.activeTime }
+        runIntoDebt()
+        #expect(!isBusy(isApplied: false), "ann has left")
     }
 
     @Test("waits for no listener that leaves too many bytes unread")
