@@ -34,7 +34,8 @@ package final class IndexShares: Sendable {
         var bytes = 0.0
         var debt = 0.0
         var lastCommand: (session: SessionID, sequence: UInt64)?
-        var lastBulkCommand: (session: SessionID, sequence: UInt64)?
+        /// The bulk commands that may not be applied yet. One that is lost is forgotten with the debt.
+        var bulkCommands: [(session: SessionID, sequence: UInt64, bytes: Int)] = []
         /// Whether bulk commands are refused until the debt is paid.
         var isPaused = false
         var time: ContinuousClock.Instant
@@ -86,16 +87,17 @@ package final class IndexShares: Sendable {
 
     func refusal(for user: String, bytes: Int, isApplied: (SessionID, UInt64) -> Bool, lag: () -> Duration) -> Failure?
     {
-        let use = change(user) { _ in }
+        let use = change(user) { $0.bulkCommands.removeAll { isApplied($0.session, $0.sequence) } }
+        let isBulk = bytes >= Self.bulkBytes
+        let overlaps = isBulk && !use.bulkCommands.isEmpty
+        let isOverfull = overlaps && use.bulkCommands.reduce(bytes) { $0 + $1.bytes } > Self.pendingBytes
         // The bytes may be those of failed commands. So a user who waits for each response goes on while the index is close behind.
         let isAhead =
             use.bytes > Double(Self.pendingBytes)
             && (use.lastCommand.map(isApplied) == false || lag() > Self.toleratedLag / 4)
         let isInDebt = use.debt > Self.debts.lowerBound
-        let causesBacklog = isAhead || isInDebt && lag() > Self.toleratedLag
-        if isInDebt || use.isPaused, bytes >= Self.bulkBytes, hasActiveUser(besides: user),
-            use.isPaused || causesBacklog || use.lastBulkCommand.map(isApplied) == false
-        {
+        let causesBacklog = isAhead || isOverfull || isInDebt && lag() > Self.toleratedLag
+        if isBulk, use.isPaused || isInDebt && (overlaps || causesBacklog), hasActiveUser(besides: user) {
             change(user) { $0.isPaused = true }
             return Failure(
                 .busy,
@@ -114,12 +116,12 @@ package final class IndexShares: Sendable {
         return now() - write.time < Self.activeTime
     }
 
-    func admit(_ command: (SessionID, UInt64), bytes: Int, for user: String) {
+    func admit(_ command: (session: SessionID, sequence: UInt64), bytes: Int, for user: String) {
         change(user) { use in
             use.bytes = min(Self.forgottenBytes, use.bytes + Double(bytes))
             use.debt = min(Self.debts.upperBound, use.debt + Double(bytes) * Self.advance)
             use.lastCommand = command
-            if bytes >= Self.bulkBytes { use.lastBulkCommand = command }
+            if bytes >= Self.bulkBytes { use.bulkCommands.append((command.session, command.sequence, bytes)) }
         }
     }
 
@@ -144,7 +146,10 @@ package final class IndexShares: Sendable {
             let seconds = (now - use.time) / .seconds(1)
             use.bytes = max(0, use.bytes - seconds * Self.forgottenBytes)
             use.debt = max(0, use.debt - seconds * Self.share)
-            if use.debt == 0 { use.isPaused = false }
+            if use.debt == 0 {
+                use.isPaused = false
+                use.bulkCommands = []
+            }
             use.time = now
             body(&use)
             if uses.count >= Self.userLimit { uses.removeAll() }

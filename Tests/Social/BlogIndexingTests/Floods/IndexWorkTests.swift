@@ -89,10 +89,12 @@ struct IndexWorkTests {
         runIntoDebt()
         shares.charge(Credential.serverName, bytes: 100, time: .zero)
         #expect(!isBusy(isApplied: false), "nobody else writes")
+        #expect(isBusy(bytes: IndexShares.pendingBytes, isApplied: false), "too many bytes would be in flight")
 
         shares.charge("ann", bytes: 100, time: .zero)
         runIntoDebt()
         #expect(!isBusy(isApplied: true), "one command at a time")
+        runIntoDebt()
         #expect(isBusy(isApplied: false))
         #expect(isBusy(isApplied: true), "the refusal lasts")
         #expect(!isBusy(bytes: 100, isApplied: false), "small commands pass")
