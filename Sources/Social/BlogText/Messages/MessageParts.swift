@@ -124,12 +124,19 @@ extension MessagePart {
 
     /// The word of a hashtag: letters, digits and `_`, and characters that join words within it. It must not have only digits.
     private static func hashtag(_ text: Substring) -> Substring? {
-        var word = text.prefix { $0.isLetter || $0.isNumber || $0 == "_" || joiners.contains($0) || marks.contains($0) }
+        var word = text.prefix(while: isOfHashtag)
         while let last = word.last, joiners.contains(last) { word.removeLast() }
         guard let first = word.first, !joiners.contains(first), word.contains(where: { $0.isLetter || $0 == "_" }),
             !text[word.endIndex...].hasPrefix("://"), PostRules.problem(topic: String(word)) == nil
         else { return nil }
         return word
+    }
+
+    private static func isOfHashtag(_ character: Character) -> Bool {
+        if let byte = character.asciiValue {
+            return byte == UInt8(ascii: "_") || byte == UInt8(ascii: "-") || Unicode.Scalar(byte).isWord
+        }
+        return character.isLetter || character.isNumber || joiners.contains(character) || marks.contains(character)
     }
 
     /// Characters that join words, as in `dist-sys`, `il·lusió` and `レオナルド・ダ・ヴィンチ`.

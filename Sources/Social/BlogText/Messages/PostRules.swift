@@ -89,6 +89,8 @@ package enum PostRules {
     }
 
     package static func problem(lengthOf message: String, limit: Int) -> PostError? {
+        // A text has no more characters than bytes.
+        if message.utf8.count <= min(limit, messageBytes) { return nil }
         let count = length(of: message)
         guard count <= limit else {
             return PostError(.message, "a message has at most \(limit) characters; this one has \(count)")
