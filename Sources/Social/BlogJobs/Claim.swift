@@ -31,7 +31,7 @@ package struct Claim: Sendable {
         self.database = database
     }
 
-    private func fields(_ state: State) -> [Value] { key + [.string(state.rawValue), .id(claimant)] }
+    private func fields(_ state: State) -> [Value] { key + [.string(state.rawValue), .unsigned(claimant)] }
 
     /// Finds the claim of any server.
     private var template: Template { Template(key.map { .literal($0) } + [.any, .any]) }

@@ -155,7 +155,7 @@ private struct FloodingMember {
         guard let bytes else { return fields }
         let place = fields[2...].lastIndex { $0.text != nil || $0.entries != nil } ?? fields.count - 1
         // A bookmark has only its post, and would not count without it.
-        if place == 2, fields[2].id != nil { fields.append(.null) }
+        if place == 2, fields[2].unsigned != nil { fields.append(.null) }
         let filled = fields.count > shape.fields.count ? fields.count - 1 : place
         let isMap = fields[filled].entries != nil
         var length = bytes
@@ -169,7 +169,7 @@ private struct FloodingMember {
 
     private func value(of column: OwnedColumn?, _ number: Int) -> Value {
         switch column {
-        case .post, .parent, .quoted: .id(post)
+        case .post, .parent, .quoted: .unsigned(post)
         case .author, .parentAuthor: .string("bob")
         case .map: .map(["language": .string("en"), "message": .string("later"), "context": .list([.string("home")])])
         case .time: .int(4_000_000_000_000)

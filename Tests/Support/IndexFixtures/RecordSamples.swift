@@ -34,7 +34,7 @@ struct RecordSamples {
     }
 
     func fields(of kind: PersonalRecord.Kind) -> [Value] {
-        let (user, id, text) = (Value.name(other), Value.id(number), Value.string("tea\(number)"))
+        let (user, id, text) = (Value.name(other), Value.unsigned(number), Value.string("tea\(number)"))
         let values: [Value] =
             switch kind {
             case .pin, .mutedThread, .acceptingFollowers: [.id(post)]
@@ -60,8 +60,8 @@ struct RecordSamples {
             case .followOptions: [user, .map(["notify": .bool(true)])]
             case .preferences: [.map(["hides-follows": .bool(number == 1)])]
             case .furtherPreferences: [.map(["shows-media": .bool(number == 1)])]
-            case .scheduled: [.id(4_000_000_000_000 + number), .map(["message": text])]
-            case .autoDeletion: [.map(["days": .id(300 + number)])]
+            case .scheduled: [.unsigned(4_000_000_000_000 + number), .map(["message": text])]
+            case .autoDeletion: [.map(["days": .unsigned(300 + number)])]
             case .announcementRead: [id]
             case .announcementReaction: [id, .string("👍")]
             case .conversation: [id, .id(post), .int(0)]

@@ -101,7 +101,9 @@ extension FederationAdmin {
     /// Puts a list of rules into force that `prepareImport` has read.
     package func applyImport(_ id: String, by administrator: Administrator) async throws {
         let parts = try await server.readAllPages(RuleImport.template(ofPartsOf: id), from: FederationSpaces.rules)
-        guard RuleImport.partLayout.row(parts.first)?[.count].id == UInt64(parts.count) else { throw Self.isTooLate }
+        guard RuleImport.partLayout.row(parts.first)?[.count].unsigned == UInt64(parts.count) else {
+            throw Self.isTooLate
+        }
         for part in parts {
             // The list must be complete until it is in force.
             let lease = Timeout.milliseconds(FederationLimits.personMilliseconds)

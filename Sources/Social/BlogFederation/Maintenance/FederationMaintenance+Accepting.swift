@@ -32,7 +32,7 @@ extension FederationMaintenance {
             template, from: BlogSpaces.relations, page: page, consistency: .local)
         var steps: [Transaction.Step] = []
         if let next {
-            let rest = PersonalRecord.acceptingFollowers(by: record.by, after: .id(next.rawValue))
+            let rest = PersonalRecord.acceptingFollowers(by: record.by, after: .id(next))
             steps.append(.replace(.guard, with: rest.fields))
         }
         for follow in follows {

@@ -54,7 +54,7 @@ package struct PreviewService: BlogService {
 
     /// The work of making one preview.
     package func claim(for link: PreviewedLink) -> Claim {
-        Claim(.linkPreview(digest: .id(link.digest)), of: database)
+        Claim(.linkPreview(digest: .unsigned(link.digest)), of: database)
     }
 
     /// Gives a preview to all servers, in place of a former one.

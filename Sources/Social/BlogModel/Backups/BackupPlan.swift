@@ -22,7 +22,7 @@ package struct BackupPlan: Equatable, Sendable {
     package static let template = layout.template(last: .map)
 
     package var fields: [Value] {
-        Self.layout.fields(map: .map(["nightly": .bool(isNightly), "kept": .id(UInt64(kept))]))
+        Self.layout.fields(map: .map(["nightly": .bool(isNightly), "kept": .unsigned(UInt64(kept))]))
     }
 
     package init?(_ fields: [Value]) {

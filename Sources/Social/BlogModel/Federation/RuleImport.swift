@@ -86,8 +86,8 @@ package struct RuleImport: Sendable {
             partLayout.fields {
                 switch $0 {
                 case .id: .string(id)
-                case .number: .id(UInt64(number))
-                case .count: .id(UInt64(parts.count))
+                case .number: .unsigned(UInt64(number))
+                case .count: .unsigned(UInt64(parts.count))
                 case .rules: .list(part)
                 }
             }

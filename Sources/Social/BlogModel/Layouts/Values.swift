@@ -6,13 +6,16 @@ extension Value {
     @inlinable package var int: Int? { if case .int(let number) = self { Int(number) } else { nil } }
     @inlinable package var entries: [MapEntry]? { if case .map(let entries) = self { entries } else { nil } }
 
-    @inlinable package var tupleID: TupleID? { id.map { TupleID($0) } }
-    package var notificationID: NotificationID? { id.map(NotificationID.init(rawValue:)) }
+    @inlinable package var tupleID: TupleID? { unsigned.map { TupleID($0) } }
+    package var notificationID: NotificationID? { unsigned.map(NotificationID.init(rawValue:)) }
     /// A number that is not negative.
-    @inlinable package var id: UInt64? { if case .int(let number) = self { UInt64(exactly: number) } else { nil } }
+    @inlinable package var unsigned: UInt64? {
+        if case .int(let number) = self { UInt64(exactly: number) } else { nil }
+    }
 
-    @inlinable package static func id(_ id: UInt64) -> Value { .int(Int64(clamping: id)) }
-    @inlinable package static func id(_ id: TupleID) -> Value { .id(id.rawValue) }
+    /// Tuples have only signed integers, so a number above `Int64.max` is clamped.
+    @inlinable package static func unsigned(_ number: UInt64) -> Value { .int(Int64(clamping: number)) }
+    @inlinable package static func id(_ id: TupleID) -> Value { .unsigned(id.rawValue) }
 
     /// A map without the nil entries. Its keys are sorted, as they must be.
     package static func map(_ entries: KeyValuePairs<String, Value?>) -> Value {

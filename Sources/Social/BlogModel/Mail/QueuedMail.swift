@@ -56,10 +56,10 @@ package struct QueuedMail: Equatable, Sendable {
     }
 
     package static func waiting(_ number: UInt64? = nil) -> Template {
-        layout.template([.number: number.map { .id($0) }])
+        layout.template([.number: number.map { .unsigned($0) }])
     }
     package static func failed(_ number: UInt64? = nil) -> Template {
-        failedLayout.template([.number: number.map { .id($0) }])
+        failedLayout.template([.number: number.map { .unsigned($0) }])
     }
 
     package var fields: [Value] {
@@ -72,7 +72,7 @@ package struct QueuedMail: Equatable, Sendable {
         return (body == nil ? Self.failedLayout : Self.layout).fields {
             switch $0 {
             case .user: .name(name)
-            case .number: .id(number)
+            case .number: .unsigned(number)
             case .map: .map(entries)
             }
         }
@@ -82,7 +82,7 @@ package struct QueuedMail: Equatable, Sendable {
 extension QueuedMail {
     package init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields) ?? Self.failedLayout.row(fields), let name = row[.user].name,
-            let number = row[.number].id, let entries = row[.map].entries
+            let number = row[.number].unsigned, let entries = row[.map].entries
         else { return nil }
         self.init(
             name: name, number: number, address: entries["address"]?.text ?? "",

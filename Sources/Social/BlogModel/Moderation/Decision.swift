@@ -99,20 +99,19 @@ import TupleSpace
         ended = entries["ended"]?.time
         since = entries["since"]?.tupleID
         post = entries["post"]?.tupleID
-        nonce = entries["nonce"]?.id
+        nonce = entries["nonce"]?.unsigned
         appeal = entries["appeal"].flatMap(Appeal.init)
         if case .list(let list)? = entries["posts"] { reportedPosts = list.compactMap { $0.tupleID } }
         if case .list(let list)? = entries["rules"] { rules = list.compactMap(CitedRule.init) }
     }
 
     package var fields: [Value] {
-        func number(_ number: UInt64?) -> Value? { number.map { .id($0) } }
         let map = Value.map([
             "id": id == .zero ? nil : .id(id), "kind": .string(kind.rawValue), "by": .name(moderator),
             "text": .string(text), "rules": .list(rules.map(\.value)), "until": until.map { .time($0) },
             "ended": ended.map { .time($0) },
             "since": since.map(Value.id), "post": post.map(Value.id), "excerpt": post == nil ? nil : .string(excerpt),
-            "appeal": appeal?.value, "nonce": number(nonce),
+            "appeal": appeal?.value, "nonce": nonce.map(Value.unsigned),
             "posts": reportedPosts.isEmpty ? nil : .list(reportedPosts.map { .id($0) }),
         ])
         return Self.layout.fields {

@@ -21,10 +21,12 @@ package enum AccountNotice: Equatable, Sendable {
         func text(_ column: OwnedColumn) -> String? { record[column].text.map { $0.clipped(to: Self.textLimit) } }
         switch record.kind {
         case .overQuota:
-            guard text(.quota) != nil, let month = record[.month].id else { return nil }
+            guard text(.quota) != nil, let month = record[.month].unsigned else { return nil }
             self = .overQuota(month: month)
         case .notice:
-            guard let event = text(.event).flatMap(AccountEvent.init), let key = record[.key].id else { return nil }
+            guard let event = text(.event).flatMap(AccountEvent.init), let key = record[.key].unsigned else {
+                return nil
+            }
             self = .event(event, key: key, detail: Phrase(stored: record[.detail]))
         case .undelivered:
             guard let target = text(.target), let post = record[.post].tupleID else { return nil }
@@ -50,8 +52,9 @@ package enum AccountNotice: Equatable, Sendable {
             PersonalRecord.undelivered(by: name, target: .string(target), post: .id(post))
         case .event(let event, let key, let detail):
             PersonalRecord.notice(
-                by: name, event: .string(event.rawValue), key: .id(key), detail: detail?.stored ?? .null)
-        case .overQuota(let month): PersonalRecord.overQuota(by: name, quota: .string("chosen"), month: .id(month))
+                by: name, event: .string(event.rawValue), key: .unsigned(key), detail: detail?.stored ?? .null)
+        case .overQuota(let month):
+            PersonalRecord.overQuota(by: name, quota: .string("chosen"), month: .unsigned(month))
         }
     }
 

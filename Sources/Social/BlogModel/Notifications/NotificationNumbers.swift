@@ -114,9 +114,9 @@ package struct NumberBatch {
     }
 
     package init?(_ record: PersonalRecord) {
-        guard record.isWellFormed, let number = record[.batch].id, case .list(let list) = record[.list]
+        guard record.isWellFormed, let number = record[.batch].unsigned, case .list(let list) = record[.list]
         else { return nil }
-        let numbers = list.prefix(2 * BlogLimits.notifications).compactMap(\.id)
+        let numbers = list.prefix(2 * BlogLimits.notifications).compactMap(\.unsigned)
         let entries = stride(from: 1, to: numbers.count, by: 2).map {
             NotificationNumbers.Entry(id: NotificationID(rawValue: numbers[$0 - 1]), number: numbers[$0])
         }
@@ -124,7 +124,7 @@ package struct NumberBatch {
     }
 
     package func record(by name: AccountName) -> PersonalRecord {
-        let list = entries.flatMap { [Value.id($0.id.tuple), .id($0.number)] }
-        return PersonalRecord.notificationNumbers(by: name, batch: .id(number), list: .list(list))
+        let list = entries.flatMap { [Value.id($0.id.tuple), .unsigned($0.number)] }
+        return PersonalRecord.notificationNumbers(by: name, batch: .unsigned(number), list: .list(list))
     }
 }

@@ -45,7 +45,7 @@ package struct PostponedPush: Hashable, Sendable {
             case .user: .name(user)
             case .subscription: .id(subscription)
             case .notification: .id(notification.tuple)
-            case .attempts: .id(UInt64(attempts))
+            case .attempts: .unsigned(UInt64(attempts))
             case .due: .time(due)
             }
         }

@@ -36,13 +36,15 @@ package struct Recording: Hashable, Sendable {
             parts = list.compactMap { $0.entries?["blob"]?.text.flatMap { BlobID($0) } }
         }
         source = entries["source"]?.text.flatMap { BlobID($0) }
-        if let mark = entries["pending"]?.id { state = .pending(attempts: entries["attempts"]?.int ?? 0, mark: mark) }
+        if let mark = entries["pending"]?.unsigned {
+            state = .pending(attempts: entries["attempts"]?.int ?? 0, mark: mark)
+        }
         if let reason = entries["failed"]?.text { state = .failed(VideoError(rawValue: reason) ?? .unreadable) }
     }
 
     var value: Value {
         var (pending, attempts, failed): (Value?, Value?, Value?)
-        if case .pending(let count, let mark) = state { (pending, attempts) = (.id(mark), .int(Int64(count))) }
+        if case .pending(let count, let mark) = state { (pending, attempts) = (.unsigned(mark), .int(Int64(count))) }
         if case .failed(let error) = state { failed = .string(error.rawValue) }
         return .map([
             "kind": .string(kind.rawValue), "duration": .int(Int64(milliseconds)),

@@ -44,7 +44,7 @@ package struct PostDetails: Hashable, Sendable {
         needsQuoteApproval = entries["asks"] == .bool(true)
         isMembersOnly = entries["local"] == .bool(true)
         replyRule = entries["replies"]?.text.flatMap(InteractionRule.init(text:))
-        replySeal = entries["seal"]?.id
+        replySeal = entries["seal"]?.unsigned
         if isRemote {
             quoteRuleSince = entries["ruled"]?.time
             quoteRule = entries["quotes"]?.text.flatMap(InteractionRule.init(text:))
@@ -104,7 +104,7 @@ package struct PostDetails: Hashable, Sendable {
     private var commonValue: Value {
         .map([
             "format": isMarkdown ? .string("markdown") : nil, "asks": needsQuoteApproval ? .bool(true) : nil,
-            "seal": replySeal.map { .id($0) }, "ruled": quoteRuleSince.map { .time($0) },
+            "seal": replySeal.map { .unsigned($0) }, "ruled": quoteRuleSince.map { .time($0) },
             "replies": replyRule.map { .string($0.text) }, "quotes": quoteRule.map { .string($0.text) },
             "warning": warning.isEmpty ? nil : .string(warning), "sensitive": isSensitive ? .bool(true) : nil,
             "language": language.map { .string($0) }, "images": images.isEmpty ? nil : .list(images.map(\.value)),

@@ -62,7 +62,7 @@ extension ScheduledPost {
         self.id = id
         by = record.by
         self.time = time
-        mark = entries["mark"]?.id ?? 0
+        mark = entries["mark"]?.unsigned ?? 0
         isHeld = entries["held"] == .bool(true)
     }
 
@@ -72,7 +72,8 @@ extension ScheduledPost {
         let post = Value.map([
             isForAllServers ? "message" : "text": .string(draft.message), "topic": draft.topic.map { .string($0) },
             "answers": draft.answers.map { .id($0) }, "visibility": .string(draft.visibility.rawValue),
-            "only-named": draft.addressesParent ? nil : .bool(true), "details": draft.details.value, "mark": .id(mark),
+            "only-named": draft.addressesParent ? nil : .bool(true), "details": draft.details.value,
+            "mark": .unsigned(mark),
             "held": isHeld ? .bool(true) : nil,
             "quoted": draft.quoted.map { .id($0.post) },
             "quoted-address": draft.quoted.map { .string($0.url) },

@@ -23,7 +23,7 @@ package struct Vote: Equatable, Sendable {
     package init?(_ record: PersonalRecord, id: TupleID) {
         guard record.kind == .vote, record.isWellFormed, let post = record[.post].tupleID,
             case .list(let choices) = record[.choices], choices.count <= FederationLimits.pollOptions,
-            let question = record[.question].id
+            let question = record[.question].unsigned
         else { return nil }
         self.init(by: record.by, post: post, choices: choices.compactMap(\.int), question: question)
         self.id = id
@@ -31,7 +31,7 @@ package struct Vote: Equatable, Sendable {
 
     package var record: PersonalRecord {
         PersonalRecord.vote(
-            by: by, post: .id(post), choices: .list(choices.map { .int(Int64($0)) }), question: .id(question))
+            by: by, post: .id(post), choices: .list(choices.map { .int(Int64($0)) }), question: .unsigned(question))
     }
 
     /// Finds all votes for a post.
@@ -39,6 +39,6 @@ package struct Vote: Equatable, Sendable {
     ///   - name: the voter; nil: anybody.
     ///   - question: the hash of the poll's question at that time; nil: any.
     package static func template(by name: AccountName? = nil, post: TupleID, question: UInt64? = nil) -> Template {
-        PersonalRecord.Kind.vote.template(by: name, [.post: .id(post), .question: question.map { .id($0) }])
+        PersonalRecord.Kind.vote.template(by: name, [.post: .id(post), .question: question.map { .unsigned($0) }])
     }
 }

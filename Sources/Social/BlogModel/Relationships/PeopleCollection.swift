@@ -49,14 +49,14 @@ extension PeopleCollection {
         topic = entries["topic"]?.text
         isSensitive = entries["sensitive"] == .bool(true)
         isDiscoverable = entries["discoverable"] != .bool(false)
-        mark = entries["mark"]?.id ?? 0
+        mark = entries["mark"]?.unsigned ?? 0
     }
 
     package func record(by owner: AccountName) -> PersonalRecord {
         let map = Value.map([
             "description": description.isEmpty ? nil : .string(description), "language": language.map { .string($0) },
             "topic": topic.map { .string($0) }, "sensitive": isSensitive ? .bool(true) : nil,
-            "discoverable": isDiscoverable ? nil : .bool(false), "mark": .id(mark),
+            "discoverable": isDiscoverable ? nil : .bool(false), "mark": .unsigned(mark),
         ])
         return PersonalRecord.collection(by: owner, name: .string(name), map: map)
     }

@@ -46,12 +46,12 @@ extension UserList {
         self.title = title
         replies = entries["replies"]?.text.flatMap(Replies.init) ?? .list
         isExclusive = entries["exclusive"] == .bool(true)
-        mark = entries["mark"]?.id ?? 0
+        mark = entries["mark"]?.unsigned ?? 0
     }
 
     package func record(by name: AccountName) -> PersonalRecord {
         let map = Value.map([
-            "replies": .string(replies.rawValue), "exclusive": isExclusive ? .bool(true) : nil, "mark": .id(mark),
+            "replies": .string(replies.rawValue), "exclusive": isExclusive ? .bool(true) : nil, "mark": .unsigned(mark),
         ])
         return PersonalRecord.list(by: name, title: .string(title), map: map)
     }

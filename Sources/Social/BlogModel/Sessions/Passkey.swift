@@ -27,7 +27,7 @@ package struct Passkey: Equatable, Sendable {
     }
 
     var value: Value {
-        .list([.string(id), .string(label), .string(host), .time(added), .bytes(publicKey), .id(counter)])
+        .list([.string(id), .string(label), .string(host), .time(added), .bytes(publicKey), .unsigned(counter)])
     }
 
     /// The function that checks a signature; nil if the key's algorithm is not supported.
@@ -42,7 +42,8 @@ package struct Passkey: Equatable, Sendable {
 extension Passkey {
     init?(_ value: Value) {
         guard case .list(let parts) = value, parts.count >= 6, let id = parts[0].text, let label = parts[1].text,
-            let host = parts[2].text, let added = parts[3].time, let key = parts[4].bytes, let counter = parts[5].id
+            let host = parts[2].text, let added = parts[3].time, let key = parts[4].bytes,
+            let counter = parts[5].unsigned
         else { return nil }
         self.init(id: id, label: label, host: host, added: added, publicKey: key, counter: counter)
     }

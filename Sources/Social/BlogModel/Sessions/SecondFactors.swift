@@ -35,7 +35,7 @@ package struct SecondFactors: Equatable, Sendable {
     package init(key: String) { self.key = key }
 
     package init?(_ fields: [Value]) {
-        guard let row = Self.layout.row(fields), let key = row[.key].text, let version = row[.version].id,
+        guard let row = Self.layout.row(fields), let key = row[.key].text, let version = row[.version].unsigned,
             let entries = row[.map].entries, case .list(let keys)? = entries["passkeys"],
             case .list(let codes)? = entries["recovery"]
         else { return nil }
@@ -44,7 +44,7 @@ package struct SecondFactors: Equatable, Sendable {
         passkeys = keys.compactMap { Passkey($0) }
         recoveryCodes = codes.compactMap(\.text)
         sealedKey = entries["app"]?.bytes
-        usedStep = entries["step"]?.id ?? 0
+        usedStep = entries["step"]?.unsigned ?? 0
         wereDropped = entries["dropped"] != nil
         guard passkeys.count == keys.count else { return nil }
     }
@@ -52,12 +52,13 @@ package struct SecondFactors: Equatable, Sendable {
     package var fields: [Value] {
         let entries: KeyValuePairs<String, Value?> = [
             "passkeys": .list(passkeys.map(\.value)), "recovery": .list(recoveryCodes.map { .string($0) }),
-            "app": sealedKey.map { .bytes($0) }, "step": .id(usedStep), "dropped": wereDropped ? .bool(true) : nil,
+            "app": sealedKey.map { .bytes($0) }, "step": .unsigned(usedStep),
+            "dropped": wereDropped ? .bool(true) : nil,
         ]
         return Self.layout.fields {
             switch $0 {
             case .key: .string(key)
-            case .version: .id(version)
+            case .version: .unsigned(version)
             case .map: .map(entries)
             }
         }
@@ -65,7 +66,7 @@ package struct SecondFactors: Equatable, Sendable {
 
     package static func template(key: String? = nil) -> Template { layout.template([.key: key.map { .string($0) }]) }
 
-    private var sameVersion: Template { Self.layout.template([.key: .string(key), .version: .id(version)]) }
+    private var sameVersion: Template { Self.layout.template([.key: .string(key), .version: .unsigned(version)]) }
 
     /// Fails if the factors have changed since they were read. A transaction finds each tuple only once, so one that changes them uses only
     /// `steps(at:)`.

@@ -45,7 +45,7 @@ package struct ConversationMark: Equatable, Sendable {
     package init(of conversation: UInt64) { self.conversation = conversation }
 
     package init?(_ record: PersonalRecord) {
-        guard record.isWellFormed, let id = record[.number].id, let read = record[.lastRead].tupleID,
+        guard record.isWellFormed, let id = record[.number].unsigned, let read = record[.lastRead].tupleID,
             let removed = record[.lastRemoved].tupleID
         else { return nil }
         conversation = id
@@ -60,6 +60,6 @@ package struct ConversationMark: Equatable, Sendable {
 
     package func record(by name: AccountName) -> PersonalRecord {
         PersonalRecord.conversation(
-            by: name, number: .id(conversation), lastRead: .id(readUpTo), lastRemoved: .id(removedUpTo))
+            by: name, number: .unsigned(conversation), lastRead: .id(readUpTo), lastRemoved: .id(removedUpTo))
     }
 }

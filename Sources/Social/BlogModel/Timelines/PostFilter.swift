@@ -117,29 +117,29 @@ extension PostFilter {
         action = entries["action"]?.text.flatMap(Action.init) ?? .warn
         end = entries["end"]?.time
         words = list("words").prefix(Self.wordLimit).compactMap { word in
-            guard let word = word.entries, let id = word["id"]?.id, let text = word["text"]?.text,
+            guard let word = word.entries, let id = word["id"]?.unsigned, let text = word["text"]?.text,
                 text.utf8.count <= Self.wordLength * 4
             else { return nil }
             return Word(text, isWhole: word["whole"] == .bool(true), id: id)
         }
         posts = list("posts").prefix(Self.postLimit).compactMap { post in
-            guard let post = post.entries, let id = post["id"]?.id, let number = post["post"]?.tupleID else {
+            guard let post = post.entries, let id = post["id"]?.unsigned, let number = post["post"]?.tupleID else {
                 return nil
             }
             return Post(number, id: id)
         }
-        mark = entries["mark"]?.id ?? 0
+        mark = entries["mark"]?.unsigned ?? 0
     }
 
     package func record(by name: AccountName) -> PersonalRecord {
         let words = words.map { word in
-            Value.map(["id": .id(word.id), "text": .string(word.text), "whole": word.isWhole ? .bool(true) : nil])
+            Value.map(["id": .unsigned(word.id), "text": .string(word.text), "whole": word.isWhole ? .bool(true) : nil])
         }
-        let posts = posts.map { Value.map(["id": .id($0.id), "post": .id($0.post)]) }
+        let posts = posts.map { Value.map(["id": .unsigned($0.id), "post": .id($0.post)]) }
         let map = Value.map([
             "places": .list(places.map { .string($0.rawValue) }), "action": .string(action.rawValue),
             "end": end.map { .time($0) }, "words": words.isEmpty ? nil : .list(words),
-            "posts": posts.isEmpty ? nil : .list(posts), "mark": .id(mark),
+            "posts": posts.isEmpty ? nil : .list(posts), "mark": .unsigned(mark),
         ])
         return PersonalRecord.filter(by: name, title: .string(title), map: map)
     }

@@ -40,7 +40,7 @@ struct MailDelivery: BlogService {
         let due = waiting.filter { $0.due <= now || $0.settings < settings.id }
         func rank(_ mail: QueuedMail) -> (Int, WallTime) { (mail.isTest ? -1 : mail.attempts, mail.time) }
         for mail in due.sorted(by: { rank($0) < rank($1) }) {
-            let claim = Claim(.mailing(mail: .id(mail.number)), of: database)
+            let claim = Claim(.mailing(mail: .unsigned(mail.number)), of: database)
             guard try await claim.state() == .free, try await claim.take(for: Self.lease) else { continue }
             let result: Void? = await claim.extended(by: Self.lease) {
                 await log.attempt(to: "send a mail") { try await send(mail) }

@@ -141,7 +141,7 @@ struct LatestState: Equatable, Sendable {
     private mutating func read(_ fields: [Value], posts: inout [TupleID]) -> Bool {
         switch (fields[0].text, fields.count) {
         case (Self.kind, 2): time = fields[1].time ?? .epoch
-        case ("log index", 3): logIndex = fields[1].id
+        case ("log index", 3): logIndex = fields[1].unsigned
         case ("session", 8):
             let stored = StoredTuple(id: fields[1].tupleID ?? .zero, tuple: Tuple(Array(fields[2...])))
             guard let session = SessionRecord(stored) else { return false }

@@ -12,7 +12,9 @@ package struct LatestStateStamp: Comparable, Sendable {
     package private(set) var time: WallTime = .epoch
 
     /// The index is there twice. Otherwise, one flipped bit could keep all later states from replacing this one.
-    static func fields(logIndex: UInt64) -> [Value] { [.string("log index"), .id(logIndex), .id(logIndex)] }
+    static func fields(logIndex: UInt64) -> [Value] {
+        [.string("log index"), .unsigned(logIndex), .unsigned(logIndex)]
+    }
 
     /// Damaged bytes are older than any state.
     package init(_ bytes: [UInt8]) {
@@ -26,7 +28,7 @@ package struct LatestStateStamp: Comparable, Sendable {
         }
         guard let first = tuples.first, first.first?.text == LatestState.kind else { return }
         time = first.last?.time ?? .epoch
-        if let index = tuples.last?.last?.id, tuples.last == Self.fields(logIndex: index) { logIndex = index }
+        if let index = tuples.last?.last?.unsigned, tuples.last == Self.fields(logIndex: index) { logIndex = index }
     }
 
     package static func < (a: Self, b: Self) -> Bool { (a.logIndex, a.time) < (b.logIndex, b.time) }

@@ -99,7 +99,8 @@ package struct SecondFactorService: BlogService {
 
     /// A restore forgets which tickets were used, so it changes their keys.
     private func key(for purpose: Purpose) async throws -> [UInt8] {
-        let restored = try await credential(Self.restoreMarker, .local)?[1].id ?? 0
+        let marker = try await credential(Self.restoreMarker, .local).flatMap { FactorRestoreMark.layout.row($0) }
+        let restored = marker?[.time].unsigned ?? 0
         return Self.key("ticket \(restored) \(purpose.text)", from: try await database.currentSecret())
     }
 
