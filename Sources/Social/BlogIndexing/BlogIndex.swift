@@ -32,12 +32,14 @@ import TupleSpace
     let keeper: IndexKeeper?
     package let log: FailureLog
     private let shares: IndexShares?
+    /// Whether the blob store may now delete the files that nothing refers to: see `BlobDeletionWindow`.
+    let mayDeleteBlobs: @Sendable () -> Bool
 
     /// - Parameter blobs: the store that is told which blobs the pictures refer to.
     package init(
         blobs: any BlobStore = BlobsInMemory(), clock: BlogClock = BlogClock(), keeper: IndexKeeper? = nil,
         log: FailureLog = FailureLog(), shares: IndexShares? = nil, patience: Duration = .zero,
-        onAbsentRead: (@Sendable (String) -> Void)? = nil
+        onAbsentRead: (@Sendable (String) -> Void)? = nil, mayDeleteBlobs: @escaping @Sendable () -> Bool = { false }
     ) {
         progress = IndexProgress(patience: patience)
         shares?.watch(progress, log: log)
@@ -46,6 +48,7 @@ import TupleSpace
         self.log = log
         self.onAbsentRead = onAbsentRead
         self.blobs = blobs
+        self.mayDeleteBlobs = mayDeleteBlobs
         self.clock = clock
         state = State(clock: clock)
     }
@@ -128,8 +131,6 @@ import TupleSpace
         }
         blobs.refer(.all(IndexedBlobs(index: self)))
     }
-
-    package let blobDeletion = BlobDeletionWindow()
 
     /// Tells the blob store which blobs are needed now. The lock keeps the changes in order.
     func reportReferences() {

@@ -1,7 +1,6 @@
 import Blobs
 import BlogIndexing
 import BlogStore
-import IndexRuntime
 import Timeouts
 import TupleSpace
 
@@ -116,7 +115,7 @@ struct IrreversibleJobs: BlogService {
 
     private func deleteUnusedFiles() async {
         await runner.run("delete unused files", every: BlobDeletionWindow.renewal) {
-            index.blobDeletion.open(permittedAt: $0.instant)
+            blog.blobDeletion.open($0)
         }
     }
 

@@ -40,6 +40,7 @@ package final class Microblog: Sendable {
     package let restoring: RestoreService
     package let restoreChoice: RestoreChoice
     let trustedTime: TrustedTime
+    let blobDeletion = BlobDeletionWindow()
     package let exports: ExportService
     package let imports: ImportService
 
@@ -126,7 +127,8 @@ package final class Microblog: Sendable {
             store: store,
             index: BlogIndex(
                 blobs: settings.blobs, clock: BlogClock(store.clock), keeper: settings.indexKeeper, log: log,
-                shares: settings.indexShares, patience: settings.viewPatience, onAbsentRead: settings.onAbsentIndexRead),
+                shares: settings.indexShares, patience: settings.viewPatience, onAbsentRead: settings.onAbsentIndexRead,
+                mayDeleteBlobs: { [blobDeletion] in blobDeletion.isOpen }),
             log: log, foundPosition: settings.foundPosition, featureLevel: settings.featureLevel)
         let pictures = PictureService(
             database: database, blobs: settings.blobs, processor: settings.pictures, videos: settings.videos,

@@ -1,5 +1,4 @@
 import Blobs
-import IndexRuntime
 
 /// The blobs that pictures use. Uploads of the same file share one.
 final class BlobTable: IndexTable {
@@ -68,7 +67,7 @@ struct IndexedBlobs: ReferredBlobs {
 
     var isCurrent: Bool { index?.isServing ?? false }
 
-    var isConfirmed: Bool { index?.blobDeletion.isOpen ?? false }
+    var isConfirmed: Bool { index?.mayDeleteBlobs() ?? false }
 
     func contains(_ id: BlobID) -> Bool { index?.read { $0.media.blobs.contains(id) } ?? false }
 

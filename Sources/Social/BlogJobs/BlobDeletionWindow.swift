@@ -12,5 +12,5 @@ package final class BlobDeletionWindow: Sendable {
 
     package var isOpen: Bool { end.withLock { $0.map { .now < $0 } ?? false } }
 
-    package func open(permittedAt instant: ContinuousClock.Instant) { end.withLock { $0 = instant + Self.renewal * 2 } }
+    package func open(_ permit: JobPermit) { end.withLock { $0 = permit.instant + Self.renewal * 2 } }
 }
