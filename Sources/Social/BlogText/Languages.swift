@@ -18,12 +18,12 @@ package enum Languages {
     package static func named(_ code: some StringProtocol) -> Language? { all.first { $0.code == code } }
 
     /// The best language for the `Accept-Language` header of a browser or an app, such as `de-AT, en;q=0.7`.
-    package static func best(for wishes: String) -> Language {
+    package static func best(for acceptLanguage: String) -> Language {
         var best = (language: english, weight: 0.0)
         // The first of several languages with the same weight wins.
-        for wish in WeightedValue.list(wishes) where wish.weight > best.weight {
-            let code = String(Substring(wish.value.utf8.prefix { $0 != UInt8(ascii: "-") }))
-            if let language = named(code) { best = (language, wish.weight) }
+        for accepted in WeightedValue.list(acceptLanguage) where accepted.weight > best.weight {
+            let code = String(Substring(accepted.value.utf8.prefix { $0 != UInt8(ascii: "-") }))
+            if let language = named(code) { best = (language, accepted.weight) }
         }
         return best.language
     }

@@ -12,30 +12,30 @@ extension AccountService {
 
     /// - Returns: the invitation with its code.
     package func invite(
-        _ wish: Invitation, days: Int = Invitation.defaultDays, by user: SignedInUser
+        _ draft: Invitation, days: Int = Invitation.defaultDays, by user: SignedInUser
     ) async throws -> Invitation {
-        let invitation = try new(wish, days: days, by: user.name)
+        let invitation = try new(draft, days: days, by: user.name)
         let own = try await invitations(madeBy: user.name)
         guard own.count < Invitation.limit else {
             throw BlogError(.tooMany, "You have \(own.count) invitations. Revoke some of them first.")
         }
         let steps = Self.steps(of: invitation, days: days, by: user.name)
-        try await database.commit(BlogTransaction(for: user, atLeast: wish.role == .user ? .moderator : .admin, steps))
+        try await database.commit(BlogTransaction(for: user, atLeast: draft.role == .user ? .moderator : .admin, steps))
         return invitation
     }
 
     package func invite(
-        _ wish: Invitation, days: Int = Invitation.defaultDays, byOperator name: AccountName
+        _ draft: Invitation, days: Int = Invitation.defaultDays, byOperator name: AccountName
     ) async throws -> Invitation {
-        let invitation = try new(wish, days: days, by: name)
+        let invitation = try new(draft, days: days, by: name)
         let steps = Self.steps(of: invitation, days: days, by: name)
         try await database.submit(BlogTransaction(steps))
         return invitation
     }
 
-    private func new(_ wish: Invitation, days: Int, by name: AccountName) throws(BlogError) -> Invitation {
-        try wish.check(days: days)
-        var invitation = wish
+    private func new(_ draft: Invitation, days: Int, by name: AccountName) throws(BlogError) -> Invitation {
+        try draft.check(days: days)
+        var invitation = draft
         let code = Secret(prefix: "")
         invitation.code = code.text
         invitation.digest = code.digest.text

@@ -40,5 +40,3 @@ extension ModerationService {
         ).tuples.first.flatMap { ForwardedReport($0.tuple.fields) }
     }
 }
-
-// MARK: - From other instances

@@ -7,6 +7,10 @@ import Sodium
 import TupleSpace
 
 /// Applies the activities of remote users, and stores their posts.
+///
+/// Senders repeat activities, and any server may receive a copy. So an activity's effects and its `SeenActivity` marker
+/// are written in one transaction. That transaction is planned from the index, which may lag, and fails if the data has
+/// changed. If the marker then exists, the activity was a copy. Otherwise the service catches up and plans again.
 package struct InboxService: BlogService {
     package let database: BlogDatabase
     let federation: FederationService

@@ -5,6 +5,10 @@ import Synchronization
 import TupleSpace
 
 /// An index on its way into use. No reader sees it yet.
+///
+/// A build begins with all tuples (`building`), or with the index file and the resident tuples (`reopening`). `catchUp`
+/// then applies the feed without telling streams, and `takeState` hands the tables over. Loading and saving block, so
+/// they run on a thread of their own.
 // One task owns it. That task waits while a thread works for it, and after a cancellation it no longer touches it.
 final class IndexBuild: @unchecked Sendable {
     /// The time between two reports of progress, and the number of tuples between two looks at the clock.

@@ -44,17 +44,17 @@ package struct Audiences {
 
     /// The users who may read a post. Some of them may block the author, or be blocked: see `isBlocked`.
     func readers(of post: TupleID) -> PostReaders {
-        guard let place = state.posts[post] else { return .only([]) }
+        guard let header = state.posts[post] else { return .only([]) }
         if isForAll(post) { return .everybody }
         if isForAllMembers(post) { return .members }
-        let author = state.people.name(of: place.author)
+        let author = state.people.name(of: header.author)
         if state.isSuspended(author) { return .only([author]) }
         var readers: Set<AccountName>?
         if let limited = state.limited[post], limited.visibility.isClosed {
             readers = limited.audience
             if limited.visibility == .private { readers?.formUnion(state.followers.names(of: author)) }
         }
-        let topic = state.limited[post]?.topic ?? state.topics.key(of: place.topic)
+        let topic = state.limited[post]?.topic ?? state.topics.key(of: header.topic)
         if let rights = state.topicRights[topic], rights.isPrivate {
             readers = readers?.intersection(rights.readers) ?? Set(rights.readers)
         }

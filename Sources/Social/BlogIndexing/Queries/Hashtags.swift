@@ -38,7 +38,7 @@ package struct Hashtags {
             || state.hashtagsOutsideTimelines.contains(id, under: key)
     }
 
-    /// The listed of a listed post's hashtags for `topic(numbered:)`.
+    /// The topics under which a post is listed, except for one that it only inherits.
     package func listedHashtags(of id: TupleID, at header: PostHeader) -> [ListedTopic] {
         let listed = state.topicLists.listedTopics(of: id, at: header)
         guard let own = listed.first, onlyInherits(state.topicLists.topic(own).key, id) else { return listed }

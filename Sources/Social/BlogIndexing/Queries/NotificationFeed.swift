@@ -102,7 +102,7 @@ package struct NotificationFeed {
             else { return false }
             return isLatest(edit: notification.id.tuple, of: post) && !person.notifications.hasMention(notification.id)
         case .status:
-            // The wish counts only while the user follows the author: earlier servers left it in place after an unfollow.
+            // The option counts only while the user follows the author: earlier servers left it in place after an unfollow.
             guard person.follows(author), let since = state.followers.watchers(of: author)[person.name], since < post
             else {
                 return false

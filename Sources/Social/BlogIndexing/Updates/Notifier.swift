@@ -100,7 +100,7 @@ struct Notifier {
         state.newNotifications.drop { $0.name == account.name }
     }
 
-    /// While the index is being built, it reads the posts before the wishes for notifications.
+    /// While the index is being built, it reads the posts before the follow options that ask for notifications.
     func notify(_ name: AccountName, ofEarlierPostsBy author: AccountName) {
         guard let since = state.followers.watchers(of: author)[name], let posts = state.person(author)?.posts else {
             return

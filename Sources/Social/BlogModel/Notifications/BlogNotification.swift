@@ -1,5 +1,6 @@
 import TupleSpace
 
+/// An event of which a user is told, such as a mention or a new follower.
 package struct BlogNotification: Equatable, Sendable {
     package var id: NotificationID
     package var kind: NotificationKind

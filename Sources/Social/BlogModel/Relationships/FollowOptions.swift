@@ -53,7 +53,7 @@ package struct FollowOptions: Equatable, Sendable {
     }
 
     /// The id after which the owner wants notifications of posts; nil if the owner wants none.
-    /// - Parameter id: the id of the record's tuple, which is the result unless the wish is older.
+    /// - Parameter id: the id of the record's tuple, which is the result unless notifications were turned on earlier.
     package static func notifiesSince(_ record: PersonalRecord, _ id: TupleID) -> TupleID? {
         guard let followOptions = FollowOptions(record), followOptions.wantsNotifications else { return nil }
         return record[.map].entries?["notify-since"]?.tupleID ?? id

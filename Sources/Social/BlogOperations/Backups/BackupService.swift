@@ -8,7 +8,11 @@ import Synchronization
 import Timeouts
 import TupleSpace
 
-/// Makes backups of the site: every night, or when an admin wants one. The backups may be on a network disk that hangs, so nothing else waits for it.
+/// Makes backups of the site: every night, or when an admin wants one.
+///
+/// A server makes one backup at a time. For the nightly one, the servers take turns, and the one that works holds a
+/// `Claim`. Another server takes over if it dies or hangs. The backups may be on a network disk that hangs, so requests
+/// and a stopping server wait for that disk only for a limited time.
 package final class BackupService: BlogService {
     package let database: BlogDatabase
     let site: SiteService

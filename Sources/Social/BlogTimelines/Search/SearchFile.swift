@@ -7,6 +7,9 @@ import Storage
 import Synchronization
 
 /// The file of the search index, and the connections to it. One caller opens, writes and closes it, and any thread may read.
+///
+/// The file holds only derived data, so it is made anew if it is missing or has another origin. Searches are refused
+/// while it is closed or incomplete. They use several connections, so that a slow one does not delay the others.
 final class SearchFile: Sendable {
     /// A connection that opens on first use. One caller uses it at a time.
     private final class Connection: Sendable {

@@ -63,19 +63,19 @@ struct Discovery {
         var (people, newest) = ([ListedTopic: Set<PersonID>](), [ListedTopic]())
         let isListed = state.listings.isListed(for: reader)
         for id in state.topicLists.newestLocal(Self.lookedAt, for: reader.name) {
-            guard isListed(id), let place = state.posts[id] else { continue }
-            for number in state.hashtags.listedHashtags(of: id, at: place)
-            where state.topicRights.isEmpty || state.topicRules.shows(id, under: state.topicLists.topic(number).key) {
-                if people[number] == nil { newest.append(number) }
-                people[number, default: []].insert(place.author)
+            guard isListed(id), let header = state.posts[id] else { continue }
+            for topic in state.hashtags.listedHashtags(of: id, at: header)
+            where state.topicRights.isEmpty || state.topicRules.shows(id, under: state.topicLists.topic(topic).key) {
+                if people[topic] == nil { newest.append(topic) }
+                people[topic, default: []].insert(header.author)
             }
         }
         return newest.enumerated().map {
-            (place: $0, people: people[$1]?.count ?? 0, topic: state.topicLists.topic($1))
+            (offset: $0, people: people[$1]?.count ?? 0, topic: state.topicLists.topic($1))
         }
         // Most posts name no topic. They are in `general`, which is none that people choose.
         .filter { $0.topic.name != Post.noTopic && state.topicRules.isVisible($0.topic.key, to: reader.name) }
-        .sorted { ($1.people, $0.place) < ($0.people, $1.place) }.map(\.topic)
+        .sorted { ($1.people, $0.offset) < ($0.people, $1.offset) }.map(\.topic)
     }
 
     func popular(for reader: Reader?) -> [TupleID] {

@@ -9,11 +9,11 @@ extension TimelineService {
             let isListed = state.listings.isListed(for: reader)
             var (topics, people) = (Tally<ListedTopic>(), Tally<PersonID>())
             for id in state.topicLists.newestLocal(count, for: reader.name) {
-                guard isListed(id), let place = state.posts[id] else { continue }
+                guard isListed(id), let header = state.posts[id] else { continue }
                 topics.add(
-                    place.topic == .notPublic
-                        ? state.topicLists.listedTopics(of: id, at: place)[0] : .public(place.topic))
-                people.add(place.author)
+                    header.topic == .notPublic
+                        ? state.topicLists.listedTopics(of: id, at: header)[0] : .public(header.topic))
+                people.add(header.author)
             }
             return Activity(
                 topics: topics.counts.map { .init(name: state.topicLists.topic($0.number).name, posts: $0.posts) },
@@ -24,13 +24,13 @@ extension TimelineService {
     /// Counts by the index's numbers instead of names, which take much longer. Every page counts hundreds of posts.
     private struct Tally<ID: Hashable> {
         private(set) var counts: [(number: ID, posts: Int)] = []
-        private var places: [ID: Int] = [:]
+        private var offsets: [ID: Int] = [:]
 
         mutating func add(_ number: ID) {
-            if let place = places[number] {
-                counts[place].posts += 1
+            if let offset = offsets[number] {
+                counts[offset].posts += 1
             } else {
-                places[number] = counts.count
+                offsets[number] = counts.count
                 counts.append((number, 1))
             }
         }

@@ -16,8 +16,8 @@ enum PostLanguages {
     static let fallback = "en"
 
     /// The first language in the `Accept-Language` header of a device, such as `de-AT, en;q=0.7`; nil if there is none.
-    static func first(of wishes: String) -> String? {
-        wishes.split(separator: ",").prefix(20).lazy
+    static func first(of acceptLanguage: String) -> String? {
+        acceptLanguage.split(separator: ",").prefix(20).lazy
             .map { $0.drop { $0 == " " }.prefix { $0.isLetter }.lowercased() }.first(where: codes.contains)
     }
 }

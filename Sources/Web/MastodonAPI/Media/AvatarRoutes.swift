@@ -18,21 +18,22 @@ final class AvatarRoutes: APIArea {
                 // Earlier versions had SVG files at addresses without `.png`. Some clients have kept these.
                 let svg = Avatar.svg(for: file)
                     .replacing("<svg ", with: "<svg xmlns=\"http://www.w3.org/2000/svg\" ")
-                return Self.face(Array(svg.markup.utf8), "image/svg+xml")
+                return Self.imageResponse(Array(svg.markup.utf8), "image/svg+xml")
             }
-            return Self.face(avatars.file("avatar " + file) { Avatar.png(for: String(file.dropLast(4))) }, "image/png")
+            return Self.imageResponse(
+                avatars.file("avatar " + file) { Avatar.png(for: String(file.dropLast(4))) }, "image/png")
         }
         routes.table.on(.get, "/headers/:file", .page) { [self] context in
             let file = context.parameter("file")
             guard file.hasSuffix(".png") else {
                 throw APIError(.notFound, "not-found", "there is nothing at this address")
             }
-            return Self.face(
+            return Self.imageResponse(
                 avatars.file("header " + file) { Avatar.header(for: String(file.dropLast(4))) }, "image/png")
         }
     }
 
-    private static func face(_ bytes: [UInt8], _ type: String) -> Response {
+    private static func imageResponse(_ bytes: [UInt8], _ type: String) -> Response {
         Response(
             status: .ok,
             headers: [

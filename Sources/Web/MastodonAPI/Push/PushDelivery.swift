@@ -226,8 +226,8 @@ package final class PushDelivery: Sendable {
     }
 
     private func nextAttempt(after number: Int, _ outcome: PushSender.Outcome) -> WallTime? {
-        guard case .later(let wish) = outcome, number <= times.pauses.count else { return nil }
-        let pause = max(times.pauses[number - 1], min(wish, Self.longestPause))
+        guard case .later(let retryAfter) = outcome, number <= times.pauses.count else { return nil }
+        let pause = max(times.pauses[number - 1], min(retryAfter, Self.longestPause))
         return clock.now + TimeSpan(pause)
     }
 }

@@ -1,4 +1,5 @@
 import Foundation
+import HexCoding
 
 /// Draws a poster from a blurhash (https://blurha.sh), for sensitive pictures and for videos of which no frame can be taken.
 package enum BlurredPoster {
@@ -10,7 +11,7 @@ package enum BlurredPoster {
     package static func path(_ hash: String?) -> String { "/posters/\(name(hash)).png" }
 
     /// The hash in hexadecimal, because apps treat some of its signs in different ways.
-    static func name(_ hash: String?) -> String { (hash ?? "0").utf8.map { String($0, radix: 16) }.joined() }
+    static func name(_ hash: String?) -> String { Hex.encode(Array((hash ?? "0").utf8)) }
 
     /// - Parameter name: the last part of a `path`. The picture is grey if it has no valid hash.
     package static func png(named name: String) -> [UInt8] {

@@ -41,14 +41,15 @@ final class ActivityLogPages: Sendable {
             let withSignIns = query["sign-ins"] == "yes"
             let before = query["before"].flatMap(TupleID.init)
             let (records, next) = try await records(of: person, withSignIns: withSignIns, before: before)
-            let wish = "person=\(PercentCoding.encode(person?.text ?? ""))" + (withSignIns ? "&sign-ins=yes" : "")
+            let filterQuery =
+                "person=\(PercentCoding.encode(person?.text ?? ""))" + (withSignIns ? "&sign-ins=yes" : "")
             let view = ActivityLogView(
                 frame: await frames.frame(say("Activity log"), at: AdminPage.log.rawValue, viewer),
                 tabs: adminTabs.tabs(.log, viewer),
                 person: person?.text ?? "",
                 withSignIns: withSignIns, hasRecords: !records.isEmpty,
                 records: records.map { ActivityLine($0, clock, say) },
-                olderURL: next.map { "\(AdminPage.log.rawValue)?\(wish)&before=\($0)" })
+                olderURL: next.map { "\(AdminPage.log.rawValue)?\(filterQuery)&before=\($0)" })
             return .page(view, template: "adminlog")
         }
     }

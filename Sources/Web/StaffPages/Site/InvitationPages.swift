@@ -32,11 +32,11 @@ final class InvitationPages: Sendable {
                 guard let role = Account.Role(rawValue: form["role"] ?? "user") else { throw Self.unknown("role") }
                 guard let places = Int(form["places"] ?? "1") else { throw Self.unknown("places") }
                 guard let days = Int(form["days"] ?? "\(Invitation.defaultDays)") else { throw Self.unknown("days") }
-                let wish = Invitation(as: role, places: places, note: form["note"] ?? "")
+                let invitation = Invitation(as: role, places: places, note: form["note"] ?? "")
                 if role == .admin, user.role == .admin {
                     try await forms.confirm(user, password: form["password"], context)
                 }
-                let code = try await accounts.invite(wish, days: days, by: user).code ?? ""
+                let code = try await accounts.invite(invitation, days: days, by: user).code ?? ""
                 let say = context.language
                 return FlashMessage(
                     say("Here is your link. Copy it now, because it is not stored."),

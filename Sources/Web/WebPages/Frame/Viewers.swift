@@ -111,9 +111,9 @@ package final class Viewers: Sendable {
     /// The browser's first language, even if the pages are not translated into it. Nil if the viewer chose another
     /// language for the pages.
     private static func browserLanguage(_ context: RequestContext) -> String? {
-        let wishes = context.request.headers[.acceptLanguage] ?? ""
-        let code = wishes.prefix { $0.isASCII && $0.isLetter }.lowercased()
-        guard (2...3).contains(code.count), context.language.code == Languages.best(for: wishes).code else {
+        let acceptLanguage = context.request.headers[.acceptLanguage] ?? ""
+        let code = acceptLanguage.prefix { $0.isASCII && $0.isLetter }.lowercased()
+        guard (2...3).contains(code.count), context.language.code == Languages.best(for: acceptLanguage).code else {
             return nil
         }
         // The list of languages has one entry for Norwegian.

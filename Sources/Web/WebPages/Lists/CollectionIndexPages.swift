@@ -29,13 +29,13 @@ final class CollectionIndexPages: Sendable {
         viewers.onPage(&routes, "/collections", needs: .user) { [self] in await collectionsPage($1, $2, .none) }
         routes.on(.post, "/collections") { [self] context in
             try await forms.reply(to: context, showing: { await collectionsPage($0, $1, $2) }) { user, form in
-                var wish = PeopleCollection(name: "").changed(by: form)
-                wish.language = accounts.preferences(of: user.name).language
+                var draft = PeopleCollection(name: "").changed(by: form)
+                draft.language = accounts.preferences(of: user.name).language
                 let twin = relationships.collections(of: user.name, for: user.reader).map(\.collection)
-                    .first { $0.name == wish.name && clock.isJustMade($0.id) }
+                    .first { $0.name == draft.name && clock.isJustMade($0.id) }
                 let id =
                     if let twin { twin.id } else {
-                        try await relationships.add(wish, with: [], as: user)
+                        try await relationships.add(draft, with: [], as: user)
                     }
                 let say = context.language
                 return FlashMessage(

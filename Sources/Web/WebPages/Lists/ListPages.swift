@@ -32,11 +32,11 @@ final class ListPages: Sendable {
             let form = try await Parameters.read(context)
             return try await forms.reply(to: context, form, showing: { await listsPage($0, $1, $2, typed: form) }) {
                 user, form in
-                let wish = try UserList(title: "").changed(by: form)
+                let draft = try UserList(title: "").changed(by: form)
                 let twin = relationships.lists(of: user.name).last
                 let list =
-                    if let twin, twin.title == wish.title, clock.isJustMade(twin.id) { twin } else {
-                        try await relationships.add(wish, as: user)
+                    if let twin, twin.title == draft.title, clock.isJustMade(twin.id) { twin } else {
+                        try await relationships.add(draft, as: user)
                     }
                 let say = context.language
                 return FlashMessage(

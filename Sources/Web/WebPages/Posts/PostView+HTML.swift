@@ -15,7 +15,7 @@ extension PostView {
         if isOwn { html += " data-own" }
         html += isMain ? " aria-current=\"true\">\n" : ">\n"
         html += context
-        html += Self.anchor(author.url, "face", faceHTML, more: " tabindex=\"-1\" aria-hidden=\"true\"")
+        html += Self.anchor(author.url, "face", avatarHTML, more: " tabindex=\"-1\" aria-hidden=\"true\"")
         html +=
             "<header><div class=\"by\"><h2 id=\"by-\(id)\">\(Self.anchor(author.url, "user", nameHTML))</h2>"
         html += handleHTML

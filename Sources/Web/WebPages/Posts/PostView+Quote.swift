@@ -57,7 +57,7 @@ extension PostView {
         let name = Self.anchor(author.url, "user name", nameHTML)
         let time: HTML = "<time datetime=\"\(iso)\" title=\"\(readable)\">\(relative)</time>"
         var html: HTML =
-            "<blockquote class=\"quoted\"><p class=\"by\">\(faceHTML)\(name)\(handleHTML)<a class=\"when\" href=\"\(path)\">\(time)</a></p>"
+            "<blockquote class=\"quoted\"><p class=\"by\">\(avatarHTML)\(name)\(handleHTML)<a class=\"when\" href=\"\(path)\">\(time)</a></p>"
         html += "<div\(language.map { " lang=\"\($0)\"" } ?? "")>"
         let cover = [filtered, warning].compactMap { $0 }.joined(separator: " · ")
         if !cover.isEmpty {

@@ -100,7 +100,7 @@ package struct PostView: Sendable {
     var author: Link
     var user: String
     /// The author's avatar.
-    var faceHTML: HTML
+    var avatarHTML: HTML
     /// Nil if the post has no topic, or if its text names the topic.
     var topic: Link?
     var messageHTML: HTML
@@ -212,7 +212,7 @@ package struct PostView: Sendable {
         author = Self.link(to: account).shown(to: reader)
         if post.remote == nil { author.emoji = shownEmoji }
         opensWarning = reader.opensWarnings
-        faceHTML = Self.face(of: account, isInline: !reader.isSignedIn)
+        avatarHTML = Self.avatar(of: account, isInline: !reader.isSignedIn)
         // Most posts name their topic in the text, as in `#tea`.
         let isNamed =
             [Post.noTopic, ""].contains(post.topic) || words.lowercased().contains("#\(post.topic.lowercased())")
@@ -332,7 +332,7 @@ package struct PostView: Sendable {
 
     /// - Parameter isInline: whether a drawn avatar is a part of the page. The browsers of readers who are signed in
     ///   know most avatars already.
-    private static func face(of account: Account, isInline: Bool) -> HTML {
+    private static func avatar(of account: Account, isInline: Bool) -> HTML {
         let isDrawn = account.shownProfile.avatar == nil && account.remoteAvatar == nil
         if isInline, isDrawn { return Avatar.inline(for: account.name.text) }
         let url = Avatar.url(of: account)

@@ -25,40 +25,41 @@ final class AuthorizationPages: Sendable {
     func addRoutes(to routes: inout Routes) {
         routes.on(.get, "/oauth/authorize") { [self] context in
             let parameters = try await Parameters.read(context)
-            let wish = try await wish(parameters)
-            if parameters.flag("force_login") { return .redirect(wish.signInPath) }
+            let request = try await authorizationRequest(from: parameters)
+            if parameters.flag("force_login") { return .redirect(request.signInPath) }
             let (viewer, user) = try await viewers.signedIn(context)
             let say = viewer.say
             var form = await frames.form(
-                say("Authorize “\(wish.application.name.prefix(60))”?"), viewer, action: "/oauth/authorize",
-                button: say("Authorize"), hidden: wish.parameters)
+                say("Authorize “\(request.application.name.prefix(60))”?"), viewer, action: "/oauth/authorize",
+                button: say("Authorize"), hidden: request.parameters)
             form.paragraphs = [
                 say("You are signed in as \(user.name). You can revoke this at any time in your settings."),
-                wish.destination(say), say("The app will be able to:"),
+                request.destination(say), say("The app will be able to:"),
             ]
-            form.points = wish.scopes.rights(say)
+            form.points = request.scopes.rights(say)
             form.links = [
-                .init(text: say("Use another account"), url: wish.signInPath),
-                .init(text: say("Cancel"), url: wish.refusal),
+                .init(text: say("Use another account"), url: request.signInPath),
+                .init(text: say("Cancel"), url: request.refusal),
             ]
             form.frame.path = WayBack.address(context)
-            return allowing(wish.redirect, Response.form(form))
+            return allowing(request.redirect, Response.form(form))
         }
         routes.on(.post, "/oauth/authorize") { [self] context in
             let (entered, viewer, user) = try await forms.submitted(context)
-            let wish = try await wish(entered)
+            let request = try await authorizationRequest(from: entered)
             let code = try await sessions.grant(
                 .init(
-                    client: Secret.digest(wish.id).text, application: wish.application.name, redirect: wish.redirect,
-                    scopes: wish.scopes, challenge: wish.challenge), by: user)
-            guard wish.redirect != ClientApplication.outOfBand else {
+                    client: Secret.digest(request.id).text, application: request.application.name,
+                    redirect: request.redirect, scopes: request.scopes, challenge: request.challenge), by: user)
+            guard request.redirect != ClientApplication.outOfBand else {
                 let frame = await frames.frame(viewer.say("Code"), at: "/", viewer)
-                let view = CodeView(frame: frame, code: code, application: wish.application.name)
+                let view = CodeView(frame: frame, code: code, application: request.application.name)
                 return .page(view, template: "code")
             }
             return allowing(
-                wish.redirect,
-                Response(status: .found, headers: [.location: wish.answer("code=\(code)"), .cacheControl: "no-store"]))
+                request.redirect,
+                Response(
+                    status: .found, headers: [.location: request.answer("code=\(code)"), .cacheControl: "no-store"]))
         }
     }
 
@@ -73,7 +74,7 @@ final class AuthorizationPages: Sendable {
         return response
     }
 
-    private struct Wish {
+    private struct AuthorizationRequest {
         /// Says where the authorization is sent. The application's name proves nothing, because anybody can choose it.
         func destination(_ say: Language) -> String {
             guard redirect != ClientApplication.outOfBand else {
@@ -118,7 +119,7 @@ final class AuthorizationPages: Sendable {
     }
 
     /// Reads the application's request. Nothing, not even an error, is sent to an address that the application did not register.
-    private func wish(_ parameters: Parameters) async throws -> Wish {
+    private func authorizationRequest(from parameters: Parameters) async throws -> AuthorizationRequest {
         func refuse(_ text: String) -> APIError { APIError(.badRequest, "invalid", text) }
         let id = parameters["client_id"] ?? ""
         guard let application = ClientApplication(id: id, try await secrets.first()) else {
@@ -140,7 +141,7 @@ final class AuthorizationPages: Sendable {
         }
         let state = parameters["state"] ?? ""
         guard state.utf8.count <= 2_000 else { throw refuse("state has at most 2,000 bytes.") }
-        return Wish(
+        return AuthorizationRequest(
             id: id, application: application, redirect: redirect, scopes: scopes, state: state, challenge: challenge)
     }
 }

@@ -9,6 +9,7 @@ package struct PostHeader: BitwiseCopyable, Sendable {
 
 /// The header of each post, by its id. A post is in the index exactly while it has one.
 package struct PostTable {
+    /// The name of this property is part of `IndexStore.format`: another one would make all servers rebuild the index.
     private let places = StoredIDTable<TupleID, PostHeader>()
 
     package subscript(id: TupleID) -> PostHeader? {
