@@ -39,7 +39,7 @@ package struct LimitedTable {
     /// The users whom any audience names.
     package var addressees: [AccountName] { named.all }
 
-    package subscript(id: TupleID) -> Entry? {
+    package internal(set) subscript(id: TupleID) -> Entry? {
         get {
             guard let row = rows[id] else { return nil }
             return .init(

@@ -12,7 +12,7 @@ package struct PostTable {
     /// The name of this property is part of `IndexStore.format`: another one would make all servers rebuild the index.
     private let places = StoredIDTable<TupleID, PostHeader>()
 
-    package subscript(id: TupleID) -> PostHeader? {
+    package internal(set) subscript(id: TupleID) -> PostHeader? {
         get { places[id] }
         nonmutating set { places[id] = newValue }
     }
