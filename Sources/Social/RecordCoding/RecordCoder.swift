@@ -31,12 +31,14 @@ extension RecordCoder {
     package func fields(_ value: (Column) -> Value) -> [Value] { format.arrange(tag: Value.string, columns: value) }
 
     /// A tuple whose values may come from earlier steps of the same transaction.
+    @inlinable
     package func expression(_ field: (Column) -> Transaction.Field) -> Transaction.TupleExpression {
         Transaction.TupleExpression(format.arrange(tag: { .value(.string($0)) }, columns: field))
     }
 
     /// Finds the tuples with these values. A value that is nil matches anything.
     /// - Parameter last: the type that the last field must have.
+    @inlinable
     package func template(_ known: KeyValuePairs<Column, Value?> = [:], last: ValueType? = nil) -> Template {
         var fields = wildcards
         if let last { fields[fields.count - 1] = .type(last) }
@@ -45,13 +47,15 @@ extension RecordCoder {
     }
 
     /// Finds the tuples whose columns match these patterns, such as types or ranges.
+    @inlinable
     package func template(matching patterns: KeyValuePairs<Column, TemplateField>) -> Template {
         var fields = wildcards
         for (column, pattern) in patterns { fields[format.position(of: column)] = pattern }
         return Template(fields)
     }
 
-    private var wildcards: [TemplateField] {
+    @inlinable
+    var wildcards: [TemplateField] {
         let format = format
         var fields = [TemplateField](repeating: .any, count: format.fieldCount)
         if let tag = format.tag { fields[format.tagPosition] = .literal(.string(tag)) }

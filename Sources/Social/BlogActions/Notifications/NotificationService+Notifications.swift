@@ -87,14 +87,14 @@ extension NotificationService {
     ) async throws -> (groups: [ShownNotificationGroup], oldest: NotificationID?, newest: NotificationID?) {
         let (groups, counts) = index.read { state in
             let (above, below) = page.notificationBounds
-            let wanted = state.notificationFeed.notifications(
-                of: user.reader, only: selection, above: above, below: below)
+            let all = Array(state.notificationFeed.notifications(of: user.reader, only: selection))
+            let wanted = all.filter { $0.id > above && $0.id < below }
             let groups =
                 page.minID != nil
                 ? NotificationGroup.page(wanted, limit: page.limit, together: kinds)
                 : NotificationGroup.page(wanted.reversed(), limit: page.limit, together: kinds)
             var counts: [String: Int] = [:]
-            for notification in state.notificationFeed.notifications(of: user.reader, only: selection) {
+            for notification in all {
                 counts[notification.groupKey(together: kinds), default: 0] += 1
             }
             return (groups, counts)
@@ -175,8 +175,9 @@ extension NotificationService {
     ) -> Int {
         index.read { state in
             let unread = state.notificationFeed.unread(of: user.reader, only: selection)
-            guard let kinds else { return unread.prefix(limit).count }
-            return min(Set(unread.map { $0.groupKey(together: kinds) }).count, limit)
+            // `prefix` and `count` of a lazy collection would check each notification several times.
+            guard let kinds else { return zip(0..<limit, unread).count { _ in true } }
+            return min(Set(Array(unread).map { $0.groupKey(together: kinds) }).count, limit)
         }
     }
 

@@ -60,7 +60,7 @@ package struct Mentions {
             }
         }
         let isClosed = post.visibility.isClosed && post.limited?.remote == nil && !post.isBackfilled
-        let hasNames = post.message.utf8.contains(UInt8(ascii: "@"))
+        let hasNames = MessagePart.mayHaveMore(post.message) && post.message.utf8.contains(UInt8(ascii: "@"))
         guard hasNames || isClosed else { return [] }
         let audience =
             isClosed

@@ -78,15 +78,16 @@ package struct StatusBuilder {
         view.isParentGone = claims?.parent.map { !state.audiences.isKnown(parent: $0.post, to: reader) } ?? false
         view.edited = claims?.edited
         view.quotes = state.quoteRules.quoteCount(of: post.id, for: reader.name)
+        let person = reader.flatMap { state.people.number(of: $0.name) }
         if state.marks.contains(post.id) {
             view.replies = state.threads.replyCount(of: post.id, for: reader.name)
             view.boosts = max(
                 0, state.reactions.shownCount(.boost, on: post.id) - state.federation.closedBoostCount(of: post.id))
             view.favourites = state.reactions.shownCount(.favourite, on: post.id)
-            view.isFavourite = reader.name.map { state.reactions.isMarked(post.id, .favourite, by: $0) } ?? false
-            view.isBoosted = reader.name.map { state.reactions.isMarked(post.id, .boost, by: $0) } ?? false
+            view.isFavourite = person.flatMap { state.marks.id(of: .favourite, by: $0, on: post.id) } != nil
+            view.isBoosted = person.flatMap { state.marks.id(of: .boost, by: $0, on: post.id) } != nil
         }
-        if let reader, let person = state.people.number(of: reader.name) {
+        if let reader, let person {
             view.isBookmarked = state.reactions.hasBookmarked(post.id, person: person)
             view.isAuthorMuted = state.people.mutes(person, post.user)
             if let personal = state.personal[reader.name] {

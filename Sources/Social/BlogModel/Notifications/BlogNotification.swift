@@ -46,7 +46,7 @@ package struct NotificationGroup: Equatable, Sendable {
     /// - Parameter notifications: those from the beginning of the page on. The page ends at the first one whose
     ///   group does not fit.
     package static func page(
-        _ notifications: some Sequence<BlogNotification>, limit: Int, together kinds: Set<NotificationKind>
+        _ notifications: [BlogNotification], limit: Int, together kinds: Set<NotificationKind>
     ) -> [NotificationGroup] {
         var groups: [NotificationGroup] = []
         var places: [String: Int] = [:]

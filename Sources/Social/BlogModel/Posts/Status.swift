@@ -121,56 +121,10 @@ package struct PostContent: Equatable, Sendable {
     package var mayQuote = false
     package var mayReply = true
 
-    package init(
-        topic: String, message: String, isShortened: Bool = false, visibility: Visibility = Visibility.public,
-        details: PostDetails = PostDetails(), poll: PollResults? = nil, remote: RemoteOrigin? = nil,
-        written: WallTime? = nil, pictures: [ShownPicture] = [], card: PreviewCard? = nil, awaitsCard: Bool = false,
-        parent: Parent? = nil, isParentGone: Bool = false, edited: TupleID? = nil, replies: Int = 0, boosts: Int = 0,
-        favourites: Int = 0, quotes: Int = 0, quote: Quote? = nil, mentioned: [Account] = [], emoji: [CustomEmoji] = [],
-        awaitsApproval: Bool = false, inheritsTopic: Bool = false, isInPrivateTopic: Bool = false,
-        isNarrowerThanDefault: Bool = false, isFavourite: Bool = false, isBoosted: Bool = false,
-        isBookmarked: Bool = false, isMuted: Bool = false, isAuthorMuted: Bool = false, isPinned: Bool = false,
-        filters: [FilterMatch] = [], quotePolicy: QuotePolicy = QuotePolicy.everybody,
-        manualQuotePolicy: QuotePolicy = QuotePolicy.nobody, mustAskToQuote: Bool = false, mayQuote: Bool = false,
-        mayReply: Bool = true
-    ) {
+    package init(topic: String, message: String, visibility: Visibility = .public) {
         self.topic = topic
         self.message = message
-        self.isShortened = isShortened
         self.visibility = visibility
-        self.details = details
-        self.poll = poll
-        self.remote = remote
-        self.written = written
-        self.pictures = pictures
-        self.card = card
-        self.awaitsCard = awaitsCard
-        self.parent = parent
-        self.isParentGone = isParentGone
-        self.edited = edited
-        self.replies = replies
-        self.boosts = boosts
-        self.favourites = favourites
-        self.quotes = quotes
-        self.quote = quote
-        self.mentioned = mentioned
-        self.emoji = emoji
-        self.awaitsApproval = awaitsApproval
-        self.inheritsTopic = inheritsTopic
-        self.isInPrivateTopic = isInPrivateTopic
-        self.isNarrowerThanDefault = isNarrowerThanDefault
-        self.isFavourite = isFavourite
-        self.isBoosted = isBoosted
-        self.isBookmarked = isBookmarked
-        self.isMuted = isMuted
-        self.isAuthorMuted = isAuthorMuted
-        self.isPinned = isPinned
-        self.filters = filters
-        self.quotePolicy = quotePolicy
-        self.manualQuotePolicy = manualQuotePolicy
-        self.mustAskToQuote = mustAskToQuote
-        self.mayQuote = mayQuote
-        self.mayReply = mayReply
     }
 
     /// The parent post and its author.

@@ -24,7 +24,7 @@ extension MessagePart {
         let end = message.utf8.index(message.startIndex, offsetBy: limit, limitedBy: message.endIndex)
         var parts: [MessagePart] = []
         var textStart = message.startIndex
-        var index = message.startIndex
+        var index = firstWordWithSign(in: message)
         // The character before `index`. Accents and `_` are skipped, because they belong to the character before them.
         var before: Unicode.Scalar = " "
         var codeEnd = message.startIndex
@@ -45,6 +45,22 @@ extension MessagePart {
         }
         if textStart < message.endIndex { parts.append(.text(message[textStart...])) }
         return parts
+    }
+
+    /// The start of the first word that may be more than text. Bytes are much faster to skip than characters.
+    private static func firstWordWithSign(in message: String) -> String.Index {
+        let offset = message.utf8.withContiguousStorageIfAvailable { bytes in
+            var start = 0
+            for offset in bytes.indices {
+                switch bytes[offset] {
+                case UInt8(ascii: " "): start = offset + 1
+                case UInt8(ascii: "#"), UInt8(ascii: "@"), UInt8(ascii: ":"), UInt8(ascii: "`"), 0xEF: return start
+                default: continue
+                }
+            }
+            return start
+        }
+        return message.utf8.index(message.startIndex, offsetBy: offset ?? 0)
     }
 
     /// The end of the code with which a text begins, or of its first backticks if nothing closes them. Only a fence may span lines.
@@ -87,7 +103,7 @@ extension MessagePart {
     }
 
     /// A quick check by bytes, as most messages are only text. 0xEF begins the wide signs that Japanese keyboards write.
-    private static func mayHaveMore(_ message: String) -> Bool {
+    package static func mayHaveMore(_ message: String) -> Bool {
         var message = message
         return message.withUTF8 { mayHaveMore(UnsafeRawBufferPointer($0)) }
     }

@@ -9,11 +9,14 @@ package enum Timeline: Hashable, Sendable {
     case topic(String)
     case user(AccountName)
 
+    private static let anyPost = Post.layout.template(matching: [
+        .author: .type(.string), .topic: .type(.string), .message: .type(.string),
+    ])
+
     /// Finds the posts of the timeline. Tuples that are not three strings do not match.
     package var template: Template {
         switch self {
-        case .everyone:
-            Post.layout.template(matching: [.author: .type(.string), .topic: .type(.string), .message: .type(.string)])
+        case .everyone: Self.anyPost
         case .topic(let topic): Self.template(topic: PostRules.plain(topic: topic))
         case .user(let user):
             Post.layout.template(matching: [

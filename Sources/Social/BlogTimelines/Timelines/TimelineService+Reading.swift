@@ -350,7 +350,6 @@ extension TimelineService {
     /// Whether a post may be on public timelines, as the reader sees it.
     package func isListed(_ id: TupleID, from origin: PostConditions.Origin = .local, for reader: Reader?) -> Bool {
         index.read { state in
-            let id = id
             let isRemote =
                 origin != .local && reader != nil && state.federation.timeline.posts.contains(id)
             let isLocal = origin != .remote && (state.everything.contains(id) || state.members.posts.contains(id))
