@@ -14,11 +14,12 @@ Row = tuple[str, str, float, float, float]  # label, series, rate, lowest, highe
 def plot(title: str, unit: str, rows: Sequence[Row]) -> str:
     """Rows of one label stand together."""
     series = list(dict.fromkeys(row[1] for row in rows))
-    low = math.floor(math.log10(min(row[3] for row in rows)) - 0.1)
+    low = math.floor(math.log10(min(rate for row in rows for rate in row[2:] if rate > 0)) - 0.1)
     high = math.ceil(math.log10(max(row[4] for row in rows)))
 
     def x(rate: float) -> float:
-        return LEFT + (math.log10(rate) - low) / (high - low) * (WIDTH - LEFT - RIGHT)
+        # A short round can end without a response, and the scale has no zero.
+        return LEFT + (math.log10(max(rate, 10**low)) - low) / (high - low) * (WIDTH - LEFT - RIGHT)
 
     parts: list[str] = []
     y, label = TOP, None
