@@ -68,8 +68,7 @@ extension FederationMaintenance {
     /// Releases the held accounts that a local user has chosen to follow.
     func releaseFollowed() async throws {
         for name in index.read({ state in state.federation.suspensions.heldActors.filter { state.follows.isWanted($0) }
-            })
-        {
+        }) {
             try await database.commitUnlessChanged(BlogTransaction(AccountReview.steps(toRelease: name)))
         }
     }
