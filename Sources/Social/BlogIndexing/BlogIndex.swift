@@ -16,6 +16,7 @@ import TupleSpace
 /// leaves the same tuples, because a server that starts sees only those. `NewIndexTests` checks that.
 @usableFromInline package final class BlogIndex: Sendable {
     /// `lock` guards the state. The results of `read` and `write` are `Sendable`, so no table can leave it.
+    /// Only `adopt` assigns it, under the lock, so Swift's checks for exclusive access would only cost time.
     @exclusivity(unchecked) private nonisolated(unsafe) var state: State
     let lock = IndexLock()
     package let clock: BlogClock
