@@ -6,8 +6,12 @@ import Glibc
 func signalSource(_ number: Int32, _ handler: @escaping @Sendable () -> Void) -> any DispatchSourceSignal {
     // The default action would end the process before the source sees the signal.
     signal(number, SIG_IGN)
-    let source = DispatchSource.makeSignalSource(signal: number, queue: .global())
+    let source = DispatchSource.makeSignalSource(signal: number, queue: DispatchQueue(label: "signal"))
     source.setEventHandler { handler() }
+    // Another thread registers the source, and a signal is lost until then.
+    let registered = DispatchSemaphore(value: 0)
+    source.setRegistrationHandler { registered.signal() }
     source.resume()
+    registered.wait()
     return source
 }

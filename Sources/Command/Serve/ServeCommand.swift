@@ -165,6 +165,8 @@ struct ServeCommand: AsyncParsableCommand {
     func run() async throws {
         // A start can take long, and the signal's default action would end the process meanwhile.
         signal(SIGUSR1, SIG_IGN)
+        // Until the server serves, a stop has nothing to finish. The first process of a container ignores signals that have no handler.
+        for number in [SIGINT, SIGTERM] { signal(number) { _ in _exit(0) } }
         ServerMemory.tuneAllocator()
         ServerMemory.spareAddresses()
         let settings = try Settings(

@@ -65,7 +65,7 @@ struct Supervisor {
 
     mutating func step(_ input: Input, at now: Duration) -> [Action] {
         switch input {
-        case .begin: return start(at: now)
+        case .begin: return isStopping ? [] : start(at: now)
         case .progressed:
             if case .starting(let since, _) = state { state = .starting(since: since, heardAt: now) }
             return []

@@ -30,6 +30,12 @@ struct UpCommand: AsyncParsableCommand {
     var file: String
 
     func run() async throws {
+        let manager = ServiceManager(ProcessInfo.processInfo.environment)
+        // A service manager uses SIGHUP for a reload. Without one, SIGHUP says that the terminal is gone.
+        let signals = StopSignals(hangsUp: manager == nil)
+        let (reloads, reload) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+        let reloading = manager.map { _ in signalSource(SIGHUP) { reload.yield() } }
+        defer { reloading?.cancel() }
         let file = try UpFile(path: DemoCommand.absolute(self.file))
         // Other problems may pass, such as a disk that is not mounted yet. The servers are restarted until then.
         let mistakes = await file.problems().filter { $0.exitCode == .wrongUsage }
@@ -39,12 +45,6 @@ struct UpCommand: AsyncParsableCommand {
         // The other servers have to run even so.
         for mistake in mistakes { say(mistake.text) }
         let watchdogs = try Self.watchdogs(file)
-        let manager = ServiceManager(ProcessInfo.processInfo.environment)
-        // A service manager uses SIGHUP for a reload. Without one, SIGHUP says that the terminal is gone.
-        let signals = StopSignals(hangsUp: manager == nil)
-        let (reloads, reload) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
-        let reloading = manager.map { _ in signalSource(SIGHUP) { reload.yield() } }
-        defer { reloading?.cancel() }
         say("starts \(watchdogs.map(\.name).joined(separator: ", ")), as \(file.path) says")
         await withTaskGroup(of: Void.self) { group in
             group.addTask {

@@ -38,6 +38,12 @@ import Testing
         actions.compactMap { if case .say(let text) = $0 { text } else { nil } }.joined(separator: "; ")
     }
 
+    @Test("starts nothing after a stop that came first") func earlyStop() {
+        var watched = Watched()
+        #expect(watched.commands(.stop) == [.finished])
+        #expect(watched.commands(.begin).isEmpty)
+    }
+
     @Test("A server that exits is started again, each time after twice as long, up to the longest") func growingDelays()
     {
         var watched = Watched()

@@ -1,5 +1,6 @@
 import Foundation
 import Testing
+import Waiting
 
 /// `starling up`: real servers, which are killed and paused.
 @Suite(.serialized) struct UpTests {
@@ -71,6 +72,33 @@ import Testing
         try await cluster.waitUntil("up", says: "server b cannot start with its settings")
         #expect(cluster.log("up").contains("server a starts: pid "))
         #expect(try await cluster.stop("up") == 2)
+    }
+
+    @Test("Ctrl-C ends it in order, even while it reads its file") func earlyStop() async throws {
+        let cluster = try await TestCluster(servers: 1)
+        defer { cluster.end() }
+        let path = "\(cluster.directory.path)/cluster.yaml"
+        try #require(mkfifo(path, 0o600) == 0)
+        try cluster.launch("up", ["up", "-c", "cluster.yaml"])
+        var pipe: Int32 = -1
+        try await eventually("it has opened the file") {
+            pipe = Glibc.open(path, O_WRONLY | O_NONBLOCK | O_CLOEXEC)
+            return pipe >= 0
+        }
+        let text = file(cluster)
+        #expect(Glibc.write(pipe, text, text.utf8.count) == text.utf8.count)
+        cluster.send(SIGINT, to: "up")
+        Glibc.close(pipe)
+        #expect(try await cluster.waitForEnd("up") == 0)
+        #expect(cluster.log("up").contains("all servers have ended"))
+    }
+
+    @Test("A server that still waits for the others exits with 0 when it is stopped") func waiting() async throws {
+        let cluster = try await TestCluster(servers: 2)
+        defer { cluster.end() }
+        try cluster.start("a")
+        try await cluster.waitUntil("a", says: "this is the first start")
+        #expect(try await cluster.stop("a") == 0)
     }
 
     @Test("It starts nothing if no server could start with its settings") func wrongSettings() async throws {

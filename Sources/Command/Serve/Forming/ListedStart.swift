@@ -31,8 +31,6 @@ struct ListedStart: Sendable {
         }
         var start = try ListedStart(settings)
         let kept = try storedPlan(start.names, in: start.data)
-        // The first process of a container ignores signals that have no handler.
-        for number in [SIGINT, SIGTERM] { signal(number) { _ in _exit(0) } }
         let client = try start.address(.client, start.names.own.server.clientAddress, settings)
         let http = try start.address(.http, start.names.own.server.httpAddress, settings)
         // The service manager may hold the port open. Other obstacles are reported when the server opens its ports.
