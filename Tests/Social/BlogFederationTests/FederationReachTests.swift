@@ -23,6 +23,28 @@ struct FederationReachTests {
             var queue = OutboxQueue()
             for entry in entries { queue.add(entry) }
             #expect(entries.suffix(2).map { queue[$0.id]?.action } == [nil, .post])
+            let scheduler = DeliveryScheduler(entries, [], [])
+            site.outbox.reportRefused(among: entries.suffix(1), by: scheduler)
+            #expect(site.blog.log.leftOut.all.isEmpty)
+            site.outbox.reportRefused(among: entries, by: scheduler)
+            #expect(site.blog.log.leftOut.all == [.init("outgoing activity", of: "bob", from: .job)])
+        }
+    }
+
+    @Test("admins are told of a program's entry that is too large to deliver", arguments: [false, true])
+    func oversized(whileSending: Bool) async throws {
+        try await Site.use { site in
+            let news = whileSending ? try await site.outbox.outgoing().news : nil
+            var entry = OutboxEntry(.vote, by: "bob")
+            entry.subject = String(repeating: "x", count: FederationLimits.entryBytes + 1)
+            _ = try await site.test.raw("bob").write(Tuple(entry.fields), to: FederationSpaces.out, key: nil)
+            if let news {
+                _ = try await site.post("hello")
+                for await _ in news { break }
+            } else {
+                #expect(try await !site.outbox.hasWork(at: site.blog.clock.now))
+            }
+            #expect(site.blog.log.leftOut.all == [.init("outgoing activity", of: "bob", from: .job)])
         }
     }
 

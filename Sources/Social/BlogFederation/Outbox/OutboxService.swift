@@ -47,7 +47,7 @@ package struct OutboxService: BlogService {
         var (entries, last) = ([OutboxEntry](), TupleID.zero)
         try await database.forEach(OutboxEntry.template, in: FederationSpaces.out) { stored in
             last = stored.id
-            if let entry = OutboxEntry(stored) { entries.append(entry) }
+            if let entry = entry(in: stored) { entries.append(entry) }
         }
         let hosts = try await hostRecords()
         let late = try await database.readAll(LateRecord.template, from: FederationSpaces.hosts).compactMap {
@@ -78,6 +78,20 @@ package struct OutboxService: BlogService {
         return (entries.map(withoutForgedSeal), hosts, late, news)
     }
 
+    /// Reads a tuple of the outbox, and reports it if it is too large or no entry.
+    private func entry(in stored: StoredTuple) -> OutboxEntry? {
+        if let entry = OutboxEntry(stored) { return entry }
+        log.leftOut.report("outgoing activity", of: stored.tuple.fields.first?.name, id: stored.id, from: .job)
+        return nil
+    }
+
+    /// Reports those of the entries that the scheduler has refused, because their writer's programs have written too many.
+    package func reportRefused(among entries: [OutboxEntry], by scheduler: DeliveryScheduler) {
+        for entry in entries where !scheduler.has(entry.id) {
+            log.leftOut.report("outgoing activity", of: AccountName(entry.person), id: entry.id, from: .job)
+        }
+    }
+
     /// The entry without a seal that a user's program has made up.
     private func withoutForgedSeal(_ entry: OutboxEntry) -> OutboxEntry {
         var entry = entry
@@ -101,7 +115,7 @@ package struct OutboxService: BlogService {
                     guard Self.isHeard(news.yield(.removed(event.tuple.id))) else { return }
                     continue
                 }
-                guard event.tuple.id > newest, let entry = OutboxEntry(event.tuple) else { continue }
+                guard event.tuple.id > newest, let entry = entry(in: event.tuple) else { continue }
                 guard Self.isHeard(news.yield(.written(withoutForgedSeal(entry)))) else { return }
             }
         }
@@ -144,7 +158,7 @@ package struct OutboxService: BlogService {
             OutboxEntry.template, from: FederationSpaces.out, of: server,
             first: Page(limit: 100, after: settled.map { $0.entry }), consistency: .local)
         while let tuples = try await pages.next() {
-            if tuples.contains(where: { OutboxEntry($0) != nil }) { return true }
+            if tuples.contains(where: { entry(in: $0) != nil }) { return true }
         }
         return false
     }

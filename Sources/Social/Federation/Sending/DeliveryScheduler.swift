@@ -89,6 +89,9 @@ package struct DeliveryScheduler: Sendable {
         if entry.action == .deleting { deletions.add(entry) }
     }
 
+    /// False after `add` if the activity is beyond its writer's hourly limit.
+    package func has(_ entry: TupleID) -> Bool { entries[entry] != nil }
+
     /// The activity's lease has ended, or its tuple was taken.
     package mutating func remove(_ entry: TupleID) {
         entries.remove(entry)

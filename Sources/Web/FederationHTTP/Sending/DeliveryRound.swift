@@ -82,6 +82,7 @@ final class DeliveryRound: Sendable {
         let pause = UInt64(times.dependency / .milliseconds(1))
         var state = State(
             scheduler: DeliveryScheduler(known.entries, known.hosts, known.late, pause: pause), confirmed: confirmed)
+        outbox.reportRefused(among: known.entries, by: state.scheduler)
         return await withDiscardingTaskGroup { group in
             group.addTask { [events] in
                 for await news in known.news { events.add(.news(news)) }
@@ -207,6 +208,7 @@ final class DeliveryRound: Sendable {
         switch event {
         case .news(.written(let entry)):
             state.scheduler.add(entry)
+            outbox.reportRefused(among: [entry], by: state.scheduler)
             hear(entry)
         case .news(.removed(let entry)): state.scheduler.remove(entry)
         case .news(.heard(let host)): state.scheduler.hear(from: host)

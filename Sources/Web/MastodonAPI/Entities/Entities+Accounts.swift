@@ -10,7 +10,7 @@ import WebBasics
 extension Entities {
     func account(_ account: Account) -> JSON { .object([.init(written: members(of: account))]) }
 
-    /// A list that has no pages. It ends before the first account that does not fit.
+    /// A list that has no pages. It ends before the first account that does not fit, and the admins are told.
     /// - Parameter lists: the number of such lists in the response, which share the limit.
     func unpaged(_ accounts: [Account], oneOf lists: Int = 1) -> JSON {
         var room = GatewayLimits.unpagedAccountBytes / lists
@@ -18,7 +18,10 @@ extension Entities {
         for account in accounts {
             let written = members(of: account)
             room -= written.count
-            guard room >= 0 else { break }
+            guard room >= 0 else {
+                sources.log.leftOut.report("end of a list of accounts", of: reader?.name, from: .page)
+                break
+            }
             entities.append(.object([.init(written: written)]))
         }
         return .array(entities)

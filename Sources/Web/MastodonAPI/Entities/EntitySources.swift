@@ -17,6 +17,7 @@ final class EntitySources: Sendable {
     let access: AccessService
     let view: BlogView
     let clock: BlogClock
+    let log: FailureLog
     let cache: EntityCache
 
     init(microblog: Microblog, caches: CacheSizes = .full) {
@@ -33,6 +34,7 @@ final class EntitySources: Sendable {
         access = microblog.access
         view = microblog.view
         clock = microblog.clock
+        log = microblog.log
         cache = EntityCache(sizes: caches)
     }
 }
