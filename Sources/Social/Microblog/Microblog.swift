@@ -176,7 +176,8 @@ package final class Microblog: Sendable {
         }
         site = SiteService(database: database, accounts: accounts, data: settings.directory)
         mail = MailService(
-            database: database, sessions: sessions, transport: settings.mail, restored: settings.restored?.time)
+            database: database, sessions: sessions, unread: notifications.unread, transport: settings.mail,
+            restored: settings.restored?.time)
         backups = BackupService(database: database, site: site, store: settings.backups)
         restoring = RestoreService(
             database: database, sessions: sessions, posts: posts, accounts: accounts, backups: backups,

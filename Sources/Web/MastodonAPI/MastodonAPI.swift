@@ -39,7 +39,9 @@ package struct MastodonAPI: Sendable {
             SignUpRoutes(accounts: blog.accounts, sessions: blog.sessions, clock: blog.clock, passwords: passwords),
             StatusRoutes(
                 accounts: blog.accounts, posts: blog.posts, timelines: blog.timelines, view: blog.view, drafts: drafts),
-            ThreadRoutes(timelines: blog.timelines, federation: blog.federation, clock: blog.clock),
+            ThreadRoutes(
+                timelines: blog.timelines, unread: blog.notifications.unread, federation: blog.federation,
+                clock: blog.clock),
             QuoteRoutes(accounts: blog.accounts, posts: blog.posts, timelines: blog.timelines, pager: pager),
             EmbeddingRoutes(timelines: blog.timelines, site: blog.site),
             PollRoutes(posts: blog.posts, timelines: blog.timelines),

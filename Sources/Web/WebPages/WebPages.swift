@@ -109,8 +109,8 @@ package struct WebPages {
         oldLinkRoutes.addRoutes(to: &routes)
         ThreadPages(
             accounts: microblog.accounts, clock: microblog.clock, timelines: microblog.timelines,
-            viewers: parts.viewers, frames: parts.frames, oldLinkRoutes: oldLinkRoutes, postForms: parts.postForms,
-            remoteUsers: parts.remoteUsers
+            unread: microblog.notifications.unread, viewers: parts.viewers, frames: parts.frames,
+            oldLinkRoutes: oldLinkRoutes, postForms: parts.postForms, remoteUsers: parts.remoteUsers
         ).addRoutes(to: &routes)
         EmbeddingPages(
             clock: microblog.clock, site: microblog.site, timelines: microblog.timelines, viewers: parts.viewers,

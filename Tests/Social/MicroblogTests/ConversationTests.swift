@@ -118,29 +118,29 @@ struct ConversationTests {
     func news() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
-            func news() -> [Int] {
+            func news() async -> [Int] {
                 [
                     blog.timelines.unreadConversations(of: carol),
-                    blog.notifications.unreadNotifications(of: carol, only: .init(), upTo: 9),
+                    await blog.notifications.unread.count(of: carol, upTo: 9),
                 ]
             }
-            #expect(news() == [0, 0])
+            #expect(await news() == [0, 0])
             let first = try await say("@carol hello", test, as: bob)
             _ = try await say("@carol another thing", test, as: bob)
             _ = try await blog.posts.post(.init(message: "@carol, look"), as: bob)
-            #expect(news() == [2, 3])
+            #expect(await news() == [2, 3])
             let id = try #require(blog.timelines.conversation(with: first, of: carol))
             _ = try await blog.timelines.mark(conversation: id, asRead: true, as: carol)
-            #expect(news() == [1, 2])
+            #expect(await news() == [1, 2])
             try await blog.timelines.markAllConversationsAsRead(as: carol)
-            #expect(news() == [0, 1])
+            #expect(await news() == [0, 1])
             _ = try await say("yes?", to: first, test, as: carol)
-            #expect(news() == [0, 1])
+            #expect(await news() == [0, 1])
             // A conversation can be marked as unread even after one's own post.
             #expect(try await blog.timelines.mark(conversation: id, asRead: false, as: carol).isUnread)
-            #expect(news()[0] == 1)
+            #expect(await news()[0] == 1)
             try await blog.relationships.relate("bob", .mute, true, as: carol)
-            #expect(news()[1] == 0)
+            #expect(await news()[1] == 0)
         }
     }
 

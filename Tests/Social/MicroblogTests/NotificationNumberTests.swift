@@ -154,9 +154,9 @@ struct NotificationNumberTests {
     func formerMarkers() async throws {
         try await TestMicroblog.use { test in
             let (blog, carol) = (test.microblog, try await test.signIn("carol"))
-            func unread() -> Int { blog.notifications.unreadNotifications(of: carol, only: .init(), upTo: 9) }
+            func unread() async -> Int { await blog.notifications.unread.count(of: carol, upTo: 9) }
             _ = try await blog.posts.post(.init(message: "@carol one"), as: try await test.signIn("bob"))
-            #expect(unread() == 1)
+            #expect(await unread() == 1)
             let number = try #require(await numbers(blog)["bob"])
             // Some apps sent a part of an id, which may mean a time to come.
             for last in [1, number + 1_000_000_000, number] {
@@ -165,7 +165,7 @@ struct NotificationNumberTests {
                 try await eventually("the marker is known") {
                     blog.notifications.markers(of: carol)[.notifications]?.tuple == written.id
                 }
-                #expect(unread() == (last == 1 ? 1 : 0))
+                #expect(await unread() == (last == 1 ? 1 : 0))
             }
             _ = try await blog.notifications.setMarker(.notifications, to: 7, as: carol)
         }

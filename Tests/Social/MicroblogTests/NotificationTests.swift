@@ -214,16 +214,16 @@ struct NotificationTests {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
             let post = try await blog.posts.post(.init(message: "hi"), as: carol)
-            func unread() async throws -> Int {
-                try await blog.notifications.shownUnreadNotifications(of: carol, only: .init(), upTo: 9)
+            func unread() async -> Int {
+                await blog.notifications.unread.count(of: carol, only: .init(), upTo: 9)
             }
             for user in [bob, try await test.signIn("mallory")] {
                 try await blog.posts.mark(post, .favourite, true, as: user)
             }
-            #expect(try await unread() == 2)
+            #expect(await unread() == 2)
             let kinds = NotificationKind.grouped
             #expect(
-                try await blog.notifications.shownUnreadNotifications(
+                await blog.notifications.unread.count(
                     of: carol, only: .init(), together: kinds, upTo: 9) == 1)
             let newest = try #require(
                 try await blog.notifications.notifications(of: carol, StatusPage()).first?.notification.id)
@@ -231,7 +231,7 @@ struct NotificationTests {
             let marker = try await blog.notifications.setMarker(
                 .notifications, to: TupleID(UInt64(Double(newest.rawValue))), as: carol)
             #expect(marker.lastRead == newest.tuple && marker.version == 1)
-            #expect(try await unread() == 0)
+            #expect(await unread() == 0)
             #expect(try await blog.notifications.setMarker(.home, to: 7, as: carol).version == 1)
             #expect(try await blog.notifications.setMarker(.home, to: 5, as: carol).version == 2)
             #expect(blog.notifications.markers(of: carol)[.home]?.lastRead == 5)
@@ -267,11 +267,11 @@ struct NotificationTests {
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
             for word in ["tea", "rain"] { _ = try await blog.posts.post(.init(message: "@carol \(word)"), as: bob) }
             try await blog.relationships.relate("carol", .follow, true, as: bob)
-            func unread(_ kinds: Set<NotificationKind>? = nil) async throws -> Int {
-                try await blog.notifications.shownUnreadNotifications(
+            func unread(_ kinds: Set<NotificationKind>? = nil) async -> Int {
+                await blog.notifications.unread.count(
                     of: carol, only: .init(), together: kinds, upTo: 9)
             }
-            #expect(try await unread() == 3)
+            #expect(await unread() == 3)
             var filter = PostFilter(title: "Tea", places: [.notifications])
             (filter.action, filter.words) = (.hide, [.init("tea", isWhole: true)])
             _ = try await blog.timelines.add(filter, as: carol)

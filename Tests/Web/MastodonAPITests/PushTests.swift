@@ -210,6 +210,23 @@ struct PushTests {
         #expect(receiver.requests.isEmpty)
     }
 
+    @Test("a notification that was read before its turn is not pushed")
+    func alreadyRead() async throws {
+        let (receiver, device, store) = (try await Receiver.start(), PushDevice(), InMemoryTupleStore())
+        try await withPhones(receiver, store: store) { alice, _ in _ = try await subscribe(alice, device) }
+        for word in ["read", "new"] {
+            let post = Tuple(["bob", "general", "@alice \(word)"].map { Value.string($0) })
+            let id = try await store.acting(as: .user("bob")).write(post, to: "blog", key: nil).id
+            guard word == "read" else { continue }
+            let marker = Marker.record(of: "alice", .notifications, id, version: 1)
+            _ = try await store.acting(as: .user("alice")).write(Tuple(marker.fields), to: BlogSpaces.own, key: nil)
+        }
+        try await withServer(store: store, configured: { Self.configure(&$0, receiver) }) { _ in
+            try await waitUntilDone(2, store)
+        }
+        #expect(try receiver.requests.map(device.read).map { $0.contains("@alice new") } == [true])
+    }
+
     @Test("a notification is pushed once, although the cluster is too busy at first to record that")
     func busyCluster() async throws {
         let (receiver, store) = (try await Receiver.start { _, _ in .init(201) }, BusyStore())

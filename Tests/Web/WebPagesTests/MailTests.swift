@@ -69,14 +69,14 @@ struct MailTests {
     @Test("Missed mentions are mailed once to those who ask, and one request stops that")
     func missedMentions() async throws {
         try await MailingSite.use { site in
-            let missed = MissedMails(database: site.queue.database)
             try await site.addAddress(of: site.bob)
             try await site.send("/posts", [("message", "@bob a secret")], as: site.ada)
             let reader = Microblog(store: site.queue.database.store)
             let running = Task { await reader.run() }
             defer { running.cancel() }
             try await eventually("the mention is known") {
-                reader.index.read { !$0.notificationFeed.unread(of: .member("bob"), only: .init()).isEmpty }
+                try await reader.notifications.unread.all(of: .member("bob"), only: .init()).count == 1
+                    && reader.view.isServing
             }
             try await reader.mail.missed.announce(olderThan: .distantFuture)
             #expect(try await site.mails().isEmpty)
@@ -89,7 +89,7 @@ struct MailTests {
             let path = String(
                 try #require(mails.first?.firstMatch(of: #/List-Unsubscribe: <https://blog.example([^>]*)>/#)).1)
             #expect(try await site.visitor.get(path).status == 200)
-            await #expect(throws: BlogError.self) { try await missed.stop(for: "bob", code: "wrong") }
+            await #expect(throws: BlogError.self) { try await reader.mail.missed.stop(for: "bob", code: "wrong") }
             #expect(try await reader.mail.addresses.confirmed(of: "bob")?.getsMissedMail == true)
             #expect(try await site.visitor.send(path, [("List-Unsubscribe", "One-Click")]).status == 200)
             #expect(try await reader.mail.addresses.confirmed(of: "bob")?.getsMissedMail == false)

@@ -14,7 +14,7 @@ struct NotificationPageTests {
             let mentions = try await club.alice.page("/notifications/mentions")
             #expect(Club.posts(on: mentions) == [reply] && !mentions.contains("liked your post"))
             let all = try await club.alice.page("/notifications")
-            #expect(all.ranges(of: "<li class=\"new\">").count == 2 && all.ranges(of: "liked your post").count == 1)
+            #expect(all.ranges(of: "<li class=\"new\">").count == 1 && all.ranges(of: "liked your post").count == 1)
             #expect(all.contains("<bdi>carol</bdi></a> and 1 other") && all.contains("alt=\"bob\""))
 
             try await club.carol.post("@alice So do I")

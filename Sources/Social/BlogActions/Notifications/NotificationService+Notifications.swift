@@ -27,7 +27,7 @@ extension NotificationService {
         return Array(page.minID == nil ? notices.prefix(limit) : notices.suffix(limit))
     }
 
-    private func notices(_ found: [BlogNotification], for name: AccountName) async throws -> [ShownNotification] {
+    func notices(_ found: [BlogNotification], for name: AccountName) async throws -> [ShownNotification] {
         let (posts, reports) = (try await posts(of: found, for: name), try await reports(of: found))
         return index.read { state in found.compactMap { Self.notice($0, posts, reports, state) } }
     }
@@ -162,38 +162,11 @@ extension NotificationService {
 
     // MARK: - Unread notifications
 
+    package var unread: UnreadNotifications { UnreadNotifications(notifications: self) }
+
     /// The newest notification, even if a filter hides it.
     package func newestNotification(of user: SignedInUser) -> NotificationID? {
         index.read { $0.notificationFeed.notifications(of: user.reader).last?.id }
-    }
-
-    /// The number of notifications since the user last looked on any device, up to a limit. It includes those that filters hide.
-    /// - Parameter kinds: the kinds of which a group counts as one; nil to count each notification.
-    package func unreadNotifications(
-        of user: SignedInUser, only selection: NotificationSelection,
-        together kinds: Set<NotificationKind>? = nil, upTo limit: Int
-    ) -> Int {
-        index.read { state in
-            let unread = state.notificationFeed.unread(of: user.reader, only: selection)
-            // `prefix` and `count` of a lazy collection would check each notification several times.
-            guard let kinds else { return zip(0..<limit, unread).count { _ in true } }
-            return min(Set(Array(unread).map { $0.groupKey(together: kinds) }).count, limit)
-        }
-    }
-
-    /// The same without notifications that filters hide. This has to read the posts.
-    package func shownUnreadNotifications(
-        of user: SignedInUser, only selection: NotificationSelection,
-        together kinds: Set<NotificationKind>? = nil, upTo limit: Int
-    ) async throws -> Int {
-        guard
-            timelines.filters(of: user.name).contains(where: {
-                $0.action == .hide && $0.places.contains(.notifications)
-            })
-        else { return unreadNotifications(of: user, only: selection, together: kinds, upTo: limit) }
-        let unread = index.read { Array($0.notificationFeed.unread(of: user.reader, only: selection)) }
-        let shown = try await notices(unread, for: user.name).map(\.notification)
-        return min(kinds.map { kinds in Set(shown.map { $0.groupKey(together: kinds) }).count } ?? shown.count, limit)
     }
 
     // MARK: - Clearing

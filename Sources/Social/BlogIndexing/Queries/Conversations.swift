@@ -55,9 +55,12 @@ package struct Conversations {
                 rest -= 1
                 return true
             }
+            var answered: Set<UInt64> = []
             func note(_ direct: Direct) -> Bool {
                 let mark = marks[direct.conversation] ?? ConversationMark(of: direct.conversation)
-                if direct.post <= max(mark.readUpTo, mark.removedUpTo) { news.read.insert(direct.post) }
+                if direct.author == name { answered.insert(direct.conversation) }
+                let isMarked = direct.post <= max(mark.readUpTo, mark.removedUpTo)
+                if isMarked || answered.contains(direct.conversation) { news.read.insert(direct.post) }
                 let isLast = seen.insert(direct.conversation).inserted
                 if isLast, mark.isUnread(direct.post, isOwn: direct.author == name) { news.unread += 1 }
                 return true

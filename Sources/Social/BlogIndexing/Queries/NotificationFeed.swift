@@ -190,14 +190,10 @@ package struct NotificationFeed {
         }
     }
 
-    /// The notifications since the user last looked, without mentions that the user has read in their conversation.
-    package func unread(
-        of reader: Reader, only selection: NotificationSelection
-    ) -> some BidirectionalCollection<BlogNotification> {
-        let last = NotificationID(state.person(reader.name)?.attention.markers[.notifications]?.lastRead ?? .zero)
-        let read = state.conversations.unreadState(for: reader.name).read
-        return notifications(of: reader, only: selection, above: last).lazy.filter { notification in
-            notification.kind != .mention || !(notification.post.map(read.contains) ?? false)
-        }
+    /// The notifications about a post, without any check.
+    package func candidates(of name: AccountName, about post: TupleID, from id: NotificationID) -> [BlogNotification] {
+        guard let list = state.people.number(of: name).map({ state.people[$0].notifications }) else { return [] }
+        let positions = list.position(of: max(id, NotificationID(post)))..<list.count
+        return positions.filter { list.row(at: $0).post.id == post }.map { notification(list[$0]) }
     }
 }

@@ -48,6 +48,26 @@ package struct Reactions {
         state.people.number(of: name).flatMap { state.marks.id(of: kind, by: $0, on: post) }
     }
 
+    /// The most replies and quotes of one post that `hasReacted` examines.
+    private static let searchedAnswers = 200
+
+    /// Whether a person has liked, boosted, bookmarked, answered or quoted a post, or voted in it.
+    /// - Parameter version: the id of the post or of an edit. After an edit, earlier reactions and bookmarks do not count.
+    package func hasReacted(_ person: PersonID, to post: TupleID, after version: TupleID) -> Bool {
+        func has(_ kind: MarkTable.Kind) -> Bool { state.marks.id(of: kind, by: person, on: post) ?? .zero > version }
+        if has(.favourite) || has(.boost) || version == post && hasBookmarked(post, person: person) { return true }
+        if let vote = state.polls.vote(in: post, by: state.people.name(of: person)), vote.id > version { return true }
+        var (isAnswered, rest) = (false, Self.searchedAnswers)
+        func examine(_ answer: TupleID) -> Bool {
+            if answer > version, state.posts[answer]?.author == person { isAnswered = true }
+            rest -= 1
+            return !isAnswered && rest > 0
+        }
+        state.marks.forEachReply(to: post, newestFirst: false, examine)
+        if !isAnswered { state.quotes[post]?.forEach(newestFirst: false, examine) }
+        return isAnswered
+    }
+
     package func hasBookmarked(_ post: TupleID, _ name: AccountName) -> Bool {
         state.people.number(of: name).map { hasBookmarked(post, person: $0) } ?? false
     }

@@ -1,3 +1,4 @@
+import BlogActions
 import BlogIndexing
 import BlogModel
 import BlogSignIn
@@ -20,19 +21,24 @@ package struct MailService: BlogService {
 
     package let database: BlogDatabase
     let sessions: SessionService
+    let unread: UnreadNotifications
     let transport: MailTransport
     /// The time of the restore with which this server began, if any.
     let restored: WallTime?
 
-    package init(database: BlogDatabase, sessions: SessionService, transport: MailTransport, restored: WallTime?) {
+    package init(
+        database: BlogDatabase, sessions: SessionService, unread: UnreadNotifications, transport: MailTransport,
+        restored: WallTime?
+    ) {
         self.database = database
         self.sessions = sessions
+        self.unread = unread
         self.transport = transport
         self.restored = restored
     }
 
     package var addresses: MailboxService { MailboxService(database: database, sessions: sessions) }
-    package var missed: MissedMails { MissedMails(database: database) }
+    package var missed: MissedMails { MissedMails(database: database, unread: unread) }
     package var resets: PasswordResets { PasswordResets(database: database) }
     private var queue: MailQueue { MailQueue(database: database) }
 

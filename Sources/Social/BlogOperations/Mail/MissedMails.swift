@@ -1,3 +1,4 @@
+import BlogActions
 import BlogIndexing
 import BlogModel
 import BlogSignIn
@@ -9,6 +10,7 @@ import TupleSpace
 /// Tells people who have asked for it of mentions and messages that they have not seen, at most once a day.
 package struct MissedMails: BlogService {
     package let database: BlogDatabase
+    let unread: UnreadNotifications
 
     /// The page that stops these mails. It needs no password, because its address has a code.
     package static let stopPath = "/stop-mail"
@@ -28,10 +30,9 @@ package struct MissedMails: BlogService {
     private func announce(to mailbox: Mailbox, olderThan time: WallTime) async throws {
         var selection = NotificationSelection()
         selection.kinds = [.mention]
-        let unread: [NotificationID] = index.read { state in
-            guard state.accounts.isActive(mailbox.name) else { return [] }
-            return state.notificationFeed.unread(of: .member(mailbox.name), only: selection).map(\.id)
-        }
+        // An index that is being built may know a mention, but not yet that it was read.
+        guard index.isServing, index.read({ $0.accounts.isActive(mailbox.name) }) else { return }
+        let unread = try await unread.all(of: .member(mailbox.name), only: selection).map(\.id)
         guard let newest = unread.max() else { return }
         let marker = MailMarker.layout.template([.user: .name(mailbox.name), .kind: .string(Self.quota.kind)])
         let announced =

@@ -29,7 +29,7 @@ final class NotificationRoutes: APIArea {
                 hasOlder: try await hasNotifications(before: oldest, of: user, selection))
         }
         routes.on(.get, "/api/v1/notifications/unread_count", needs: "read:notifications") { [self] call, user in
-            let count = try await notifications.shownUnreadNotifications(
+            let count = await notifications.unread.count(
                 of: user, only: try selection(call), upTo: Self.countLimit(call))
             return call.respond(["count": .count(count)])
         }
@@ -104,7 +104,7 @@ final class NotificationRoutes: APIArea {
                 hasOlder: try await hasNotifications(before: found.oldest, of: user, selection))
         }
         routes.on(.get, "/api/v2/notifications/unread_count", needs: "read:notifications") { [self] call, user in
-            let count = try await notifications.shownUnreadNotifications(
+            let count = await notifications.unread.count(
                 of: user, only: try selection(call), together: Self.grouped(call),
                 upTo: Self.countLimit(call))
             return call.respond(["count": .count(count)])

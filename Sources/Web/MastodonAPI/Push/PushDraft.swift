@@ -75,12 +75,14 @@ final class PushWriter: Sendable {
         return .message(message)
     }
 
-    /// Nil if the user does not want the notification.
+    /// Nil if the user does not want the notification, or has read it meanwhile.
     private func notice(
         _ notification: BlogNotification, for name: AccountName, _ policy: PushSubscription.Policy
     ) async -> ShownNotification? {
         let notices = await notifications.notices(causedBy: .notified(name, notification))
-        return notices.first { $0.user == name && isWanted($0.notice, by: name, policy) }?.notice
+        guard let notice = notices.first(where: { $0.user == name && isWanted($0.notice, by: name, policy) })?.notice
+        else { return nil }
+        return notifications.unread.among([notice.notification], of: name).isEmpty ? nil : notice
     }
 
     private func isWanted(_ notice: ShownNotification, by name: AccountName, _ policy: PushSubscription.Policy) -> Bool

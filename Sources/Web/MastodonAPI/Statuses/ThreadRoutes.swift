@@ -8,11 +8,13 @@ import TupleSpace
 /// The posts above and below a post.
 final class ThreadRoutes: APIArea {
     private let timelines: TimelineService
+    private let unread: UnreadNotifications
     private let federation: FederationService
     private let clock: BlogClock
 
-    init(timelines: TimelineService, federation: FederationService, clock: BlogClock) {
+    init(timelines: TimelineService, unread: UnreadNotifications, federation: FederationService, clock: BlogClock) {
         self.timelines = timelines
+        self.unread = unread
         self.federation = federation
         self.clock = clock
     }
@@ -22,6 +24,10 @@ final class ThreadRoutes: APIArea {
             let id = try call.id()
             let isComplete = await completeThread(around: id, call)
             let (above, below) = try await context(of: id, call)
+            // Apps ask for the thread when their user opens a post. They also fetch the post alone for previews.
+            if let user = call.user, user.session.scopes.allow("write:notifications") {
+                await unread.read(post: id, as: user)
+            }
             let refresh = ThreadRefresh(of: id, known: above.count + below.count, begin: clock.now)
             return call.respond(
                 [

@@ -114,12 +114,7 @@ package final class Frames: Sendable {
 
     /// The number of new notifications that the user will find on their page.
     func unreadNotifications(of user: SignedInUser, upTo limit: Int) async -> Int {
-        let wanted = accounts.preferences(of: user.name).notifications
-        let all = notifications.unreadNotifications(of: user, only: wanted, upTo: limit)
-        guard all > 0 else { return 0 }
-        // Filters may hide some of them. Only this reads posts, which is not possible without the cluster.
-        return (try? await notifications.shownUnreadNotifications(of: user, only: wanted, upTo: limit))
-            ?? all
+        await notifications.unread.count(of: user, only: accounts.preferences(of: user.name).notifications, upTo: limit)
     }
 
     private func reader(_ viewer: Viewer) -> Frame.Reader? {

@@ -140,7 +140,9 @@ final class LiveRoutes: Sendable {
         case .posted, .removed, .fact(.boost, _), .fact(.reply, _), .reported: true
         case .notified(let told, _): told == name
         // The user read or cleared their notifications or messages, perhaps on another device.
-        case .fact(.record(let record), _): [.marker, .conversation].contains(record.kind) && record.by == name
+        case .fact(.record(let record), _):
+            [.marker, .conversation, .vote, .filter].contains(record.kind) && record.by == name
+        case .fact(.favourite(let by, _, _), _), .fact(.bookmark(let by, _), _): by == name
         case .fact(.cleared(let by, _), _), .fact(.dismissed(let by, _), _): by == name
         case .changed, .previewed, .announcement, .fact: false
         }

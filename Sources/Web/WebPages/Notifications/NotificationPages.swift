@@ -52,7 +52,7 @@ final class NotificationPages: Sendable {
 
         var selection: NotificationSelection {
             var selection = NotificationSelection()
-            if self == .mentions { selection.kinds = [.mention, .quote] }
+            if self == .mentions { selection.kinds = SeenMentions.kinds }
             return selection
         }
     }
@@ -96,18 +96,16 @@ final class NotificationPages: Sendable {
         selection.kinds.formIntersection(all.kinds)
         let found = try await service.notificationGroups(
             of: user, only: selection, together: NotificationKind.grouped, wanted)
-        let lastRead = NotificationID(service.markers(of: user)[.notifications]?.lastRead ?? .zero)
+        let unread = service.unread.among(found.groups.map(\.latest), of: user.name)
         let back = tab.rawValue + (wanted.maxID.map { "?before=\($0)" } ?? "")
-        var rows = try await rows(found.groups, lastRead: lastRead, back: back, viewer)
+        var rows = try await rows(found.groups, unread: unread, back: back, viewer)
         try await addReply(to: &rows, of: found.groups, back: back, context, viewer)
         let isFirstPage = wanted.maxID == nil && wanted.minID == nil
-        // The first page marks all notifications as read, unless some new ones are only on the other tab. This includes those that filters
-        // hide, which would otherwise stay unread for ever.
-        var others = all
-        others.kinds.subtract(tab.selection.kinds)
-        if isFirstPage, let newest, newest > lastRead, service.unreadNotifications(of: user, only: others, upTo: 1) == 0
-        {
-            _ = try? await service.setMarker(.notifications, to: newest.tuple, as: user)
+        if isFirstPage, let newest {
+            switch tab {
+            case .all: await service.unread.readAll(upTo: newest, as: user)
+            case .mentions: await service.unread.readMentions(upTo: newest, among: all, as: user)
+            }
         }
         let requests = relationships.requestCount(to: user.name)
         let held = isFirstPage ? try await peopleWithHeldNotifications(for: user, viewer) : []
@@ -138,7 +136,7 @@ final class NotificationPages: Sendable {
     }
 
     private func rows(
-        _ groups: [ShownNotificationGroup], lastRead: NotificationID, back: String,
+        _ groups: [ShownNotificationGroup], unread: Set<NotificationID>, back: String,
         _ viewer: Viewer
     ) async throws -> [NotificationsView.Row] {
         let parents = try await postLists.excerptedParents(
@@ -146,7 +144,7 @@ final class NotificationPages: Sendable {
         // A post may cause several notifications, but its id can be on a page only once.
         var shown: Set<TupleID> = []
         return groups.map { group in
-            var row = NotificationsView.Row(isNew: group.latest.id > lastRead)
+            var row = NotificationsView.Row(isNew: unread.contains(group.latest.id))
             guard let status = group.wholePost, shown.insert(status.id).inserted else {
                 row.summary = NotificationSummary(
                     group, notifications, decisions, relationships, clock, back: back, viewer)
@@ -215,7 +213,7 @@ final class NotificationPages: Sendable {
 struct NotificationsView: FramedView {
     /// A row has either a whole post or a summary.
     struct Row: Encodable, Sendable {
-        /// Whether the notification came after the reader's last visit.
+        /// Whether the notification was unread until now.
         var isNew: Bool
         var summary: NotificationSummary?
         var post: HTML?

@@ -12,6 +12,7 @@ final class ThreadPages: Sendable {
     private let accounts: AccountService
     private let clock: BlogClock
     private let timelines: TimelineService
+    private let unread: UnreadNotifications
     private let viewers: Viewers
     private let frames: Frames
     private let oldLinkRoutes: OldLinkRoutes
@@ -19,12 +20,14 @@ final class ThreadPages: Sendable {
     private let remoteUsers: RemoteUsers
 
     init(
-        accounts: AccountService, clock: BlogClock, timelines: TimelineService, viewers: Viewers, frames: Frames,
+        accounts: AccountService, clock: BlogClock, timelines: TimelineService, unread: UnreadNotifications,
+        viewers: Viewers, frames: Frames,
         oldLinkRoutes: OldLinkRoutes, postForms: PostForms, remoteUsers: RemoteUsers
     ) {
         self.accounts = accounts
         self.clock = clock
         self.timelines = timelines
+        self.unread = unread
         self.viewers = viewers
         self.frames = frames
         self.oldLinkRoutes = oldLinkRoutes
@@ -113,9 +116,11 @@ final class ThreadPages: Sendable {
         return preview
     }
 
-    /// Marks the conversation of a direct post as read, because the viewer is reading the post on its own page.
-    private func markAsRead(_ post: Status, by viewer: Viewer) async {
-        guard post.original.post.visibility == .direct, let user = viewer.user else { return }
-        try? await timelines.readConversation(with: post.original.id, as: user)
+    /// Marks the post's notification as read, and the conversation of a direct post.
+    private func markAsRead(_ status: Status, by viewer: Viewer) async {
+        guard let user = viewer.user else { return }
+        let (id, _, post) = status.original
+        if post.visibility == .direct { try? await timelines.readConversation(with: id, as: user) }
+        await unread.read(post: id, as: user)
     }
 }

@@ -5,6 +5,7 @@ extension BlogIndex {
     /// A user's read markers and notification settings, in a form for quick look-ups.
     package struct Attention: Sendable {
         package private(set) var markers: [Marker.Timeline: Marker] = [:]
+        package private(set) var seenMentions = SeenMentions()
         package private(set) var policies = PolicyHistory()
         /// Users whose notifications are shown whatever the policy says, each with the id of the tuple.
         private var accepted: [AccountName: TupleID] = [:]
@@ -25,7 +26,7 @@ extension BlogIndex {
 /// Any program may write several records of a kind. The latest one counts, and none after a removal.
 extension BlogIndex.Attention {
     mutating func change(marker record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
-        guard let marker = Marker(record, id) else { return }
+        guard let marker = Marker(record, id) else { return seenMentions.change(marker: record, isPresent: isPresent) }
         markers[marker.timeline] = isPresent ? marker : nil
     }
 

@@ -6,8 +6,8 @@ import TupleSpace
 package struct UnreadConversations: Sendable {
     /// The number of conversations with unread posts.
     package internal(set) var unread = 0
-    /// Recent direct posts that the user has read in their conversation.
-    var read: Set<TupleID> = []
+    /// Recent direct posts that the user has read or answered in their conversation.
+    package internal(set) var read: Set<TupleID> = []
 
     fileprivate var estimatedBytes: Int { 200 + 12 * read.capacity }
 }
