@@ -40,6 +40,14 @@ enum PageEncoding {
         return name.isEmpty ? nil : String(name)
     }
 
+    /// The name in `<?xml version="1.0" encoding="ISO-8859-2"?>` at the beginning of a page.
+    static func name(inXMLDeclarationOf page: [UInt8]) -> String? {
+        let start = page.prefix(200).drop { $0 <= 0x20 }
+        guard start.starts(with: "<?xml".utf8) else { return nil }
+        let declaration = String(decoding: start.prefix { $0 != UInt8(ascii: ">") }, as: UTF8.self)
+        return declaration.firstMatch(of: #/encoding\s*=\s*["']([\w-]+)/#).map { String($0.1) }
+    }
+
     /// - Parameters:
     ///   - header: the encoding that the header names.
     ///   - declared: the encoding that the page names itself.

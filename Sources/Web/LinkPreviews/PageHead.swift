@@ -56,7 +56,7 @@ struct PageHead {
             default: continue
             }
         }
-        return (values, name)
+        return (values, name ?? PageEncoding.name(inXMLDeclarationOf: page))
     }
 
     /// The encoding that a `meta` element names.

@@ -67,6 +67,7 @@ struct PageHeadTests {
         let page = Array("<title>".utf8) + title + Array("</title>".utf8)
         #expect(try card(page, type: "text/html; charset=\"\(name)\"").title == text)
         #expect(try card(Array("<meta charset=\(name)>".utf8) + page).title == text)
+        #expect(try card(Array("<?xml version='1.0' encoding='\(name)'?>".utf8) + page).title == text)
         let former = "<meta http-equiv=Content-Type content='text/html; charset=\(name)'>"
         #expect(try card(Array(former.utf8) + page).title == text)
     }
