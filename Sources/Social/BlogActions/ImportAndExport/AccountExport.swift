@@ -91,6 +91,7 @@ package struct AccountExport: Equatable, Sendable {
     package var followOptions: [AccountName: FollowOptions] = [:]
     package var blocked: [AccountName] = []
     package var topics: [String] = []
+    /// The oldest bookmark comes first.
     package var bookmarks: [Reference] = []
     /// Likes and boosts notify other people, so an import does not repeat them.
     package var likes: [Reference] = []

@@ -87,6 +87,7 @@ package final class ImportService: BlogService {
         known.mapNames(key)
         export.bookmarks = await federation.find(posts: export.bookmarks)
         let marks = newMarks(export, known, of: user.name, &result.leftOut)
+        let bookmarks = newBookmarks(export, known, of: user.name, &result.leftOut)
         if let archive {
             // Refuse the import now if the quota or the free space is too small. Posts without their pictures would not
             // get them from a second import.
@@ -95,7 +96,7 @@ package final class ImportService: BlogService {
         }
         // The posts must never have more readers than they had, so this comes first, and a failure ends the import.
         try await accounts.set(known.personal.preferences.narrowed(by: export.personal.preferences), as: user)
-        let total = plan.count + marks.count
+        let total = plan.count + marks.count + bookmarks.count
         var done = 0
         for round in plan.rounds {
             try await each(round) { [self, ids = plan.ids] post in
@@ -132,6 +133,11 @@ package final class ImportService: BlogService {
                 progress(done, total)
                 if result.leftOut.take(outcome) != nil { result.marks += 1 }
             }
+        }
+        for posts in bookmarks.batches(of: Self.writtenAtOnce) {
+            try await bookmark(posts, as: user, &result)
+            done += posts.count
+            progress(done, total)
         }
         let missing = try await complete(with: export.personal, plan.ids, as: user) { what, body in
             if result.leftOut.take(try await attempt(what, body)) != nil { result.marks += 1 }
@@ -213,7 +219,6 @@ package final class ImportService: BlogService {
     private enum NewMark: Sendable {
         case relation(Relation, AccountName, FollowOptions?)
         case topic(String)
-        case bookmark(TupleID)
 
         var isFollow: Bool { if case .relation(.follow, _, _) = self { true } else { false } }
 
@@ -221,7 +226,6 @@ package final class ImportService: BlogService {
             switch self {
             case .relation(_, let name, _): Phrase(verbatim: name.text)
             case .topic(let name): Phrase(verbatim: name)
-            case .bookmark: Phrase("Bookmarks")
             }
         }
     }
@@ -271,9 +275,14 @@ package final class ImportService: BlogService {
                 marks.append(.relation(relation, account.name, options))
             }
         }
-        marks += Set(export.topics).subtracting(known.topics).sorted().map { .topic($0) }
-        let bookmarks = Set(known.bookmarks.map(\.id))
-        for post in export.bookmarks where !bookmarks.contains(post.id) {
+        return marks + Set(export.topics).subtracting(known.topics).sorted().map { .topic($0) }
+    }
+
+    private func newBookmarks(
+        _ export: AccountExport, _ known: AccountExport, of name: AccountName, _ leftOut: inout SkippedItems
+    ) -> [TupleID] {
+        var (posts, seen) = ([TupleID](), Set(known.bookmarks.map(\.id)))
+        for post in export.bookmarks where seen.insert(post.id).inserted {
             let id = TupleID(post.id)
             // A post that is hidden from the user counts as missing, so that the result does not reveal it.
             let author = id.flatMap { id in
@@ -283,9 +292,21 @@ package final class ImportService: BlogService {
                 leftOut.add("Bookmarks of posts that are not here", id == nil ? post.id : nil)
                 continue
             }
-            marks.append(.bookmark(id))
+            posts.append(id)
         }
-        return marks
+        return posts
+    }
+
+    /// Bookmarks are listed in the order of their writing. A transaction keeps that order, and concurrent writes do not.
+    private func bookmark(_ posts: some Collection<TupleID>, as user: SignedInUser, _ result: inout AccountImport)
+        async throws
+    {
+        var transaction = BlogTransaction(as: user, federating: .nothing)
+        for post in posts { _ = transaction.set(.bookmark(by: user.name, post: post)) }
+        switch try await attempt("Bookmarks", { try await database.commit(transaction) }) {
+        case .success: result.marks += posts.count
+        case .failure(let refusal): result.leftOut.add(refusal.text, count: posts.count)
+        }
     }
 
     private func set(_ new: NewMark, as user: SignedInUser) async throws {
@@ -301,7 +322,6 @@ package final class ImportService: BlogService {
             try await relationships.mute(name, hearsThem: options.hearsMuted, seconds: seconds, as: user)
         case .relation(let relation, let name, _): try await relationships.relate(name, relation, true, as: user)
         case .topic(let topic): try await relationships.follow(topic: topic, true, as: user)
-        case .bookmark(let id): _ = try await posts.mark(id, .bookmark, true, as: user)
         }
     }
 

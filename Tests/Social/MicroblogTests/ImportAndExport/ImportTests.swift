@@ -156,6 +156,20 @@ struct ImportTests {
         }
     }
 
+    @Test("bookmarks keep their order")
+    func bookmarkOrder() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, bob) = (test.microblog, try await test.signIn("bob"))
+            var export = AccountExport()
+            for number in 1...20 {
+                let id = try await blog.posts.post(.init(message: "post \(number)"), as: bob)
+                export.bookmarks.insert(.init(id: id.description, user: "bob"), at: number / 2)
+            }
+            #expect(try await blog.imports.importData(export, as: bob).marks == 20)
+            #expect(try await blog.exports.export(of: bob).bookmarks == export.bookmarks)
+        }
+    }
+
     @Test("follows and mutes get the settings of the file, also a follow that was here")
     func followSettings() async throws {
         try await TestMicroblog.use { test in
