@@ -53,6 +53,7 @@ struct SpamRulesCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("The new remote accounts that wait for review.", valueName: "choice")) var hold:
         SpamRules.Hold?
     @Flag(help: "Only show which recent posts the new words and links would have refused.") var dryRun = false
+    @Flag(help: "Save the words even if the list may mean something else.") var yes = false
     @OptionGroup var connection: ConnectionOptions
     @Flag(help: "Print JSON.") var json = false
 
@@ -76,6 +77,7 @@ struct SpamRulesCommand: AsyncParsableCommand {
                 Terminal.complain("This was a dry run, so the rules are unchanged.")
                 return old
             }
+            if !list.doubts.isEmpty, !yes { try Terminal.confirm("save the words as described") }
             return try await microblog.spam.changeRules(by: .operator(operatorName)) { rules in
                 for entry in remove where !rules.remove(entry) {
                     throw CLIError(

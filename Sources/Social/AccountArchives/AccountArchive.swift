@@ -210,6 +210,7 @@ extension AccountExport {
         (avatar, header) = (other.avatar ?? avatar, other.header ?? header)
         if other.avatar != nil { avatarDescription = other.avatarDescription }
         if other.header != nil { headerDescription = other.headerDescription }
+        site = other.site ?? site
         posts += other.posts
         scheduled += other.scheduled
         following += other.following

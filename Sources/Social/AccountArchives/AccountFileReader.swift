@@ -33,6 +33,8 @@ package struct AccountFileReader {
     /// The file's own name, such as `outbox.json`.
     private var collection = ""
     private var isOfUse = false
+    /// Members that Starling's format does not have. A later member may show that the file is Mastodon's.
+    private var unknownMembers: [JSON.Member] = []
     private(set) var retainedBytes: Int
 
     /// The maximum number of bytes that are kept. It is enough for hundreds of thousands of posts.
@@ -65,7 +67,9 @@ package struct AccountFileReader {
         guard !leftOut.isEmpty, export == AccountExport() else { return }
         let counts = leftOut.reasons.map { Phrase("\($0.phrase): \($0.count)") }
         let reasons = counts.dropFirst().reduce(counts[0]) { "\($0); \($1)" }
-        throw BlogError(.invalid, "Nothing in this file can be imported. \(reasons).")
+        let problem = Phrase("Nothing in this file can be imported. \(reasons).")
+        let examples = leftOut.reasons.compactMap(\.examples.first).map { $0.clipped(to: 120) }.joined(separator: "; ")
+        throw BlogError(.invalid, examples.isEmpty ? problem : "\(problem) (\(examples))")
     }
 
     mutating func assumeApprovedFollowers() { export.personal.preferences.approvesFollowers = true }
@@ -79,6 +83,7 @@ package struct AccountFileReader {
             throw .unreadable("it ends in the middle, as if it was not completely saved. Save it again")
         }
         guard isOfUse else { throw .unreadable("it has neither posts nor names of people or topics. \(Self.wanted)") }
+        for member in unknownMembers { leftOut.add(unknown: member.name) }
     }
 
     private mutating func take(_ bytes: [UInt8]) throws(BlogError) {
@@ -113,7 +118,10 @@ package struct AccountFileReader {
 
     private mutating func begin() throws(BlogError) {
         guard !Self.isSpreadsheet(text) else { throw Self.spreadsheet }
-        let packed: [[UInt8]] = [Array("PK".utf8), [0x1F, 0x8B], Array("Rar!".utf8), Array("7z".utf8)]
+        let packed: [[UInt8]] = [
+            Array("PK\u{3}".utf8), Array("PK\u{5}".utf8), [0x1F, 0x8B], Array("Rar!\u{1A}".utf8),
+            Array("7z".utf8) + [0xBC],
+        ]
         guard !packed.contains(where: text.starts) else {
             throw .unreadable(
                 "it is an archive, but not a complete .zip or .tar.gz file. Open it, and choose one file from it: outbox.json from Mastodon, or data/tweets.js from Twitter"
@@ -195,22 +203,44 @@ package struct AccountFileReader {
 
     private mutating func read(_ member: JSON.Member) throws(BlogError) {
         // The profile in an archive of GoToSocial has neither a context nor a type.
-        if ["@context", "preferredUsername"].contains(member.name) { format = .mastodon }
-        guard format == .mastodon else { return try StarlingFile.read(member, into: &export) }
+        if ["@context", "preferredUsername"].contains(member.name) { beginMastodon() }
+        guard format == .mastodon else {
+            if try !StarlingFileReader.read(member, into: &export, &leftOut) { keep(unknown: member) }
+            return
+        }
+        read(mastodon: member)
+    }
+
+    private mutating func keep(unknown member: JSON.Member) {
+        // A parsed value takes many times the bytes of its text.
+        retainedBytes += 256 + member.name.utf8.count + 16 * member.value.bytes.count
+        unknownMembers.append(member)
+    }
+
+    private mutating func beginMastodon() {
+        format = .mastodon
+        for member in unknownMembers { read(mastodon: member) }
+        unknownMembers = []
+    }
+
+    private mutating func read(mastodon member: JSON.Member) {
         if member.name == "id" { collection = member.value.string ?? "" }
         if member.name == "preferredUsername" || member.name == "type" && member.value.string == "Person" {
             isOfUse = true
         }
-        MastodonFile.read(member, into: &export)
+        MastodonFile.read(member, into: &export, &leftOut)
     }
 
     private mutating func begin(_ array: String) {
         let lists = ["orderedItems", "custom_filters"]
-        if array == "@context" || lists.contains(array) { format = .mastodon }
-        isOfUse = isOfUse || format == .twitter || lists.contains(array) || StarlingFile.knows(array)
+        if array == "@context" || lists.contains(array) || array == "attachment" && !isOfUse { beginMastodon() }
+        isOfUse =
+            isOfUse || format == .twitter || lists.contains(array)
+            || StarlingFileReader.arrays.contains(JSONFields.key(array))
     }
 
     private mutating func read(_ value: JSON, _ array: String, _ number: Int) throws(BlogError) {
+        let array = format == .starling ? JSONFields.key(array) : array
         switch format {
         case .twitter where TwitterFile.read(profile: value, into: &export): return
         case .twitter:
@@ -219,8 +249,9 @@ package struct AccountFileReader {
             } else if let post = TwitterFile.post(value, long ?? LongTweets(), &leftOut) {
                 keep(post)
             }
-        case .mastodon where array == "attachment": MastodonFile.read(field: value, into: &export.profile)
-        case .mastodon where array == "custom_filters": MastodonFile.read(filter: value, into: &export, &leftOut)
+        case .mastodon where array == "attachment": MastodonFile.read(field: value, into: &export.profile, &leftOut)
+        case .mastodon where array == "custom_filters":
+            MastodonFile.read(filter: value, number, into: &export, &leftOut)
         case .mastodon where array == "orderedItems":
             if let address = value.string {
                 mark(address)
@@ -228,8 +259,10 @@ package struct AccountFileReader {
                 keep(post)
             }
         case .starling where ["likes", "boosts", "votes"].contains(array): leftOut.add(Self.notRepeated)
+        case .starling where !StarlingFileReader.arrays.contains(array):
+            if number == 1 { keep(unknown: .init(array, .null)) }
         case .starling:
-            try StarlingFile.read(value, array, number, into: &export)
+            try StarlingFileReader.read(value, array, number, into: &export, &leftOut)
             let post = ["posts": export.posts.last, "scheduled": export.scheduled.last][array] ?? nil
             retainedBytes += 256 + (post?.message.utf8.count ?? 0)
         default: return
@@ -254,28 +287,27 @@ package struct AccountFileReader {
         guard let list = try AccountListFile(lines, fileName: fileName), isFederated || list.kind != .domains else {
             throw Self.isNone
         }
-        for row in list.rows {
+        for column in list.unknownColumns { leftOut.add(unknown: column) }
+        // Mastodon lists the newest bookmark first.
+        for row in list.kind == .bookmarks ? list.rows.reversed() : list.rows {
+            guard let subject = list.subject(of: row) else {
+                leftOut.add("Damaged entries", row.fields.joined(separator: ", "))
+                continue
+            }
             if list.kind == .domains {
-                guard let host = list.text(.domain, row) else { continue }
                 if list.isBlocked(row) {
-                    export.personal.blockedHosts.append(host)
+                    export.personal.blockedHosts.append(subject)
                 } else {
-                    leftOut.add("Instances that the list does not block", host)
+                    leftOut.add("Instances that the list does not block", subject)
                 }
                 continue
             }
             if list.kind == .bookmarks {
-                if let post = list.text(.post, row) { mark(post) }
+                mark(subject)
                 continue
             }
-            guard let account = list.text(.account, row), !list.isMixedUp(row) else {
-                if !row.fields.allSatisfy(\.isEmpty) {
-                    leftOut.add("Damaged entries", row.fields.joined(separator: ", "))
-                }
-                continue
-            }
-            guard let name = name(account) else {
-                leftOut.add("Accounts on other instances, whose posts do not appear here", account)
+            guard let name = name(subject) else {
+                leftOut.add("Accounts on other instances, whose posts do not appear here", subject)
                 continue
             }
             let options = list.followOptions(row, &leftOut)

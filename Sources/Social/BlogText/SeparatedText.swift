@@ -25,6 +25,35 @@ package enum SeparatedText {
         }
     }
 
+    /// The other columns that have text, each by its header or else by its first text.
+    package static func columns(of rows: [Row], except known: Set<Int>, header: [String]) -> [String] {
+        var (seen, names) = (known, [String]())
+        for row in rows {
+            for (index, field) in row.fields.enumerated() where !field.isEmpty && seen.insert(index).inserted {
+                names.append(index < header.count && !header[index].isEmpty ? header[index] : field)
+            }
+        }
+        return names
+    }
+
+    /// Writes a table. A cell that a spreadsheet would run as a formula gets an apostrophe, which reading removes.
+    package static func csv(_ rows: [[String]]) -> String {
+        rows.map { $0.map(cell).joined(separator: ",") + "\n" }.joined()
+    }
+
+    private static func cell(_ text: String) -> String {
+        let text = isFormula(text) ? "'" + text : text
+        // Spreadsheets also split at semicolons and tabs. With the last four signs, a file could seem to have another format.
+        guard text.utf8.contains(where: ",;\t\"\r\n[{<=".utf8.contains) else { return text }
+        return String(decoding: [quote] + text.utf8.flatMap { $0 == quote ? [$0, $0] : [$0] } + [quote], as: UTF8.self)
+    }
+
+    /// Also true after apostrophes, so that a user's own apostrophe survives writing and reading.
+    private static func isFormula(_ text: String) -> Bool {
+        let first = text.unicodeScalars.first { $0 != "'" && !$0.properties.isWhitespace }
+        return first.map("=+-@＝＋－＠".unicodeScalars.contains) ?? false
+    }
+
     /// The words that spreadsheets write for true and false, in the languages of our pages and some others.
     private static let isTrue = ["true", "wahr", "vrai", "verdadero", "vero", "verdadeiro", "waar", "yes", "1"]
     private static let isFalse = ["false", "falsch", "faux", "falso", "onwaar", "no", "0"]
@@ -35,7 +64,8 @@ package enum SeparatedText {
         return isTrue.contains(word) ? true : isFalse.contains(word) ? false : nil
     }
 
-    private static func split(_ text: some StringProtocol, _ separator: UInt8) throws(OpenQuote) -> [Row] {
+    /// Like `rows`, but a row may be one quoted field that contains the separator.
+    package static func split(_ text: some StringProtocol, _ separator: UInt8) throws(OpenQuote) -> [Row] {
         var rows: [Row] = []
         var row = Row(line: 1, fields: [])
         var field: [UInt8] = []
@@ -45,7 +75,9 @@ package enum SeparatedText {
         /// Whether the last byte closed a quotation mark. A second one right after it is a part of the text.
         var hasJustClosed = false
         func endField() {
-            row.fields.append(String(decoding: field, as: UTF8.self).trimmed)
+            let text = String(decoding: field, as: UTF8.self).trimmed
+            let isGuarded = text.utf8.first == UInt8(ascii: "'") && isFormula(text)
+            row.fields.append(isGuarded ? String(text.dropFirst()) : text)
             field = []
         }
         func endRow() {

@@ -12,6 +12,8 @@ struct SpamCommandTests {
             _ = try await cluster.run(["tuple", "write", "blog", #"["bob","news","Free coins"]"#])
             _ = try await run("user", "create", "ada", "--role", "admin", input: AppUser.password)
             _ = try await run("user", "create", "bob", input: AppUser.password)
+            let doubtful = try await run("spam", "rules", "--words-from", "-", input: "casino*\n")
+            #expect(doubtful.code != 0 && doubtful.errors.contains("give --yes"), "\(doubtful)")
             let rules = try await run(
                 "spam", "rules", "--words-from", "-", "--link", "https://Spam.example/", input: "\u{FEFF}pills\r\n")
             #expect(rules.output == "word: pills\nlink: spam.example\nmentions: no limit\nhold: off\n", "\(rules)")

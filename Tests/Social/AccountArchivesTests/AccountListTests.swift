@@ -36,7 +36,7 @@ struct AccountListTests {
         #expect(try read("eve@starling.example\n", named: "blocked_accounts (1).csv").export.blocked == ["eve"])
         let bookmarks =
             "https://starling.example/posts/12\nhttps://starling.example/@ann/13\nhttps://other.example/@ann/1\n"
-        #expect(try read(bookmarks, named: "bookmarks.csv").export.bookmarks.map(\.id) == ["12", "13"])
+        #expect(try read(bookmarks, named: "bookmarks.csv").export.bookmarks.map(\.id) == ["13", "12"])
         expectRefusal("bad.example\n", named: "blocked_domains.csv", "files of this kind cannot be imported")
     }
 
@@ -93,6 +93,25 @@ struct AccountListTests {
         #expect(other.personal.lists == [.init(title: "Choir", people: ["ann"])])
     }
 
+    @Test(
+        "exported titles begin no cell with a formula, and are imported unchanged",
+        arguments: [
+            "=1+1", "+1", "-1", "@SUM(A1)", "'=1", "'tis", "a;=1+1", "=\"a\",1", "[work]", "PKW", "<3", "sep=a",
+        ])
+    func formulas(_ title: String) throws {
+        var export = AccountExport()
+        export.personal.lists = [.init(title: title, people: ["ann"])]
+        let file = AccountListFile.text(.lists, of: export, handle: { "\($0)@starling.example" }, address: \.id)
+        #expect(file.prefixMatch(of: #/"?[-=+@]|[^"]*;/#) == nil, "\(file)")
+        #expect(try read(file, named: "lists.csv").export.personal.lists == export.personal.lists)
+    }
+
+    @Test("entries above the header count, and unknown columns are reported")
+    func sortedSheet() throws {
+        let reader = try read("abe@starling.example,no\nAccount address,Boosts\nbob,no\n", named: "follows.csv")
+        #expect(reader.export.following == ["abe", "bob"] && reader.leftOut.reasons.map(\.examples) == [["Boosts"]])
+    }
+
     @Test("a row with an unexpected column is refused, so that no stray word is followed or blocked")
     func mixedColumns() throws {
         for (file, name) in [
@@ -119,7 +138,7 @@ struct AccountListTests {
         reader = AccountFileReader(address: "https://new.example", formerly: ["https://old.example"])
         try reader.add(Array("https://old.example/@ann/12\nhttps://new.example/@ann/13\n".utf8))
         try reader.end(fileName: "a.csv")
-        #expect(reader.export.bookmarks.map(\.id) == ["12", "13"])
+        #expect(reader.export.bookmarks.map(\.id) == ["13", "12"])
     }
 
     @Test("remote users stay on the list if local users can follow them")

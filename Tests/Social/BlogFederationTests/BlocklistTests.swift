@@ -102,6 +102,24 @@ struct BlocklistTests {
         #expect(try Blocklist(text, default: .block).leftOut.reasons.map(\.count) == [1])
     }
 
+    @Test(
+        "do not turn a limit into a block",
+        arguments: [
+            "domain,Schwere\na.example,silence", "silence,a.example", "a.example,silenced",
+            "a.example,silence\ndomain,severity",
+            #"[{"Domain":"a.example","Severity":"silence"}]"#,
+        ])
+    func limits(_ text: String) throws { #expect(try read(text) == ["a.example limit"]) }
+
+    @Test("report the columns and values that are not understood")
+    func unread() throws {
+        let list = try Blocklist("domain,reject_media,until\na.example,perhaps,May\n,true,", default: .block)
+        #expect(list.unread.reasons.map(\.examples) == [["perhaps (a.example)"], ["until"]] && !list.leftOut.isEmpty)
+        #expect(try Blocklist(Self.mastodon, default: .block).unread.isEmpty)
+        #expect(try read(#"[{"domain":"a.example","severity":0}]"#).isEmpty)
+        #expect(throws: BlogError.self) { try read(#"[{"domain": "a.example", "severity": "noop"},]"#) }
+    }
+
     @Test("that name an instance twice mean the stricter rule")
     func twice() throws {
         #expect(try read("a.example,silence\na.example,suspend\na.example,noop") == ["a.example block"])

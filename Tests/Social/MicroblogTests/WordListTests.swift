@@ -1,5 +1,6 @@
 import BlogFederation
 import BlogModel
+import Localization
 import Testing
 
 @Suite("Lists of refused words")
@@ -34,6 +35,45 @@ struct WordListTests {
     func phrases() throws {
         let phrases = ["[ad]", "text, call or write", "casino", "win, win"]
         #expect(try WordList(phrases.joined(separator: "\n")).words == phrases)
+    }
+
+    @Test(
+        "keep phrases with commas whole, without a question",
+        arguments: [
+            "A\nB", "\"A\"\n“B”", "word\nA\nB", "- A\n• B", "1. A\n2) B", "A;;\nB;;", "word,why\n\"A\",x\n\"B\"",
+        ])
+    func commas(_ form: String) throws {
+        let phrases = ["Hello, I am a prince", "Hi, claim your prize"]
+        let list = try WordList(form.replacing("A", with: phrases[0]).replacing("B", with: phrases[1]))
+        #expect(list.words == phrases && list.doubts.isEmpty)
+    }
+
+    @Test(
+        "ask about each guess",
+        arguments: [
+            ("Banned words\n\ncasino", ["casino"]), ("Gambling:\n- casino", ["casino"]),
+            ("May,\nword,why\ncasino,x", ["casino"]), ("Sperrliste\n\ncasino", ["Sperrliste", "casino"]),
+            ("casino,gambling", ["casino,gambling"]), ("1\tcasino\tMay", ["casino"]), ("we are # 1", ["we are"]),
+            ("word,why\nHello, I am a prince,x\ncasino,x", ["casino"]), ("word,why\nHello, I am a prince", ["Hello"]),
+        ])
+    func guesses(_ text: String, _ words: [String]) throws {
+        let list = try WordList(text)
+        #expect(list.words == words && list.doubts.count == 1)
+    }
+
+    @Test(
+        "ask about wildcards and patterns",
+        arguments: ["casino*", "*coin", "/casino/i", #"\bpill\b"#, "(a|b)", "v[i1]p", "c?sino"])
+    func patterns(_ entry: String) throws {
+        for list in [try WordList(entry), try WordList("", and: [entry])] {
+            #expect(list.words == [entry] && list.doubts.first?.description.contains("Wildcards") == true)
+        }
+    }
+
+    @Test("are refused at once if they are far too long")
+    func tooLong() {
+        let error = #expect(throws: BlogError.self) { try WordList((1...5_000).map { "w\($0)\n" }.joined()) }
+        #expect(error?.description.hasPrefix("A site can refuse") == true)
     }
 
     @Test("keep the entries that are refused already")

@@ -31,13 +31,9 @@ extension AccountListFile {
             rows = [[Column.account, .hidesNotifications].map(\.header)] + people
         case .blocked: rows = export.blocked.map { [handle($0)] }
         case .lists: rows = export.personal.lists.flatMap { list in list.people.map { [list.title, handle($0)] } }
-        case .bookmarks: rows = export.bookmarks.map { [address($0)] }
+        case .bookmarks: rows = export.bookmarks.reversed().map { [address($0)] }
         case .domains: rows = export.personal.blockedHosts.map { [$0] }
         }
-        return rows.map { $0.map(field).joined(separator: ",") + "\n" }.joined()
-    }
-
-    private static func field(_ text: String) -> String {
-        text.utf8.contains(where: ",\"\r\n".utf8.contains) ? "\"\(text.replacing("\"", with: "\"\""))\"" : text
+        return SeparatedText.csv(rows)
     }
 }

@@ -42,8 +42,9 @@ struct AccountListFile {
     }
 
     let kind: Kind
-    /// The rows below the header.
-    let rows: ArraySlice<SeparatedText.Row>
+    /// The rows without the title and the header.
+    let rows: [SeparatedText.Row]
+    private let header: [String]
     private let columns: [Column: Int]
 
     /// - Returns: nil if the text is no list of people, posts or instances.
@@ -53,7 +54,9 @@ struct AccountListFile {
         // There may be a title above the header.
         let head = rows.prefix(10).firstIndex { !Self.columns($0).isEmpty }
         let columns = head.map { Self.columns(rows[$0]) } ?? [:]
-        self.rows = rows[(head.map { $0 + 1 } ?? 0)...]
+        header = head.map { rows[$0].fields } ?? []
+        // Sorting a sheet moves entries above its header.
+        self.rows = head.map { rows[..<$0].filter { Self.hasAddress($0, in: columns) } + rows[($0 + 1)...] } ?? rows
         let kinds = Set(columns.keys.compactMap(\.kind)).union(Self.kinds(fileName: fileName))
         if kinds.contains(.domains) {
             // A list of people may also name their instances. Not all people there are meant.
@@ -89,15 +92,27 @@ struct AccountListFile {
         return row.fields[index]
     }
 
+    /// The account, post or instance that the row names; nil if the row is damaged.
+    func subject(of row: SeparatedText.Row) -> String? {
+        switch kind {
+        case .domains: text(.domain, row)
+        case .bookmarks: text(.post, row)
+        case .following, .muted, .blocked, .lists: isMixedUp(row) ? nil : text(.account, row)
+        }
+    }
+
+    var unknownColumns: [String] { SeparatedText.columns(of: rows, except: Set(columns.values), header: header) }
+
     /// Whether the row has an account, but in another column than the list's accounts. Then that column has something
     /// else, such as a reason, and a local user may have the same name.
-    func isMixedUp(_ row: SeparatedText.Row) -> Bool {
+    private func isMixedUp(_ row: SeparatedText.Row) -> Bool {
         Self.hasAccount(row) && text(.account, row)?.utf8.contains(UInt8(ascii: "@")) == false
     }
 
     /// Whether the row's instance is blocked. An admin's list also has instances that are only limited.
     func isBlocked(_ row: SeparatedText.Row) -> Bool {
-        text(.severity, row).map { ["suspend", "block"].contains($0.lowercased()) } ?? true
+        text(.severity, row).map { ["suspend", "block"].contains($0.lowercased()) }
+            ?? !row.fields.contains { ["silence", "limit", "noop"].contains($0.lowercased()) }
     }
 
     // MARK: - Columns
@@ -109,6 +124,11 @@ struct AccountListFile {
             Column(rawValue: String(text.lowercased().drop { $0 == "#" })).map { ($0, index) }
         }
         return Dictionary(found) { first, _ in first }
+    }
+
+    private static func hasAddress(_ row: SeparatedText.Row, in columns: [Column: Int]) -> Bool {
+        let field = row.fields.dropFirst(columns[.account] ?? columns[.post] ?? columns[.domain] ?? 0).first ?? ""
+        return field.contains(columns[.account] == nil ? "." : "@") && !field.contains(" ")
     }
 
     /// The columns of files without a header.

@@ -37,7 +37,8 @@ enum MastodonFile {
         post.visibility = visibility
         // Local-only posts are addressed to the public. Hometown marks them by a flag, and glitch-soc by an eye at the end of the text.
         let last = note.message.unicodeScalars.last { !$0.properties.isWhitespace && $0 != "\u{FE0F}" }
-        post.details.isMembersOnly = activity["object"]?["localOnly"]?.isTrue == true || last == "\u{1F441}"
+        let isLocal = flag("localOnly", activity["object"]?["localOnly"], ifUnreadable: true, &leftOut)
+        post.details.isMembersOnly = isLocal || last == "\u{1F441}"
         let policy = activity["object"]?["interactionPolicy"]
         post.quotePolicy = people(allowedBy: policy?["canQuote"])
         post.details.replyPolicy = people(allowedBy: policy?["canReply"])
@@ -53,6 +54,17 @@ enum MastodonFile {
         }
         if let host = HTMLText.host(of: note.author) { post.callPeople(at: String(host)) }
         return post
+    }
+
+    /// False if the value is missing or null.
+    private static func flag(_ key: String, _ value: JSON?, ifUnreadable narrower: Bool, _ leftOut: inout SkippedItems)
+        -> Bool
+    {
+        guard let value else { return false }
+        if case .null = value { return false }
+        if let flag = value.yesOrNo { return flag }
+        leftOut.add("Settings that cannot be read", "\(key): \(value.excerpt)")
+        return narrower
     }
 
     /// The people who need no approval under a rule. Nobody approves by hand here.
@@ -73,15 +85,18 @@ enum MastodonFile {
 
     // MARK: - actor.json
 
-    static func read(_ member: JSON.Member, into export: inout AccountExport) {
+    static func read(_ member: JSON.Member, into export: inout AccountExport, _ leftOut: inout SkippedItems) {
+        func flag(ifUnreadable narrower: Bool) -> Bool {
+            Self.flag(member.name, member.value, ifUnreadable: narrower, &leftOut)
+        }
         switch member.name {
         case "name": export.profile.displayName = member.value.string ?? ""
         case "summary": export.profile.note = HTMLText.text(of: member.value.string ?? "")
         case "icon": (export.avatar, export.avatarDescription) = picture(member.value)
         case "image": (export.header, export.headerDescription) = picture(member.value)
-        case "manuallyApprovesFollowers": export.personal.preferences.approvesFollowers = member.value.isTrue
-        case "indexable": export.personal.preferences.isIndexable = member.value.isTrue
-        case "discoverable": export.personal.preferences.isDiscoverable = member.value.isTrue
+        case "manuallyApprovesFollowers": export.personal.preferences.approvesFollowers = flag(ifUnreadable: true)
+        case "indexable": export.personal.preferences.isIndexable = flag(ifUnreadable: false)
+        case "discoverable": export.personal.preferences.isDiscoverable = flag(ifUnreadable: false)
         default: return
         }
     }
@@ -90,23 +105,25 @@ enum MastodonFile {
         (image["url"]?.string, image["summary"]?.string ?? image["name"]?.string ?? "")
     }
 
-    static func read(filter: JSON, into export: inout AccountExport, _ leftOut: inout SkippedItems) {
-        guard let title = filter["title"]?.string else { return leftOut.add("Damaged entries") }
-        let words = (filter["keywords_attributes"]?.elements ?? []).compactMap { word in
-            word["keyword"]?.string.map {
-                PersonalExport.Filter.Word(text: $0, isWhole: word["whole_word"]?.isTrue == true)
-            }
+    static func read(filter value: JSON, _ number: Int, into export: inout AccountExport, _ leftOut: inout SkippedItems)
+    {
+        var fields = JSONFields(value)
+        var filter = PersonalExport.Filter(title: fields.required("title"))
+        filter.places = fields.list("context") { $0.choice() }
+        filter.action = fields.choice("action") ?? .warn
+        // Mastodon has written both keys.
+        filter.end = fields.time("expires_at") ?? fields.time("expire_at")
+        filter.words = fields.objects("keywords_attributes") {
+            .init(text: $0.required("keyword"), isWhole: $0.flag("whole_word") ?? false)
         }
-        export.personal.filters.append(
-            .init(
-                title: title, places: (filter["context"]?.ids ?? []).compactMap(PostFilter.Place.init),
-                action: filter["action"]?.string.flatMap(PostFilter.Action.init) ?? .warn,
-                end: filter["expires_at"]?.string.flatMap(WallTime.init(written:)), words: words))
-        if filter["statuses"]?.elements.isEmpty == false { leftOut.add("Single posts in filters", title) }
+        if fields.take("statuses")?.elements.isEmpty == false { leftOut.add("Single posts in filters", filter.title) }
+        if leftOut.accepts(fields, at: "custom_filters \(number)") { export.personal.filters.append(filter) }
     }
 
-    static func read(field: JSON, into profile: inout Profile) {
-        guard let name = field["name"]?.string, let value = field["value"]?.string else { return }
+    static func read(field: JSON, into profile: inout Profile, _ leftOut: inout SkippedItems) {
+        guard let name = field["name"]?.string, let value = field["value"]?.string else {
+            return leftOut.add("Entries with a missing or unreadable value", "attachment: \(field.excerpt)")
+        }
         profile.fields.append(.init(name: name, value: HTMLText.text(of: value)))
     }
 }

@@ -1,6 +1,5 @@
 import Federation
 import Microblog
-import Localization
 import TupleJSON
 import TupleSpace
 import WebBasics
@@ -13,20 +12,10 @@ extension AccountExport {
     }
 }
 
-/// The format of Starling's own export. See docs/people/web-page.md.
+/// Writes Starling's own export, which `StarlingFileReader` reads. See docs/people/web-page.md.
 enum StarlingFile {
     /// The name of the file within an archive.
     static let name = "starling.json"
-
-    private static let lists =
-        [
-            "posts", "following", "muted", "blocked", "topics", "bookmarks", "likes", "boosts", "fields", "scheduled",
-            "votes", "follow_settings",
-        ] + PersonalExport.arrays
-
-    static func knows(_ member: String) -> Bool { lists.contains(member) }
-
-    // MARK: - Writing
 
     static func json(_ export: AccountExport, of name: AccountName, now: WallTime) -> JSON {
         func texts(_ texts: [String]) -> JSON { .array(texts.map { .string($0) }) }
@@ -101,86 +90,6 @@ enum StarlingFile {
                 }),
         ]
     }
-
-    // MARK: - Reading
-
-    /// Reads an element of a list. Unknown members are ignored, because other programs may write more.
-    static func read(_ value: JSON, _ list: String, _ number: Int, into export: inout AccountExport) throws(BlogError) {
-        switch list {
-        case "posts": export.posts.append(try post(value, number))
-        case "scheduled": export.scheduled.append(try post(value, number))
-        case "following": export.following.append(AccountName(try name(value, list)))
-        case "muted": export.muted.append(AccountName(try name(value, list)))
-        case "blocked": export.blocked.append(AccountName(try name(value, list)))
-        case "follow_settings":
-            guard let name = value["user"]?.name else { return }
-            export.followOptions[name] = FollowOptions(value)
-        case "topics": export.topics.append(try name(value, list))
-        case "bookmarks": if let post = reference(value) { export.bookmarks.append(post) }
-        case "fields":
-            guard let name = value["name"]?.string, let text = value["value"]?.string else { return }
-            export.profile.fields.append(.init(name: name, value: text))
-        default: export.personal.read(value, of: list)
-        }
-    }
-
-    static func read(_ member: JSON.Member, into export: inout AccountExport) throws(BlogError) {
-        switch member.name {
-        case "display_name": export.profile.displayName = member.value.string ?? ""
-        case "note": export.profile.note = member.value.string ?? ""
-        case "site": export.site = member.value.string
-        case "avatar": export.avatar = member.value.string
-        case "header": export.header = member.value.string
-        case "avatar_description": export.avatarDescription = member.value.string ?? ""
-        case "header_description": export.headerDescription = member.value.string ?? ""
-        case "preferences": export.personal.read(preferences: member.value)
-        case _ where knows(member.name):
-            throw .unreadable("\(member.name) is not an array")
-        default: return
-        }
-    }
-
-    private static func post(_ value: JSON, _ number: Int) throws(BlogError) -> AccountExport.Post {
-        guard let message = value["message"]?.string else { throw .unreadable("post \(number) has no message") }
-        var post = AccountExport.Post(time: value["time"]?.string.flatMap(WallTime.init(written:)), message: message)
-        if let topic = value["topic"] {
-            guard let name = topic.string else { throw .unreadable("the topic of post \(number) is not text") }
-            post.topic = name
-        }
-        post.details.isMembersOnly = value["members_visibility"] != nil
-        if let word = value["members_visibility"] ?? value["visibility"] {
-            // An unknown visibility is an error. Otherwise, a private post could become public.
-            guard let visibility = word.string.flatMap(Visibility.init) else {
-                let known = Visibility.allCases.map(\.rawValue).joined(separator: ", ")
-                throw .unreadable("the visibility of post \(number) is not one of \(known)")
-            }
-            post.visibility = visibility
-        }
-        post.id = value["id"]?.string ?? ""
-        post.audience = value["audience"]?.elements.compactMap(\.name) ?? []
-        post.details.warning = value["warning"]?.string ?? ""
-        post.details.isSensitive = value["sensitive"]?.isTrue ?? false
-        post.details.isMarkdown = value["markdown"]?.isTrue ?? false
-        post.details.replyPolicy = value["replies"]?.string.flatMap(QuotePolicy.init(rawValue:)) ?? .everybody
-        post.details.language = value["language"]?.string
-        post.pictures = (value["images"]?.elements ?? []).map {
-            .init(
-                description: $0["description"]?.string ?? "", path: $0["file"]?.string,
-                focus: $0["focus"]?.string.flatMap { try? PictureFocus($0) })
-        }
-        post.answers = value["answers"].flatMap(reference)
-        post.quotes = value["quotes"].flatMap(reference)
-        return post
-    }
-
-    private static func reference(_ value: JSON) -> AccountExport.Reference? {
-        value["id"]?.string.map { .init(id: $0, user: value["user"]?.name ?? "") }
-    }
-
-    private static func name(_ value: JSON, _ list: String) throws(BlogError) -> String {
-        guard let name = value.string else { throw .unreadable("\(list) has something other than names") }
-        return name
-    }
 }
 
 extension FollowOptions {
@@ -195,14 +104,5 @@ extension FollowOptions {
             members.append(.init("muted_until", .string(Timestamp.precise(mutedUntil))))
         }
         return .object(members)
-    }
-
-    fileprivate init(_ json: JSON) {
-        self.init()
-        wantsNotifications = json["notify"]?.isTrue ?? false
-        hidesBoosts = json["boosts"].map { !$0.isTrue } ?? false
-        languages = json["languages"]?.elements.compactMap(\.string) ?? []
-        hearsMuted = json["notifications"]?.isTrue ?? false
-        mutedUntil = json["muted_until"]?.string.flatMap(WallTime.init(written:))
     }
 }

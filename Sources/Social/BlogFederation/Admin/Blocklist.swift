@@ -20,6 +20,8 @@ package struct Blocklist: Sendable {
     private(set) var leftOut = SkippedItems()
     /// The number of those entries whose names the publisher hides on purpose.
     private(set) var hiddenNames = 0
+    /// The columns and values that were not understood in the entries that count.
+    private(set) var unread = SkippedItems()
 
     /// - Parameters:
     ///   - text: with plain line ends.
@@ -27,8 +29,15 @@ package struct Blocklist: Sendable {
     init(_ text: String, default kind: HostRule.Kind) throws(BlogError) {
         if let entries = try Self.entries(inJSON: text) {
             for entry in entries { add(entry, default: kind) }
+            let keys = Set(entries.lazy.flatMap(Self.members).map(\.name))
+            for key in keys.sorted() where !Self.isKnown(header: key) { unread.add(unknown: key) }
         } else if let table = try Table(text) {
-            for row in table.rows { add(row, by: table.columns, default: kind) }
+            for row in table.rows { add(row.fields, by: table.columns, default: kind) }
+            for title in table.titles where !title.contains(" ") && (try? InstanceName.read(title)) != nil {
+                leftOut.add("Lines above the header", String(title.prefix(60)))
+            }
+            let others = SeparatedText.columns(of: table.rows, except: Set(table.columns.values), header: table.header)
+            for name in others where !Self.isKnown(header: name) { unread.add(unknown: name) }
         } else {
             for line in text.split(separator: "\n") { add(line: line, default: kind) }
         }
@@ -47,7 +56,19 @@ package struct Blocklist: Sendable {
         "comment": .comment, "reason": .comment,
     ]
 
+    /// Columns of other programs that change no rule.
+    private static let unusedHeaders: Set = [
+        "obfuscate", "private_comment", "digest", "id", "created_at", "created_by", "suspended_at", "subscription_id",
+    ]
+
+    private static func isKnown(header: String) -> Bool {
+        headers[Table.word(header)] != nil || unusedHeaders.contains(Table.word(header))
+    }
+
     private struct Table {
+        var header: [String] = []
+        /// The other cells above the header of the hosts.
+        var titles: [String] = []
         var columns: [Column: Int] = [:]
         var rows: [SeparatedText.Row] = []
 
@@ -55,8 +76,10 @@ package struct Blocklist: Sendable {
         init?(_ text: String) throws(BlogError) {
             // There may be a title above the header, or comments.
             var (rest, separator) = (text[...], UInt8(ascii: ","))
+            var head: [Substring] = []
             for _ in 0..<20 where columns.isEmpty && !rest.isEmpty {
                 let line = rest.prefix { $0 != "\n" }
+                head.append(line)
                 rest = rest[line.endIndex...].dropFirst()
                 for sign in [",", ";", "\t"].map({ UInt8(ascii: $0) }) {
                     let found = Self.columns(line, sign)
@@ -66,9 +89,19 @@ package struct Blocklist: Sendable {
                     }
                 }
             }
-            guard !columns.isEmpty else { return nil }
+            guard let host = columns[.host] else { return nil }
+            // A title need not be valid CSV.
+            var above = head.flatMap { (try? SeparatedText.rows($0, separator: separator)) ?? [] }
+            header = above.popLast()?.fields ?? []
+            // Sorting a sheet moves entries above its header. A title may be the name of the list's own site.
+            rows = above.filter { [header] row in
+                row.fields.count == header.count && (try? InstanceName.read(row.fields[host])) == row.fields[host]
+                    && row.fields.contains { Blocklist.kind($0) != nil }
+            }
+            titles = above.filter { [rows] in !rows.contains($0) }.compactMap { $0.fields.dropFirst(host).first }
             do throws(SeparatedText.OpenQuote) {
-                rows = try SeparatedText.rows(rest, separator: separator)
+                // A comment between the rows is in the first column.
+                rows += try SeparatedText.rows(rest, separator: separator).filter { !$0.fields[0].hasPrefix("#") }
             } catch {
                 let line = text.utf8.count { $0 == UInt8(ascii: "\n") } - rest.utf8.count { $0 == UInt8(ascii: "\n") }
                 throw BlogError(.invalid, "The quotation mark in line \(line + error.line) is not closed.")
@@ -76,8 +109,9 @@ package struct Blocklist: Sendable {
         }
 
         /// Some people write headers as words, such as `Reject media`.
-        private static func word(_ header: String) -> String {
-            String(header.drop { $0 == "#" }).trimmed.lowercased().replacing(" ", with: "_")
+        static func word(_ header: String) -> String {
+            if headers[header] != nil || unusedHeaders.contains(header) { return header }
+            return String(header.drop { $0 == "#" }).trimmed.lowercased().replacing(" ", with: "_")
         }
 
         /// The columns of a header, or none if the line is no header.
@@ -95,50 +129,83 @@ package struct Blocklist: Sendable {
         }
     }
 
-    private mutating func add(_ row: SeparatedText.Row, by columns: [Column: Int], default kind: HostRule.Kind) {
+    private mutating func add(_ fields: [String], by columns: [Column: Int], default kind: HostRule.Kind) {
         func text(_ column: Column) -> String? {
-            guard let index = columns[column], row.fields.indices.contains(index), !row.fields[index].isEmpty else {
+            guard let index = columns[column], fields.indices.contains(index), !fields[index].isEmpty else {
                 return nil
             }
-            return row.fields[index]
+            return fields[index]
         }
-        // A comment between the rows is in the first column.
-        guard let host = text(.host), !row.fields[0].hasPrefix("#") else { return }
+        guard let host = text(.host) else {
+            return leftOut.add("Not the name of an instance", String(fields.joined(separator: ", ").prefix(40)))
+        }
+        func flag(_ column: Column) -> Bool? {
+            guard let text = text(column) else { return nil }
+            let flag = SeparatedText.flag(text)
+            if flag == nil {
+                unread.add(Phrase("Settings that cannot be read"), "\(text.prefix(40)) (\(host.prefix(60)))")
+            }
+            return flag
+        }
         var change = RuleChange(comment: text(.comment))
-        change.refusesPictures = text(.pictures).flatMap { SeparatedText.flag($0) }
-        change.refusesReports = text(.reports).flatMap { SeparatedText.flag($0) }
-        add(host, text(.severity), change, default: kind)
+        change.refusesPictures = flag(.pictures)
+        change.refusesReports = flag(.reports)
+        // A severity under an unknown header must not turn into a block.
+        let severity =
+            columns[.severity] != nil
+            ? text(.severity)
+            : fields.enumerated().first { !columns.values.contains($0.offset) && Self.isSeverity($0.element) }?.element
+        add(host, severity, change, default: kind)
     }
 
     // MARK: - JSON
+
+    private static let unknownJSON = BlogError(
+        .invalid, "This JSON file has an unknown format. Use a CSV file, or one instance on each line.")
 
     /// The entries of a list as GoToSocial exports it, and as Mastodon instances publish it at
     /// `/api/v1/instance/domain_blocks`; nil for other text.
     private static func entries(inJSON text: String) throws(BlogError) -> [JSON]? {
         if text.first(where: { !$0.isWhitespace }) == "{" { return try entries(inObject: text) }
         guard text.first(where: { !$0.isWhitespace }) == "[" else { return nil }
-        // Text that is no JSON is read line by line, which reports each bad line.
-        return (try? JSONParser.parse(Array(text.utf8)))?.elements
+        if let list = try? JSONParser.parse(Array(text.utf8)) { return list.elements }
+        // Reading damaged JSON line by line would separate the hosts from their severities.
+        guard text.prefixMatch(of: #/\s*\[\s*\{/#) == nil else { throw unknownJSON }
+        return nil
     }
 
     /// The entries of a list in RapidBlock's format. Other objects are refused: not every host in them is meant to be blocked.
     private static func entries(inObject text: String) throws(BlogError) -> [JSON] {
         // The error below also covers text that is no JSON.
         guard case .object(let blocks)? = (try? JSONParser.parse(Array(text.utf8)))?["blocks"] else {
-            throw BlogError(
-                .invalid, "This JSON file has an unknown format. Use a CSV file, or one instance on each line.")
+            throw unknownJSON
+        }
+        for block in blocks {
+            guard case .bool? = block.value["isBlocked"] else { throw unknownJSON }
         }
         return blocks.filter { $0.value["isBlocked"]?.isTrue == true }.map {
             ["domain": .string($0.name), "comment": $0.value["reason"] ?? .null]
         }
     }
 
+    private static func members(of entry: JSON) -> [JSON.Member] {
+        if case .object(let members) = entry { members } else { [.init("domain", entry)] }
+    }
+
+    /// Reads an entry as a row whose headers are its keys.
     private mutating func add(_ entry: JSON, default kind: HostRule.Kind) {
-        guard let host = (entry["domain"] ?? entry).string else {
-            return leftOut.add("Not the name of an instance", String(decoding: entry.bytes.prefix(40), as: UTF8.self))
+        var (fields, columns) = ([String](), [Column: Int]())
+        for member in Self.members(of: entry) {
+            if case .null = member.value { continue }
+            let text = member.value.string ?? String(decoding: member.value.bytes, as: UTF8.self)
+            if let column = Self.headers[Table.word(member.name)], !text.isEmpty,
+                columns[column] == nil || ["domain", "public_comment"].contains(member.name)
+            {
+                columns[column] = fields.count
+            }
+            fields.append(text)
         }
-        let comment = ["public_comment", "comment"].lazy.compactMap { entry[$0]?.string }.first { !$0.isEmpty }
-        add(host, entry["severity"]?.string, RuleChange(comment: comment), default: kind)
+        add(fields, by: columns, default: kind)
     }
 
     // MARK: - Lines without a header
@@ -179,27 +246,29 @@ package struct Blocklist: Sendable {
             return true
         }
         let rest = fields[((index ?? 0) + 1)...]
-        guard let word = rest.first, Self.kind(word) != nil else {
+        let hasFlags = rest.dropFirst().prefix(2).count { SeparatedText.flag($0) != nil } == 2
+        guard let word = rest.first, Self.kind(word) != nil || hasFlags else {
             let comment = rest.joined(separator: separator == UInt8(ascii: " ") ? " " : ", ").drop {
                 "#-– ".contains($0)
             }
             let change = RuleChange(comment: comment.isEmpty ? nil : String(comment))
-            return add(fields[index ?? 0], nil, change, default: kind)
+            let severity = separator == UInt8(ascii: " ") ? nil : fields.first(where: Self.isSeverity)
+            return add(fields[index ?? 0], severity, change, default: kind)
         }
         // These are the rows of Mastodon's file without its first line.
-        func text(_ number: Int) -> String? { rest.dropFirst(number).first.flatMap { $0.isEmpty ? nil : $0 } }
-        var change = RuleChange(comment: text(3))
-        change.refusesPictures = text(1).flatMap { SeparatedText.flag($0) }
-        change.refusesReports = text(2).flatMap { SeparatedText.flag($0) }
-        add(fields[index ?? 0], word, change, default: kind)
+        let columns: [Column: Int] = [.host: 0, .severity: 1, .pictures: 2, .reports: 3, .comment: 4]
+        add(Array(fields[(index ?? 0)...]), by: columns, default: kind)
     }
 
     // MARK: - Rules
 
+    /// Whether a field is a severity wherever it stands. Any column may say `none`.
+    private static func isSeverity(_ field: String) -> Bool { kind(field) != nil && field.lowercased() != "none" }
+
     private static func kind(_ severity: String) -> HostRule.Kind? {
         switch severity.lowercased() {
-        case "suspend", "block": .block
-        case "silence", "limit": .limit
+        case "suspend", "suspended", "block", "blocked": .block
+        case "silence", "silenced", "limit", "limited": .limit
         case "noop", "none": .accept
         default: nil
         }
@@ -255,20 +324,17 @@ package struct Blocklist: Sendable {
     /// - Parameter isForAllowed: whether to write the list of allowed instances, which is a file of its own.
     package static func text(_ rules: [HostRule], isForAllowed: Bool = false) -> String {
         let rules = rules.filter { !$0.host.contains("@") && ($0.kind == .allow) == isForAllowed }
-        let head =
-            isForAllowed ? "#domain" : "#domain,#severity,#reject_media,#reject_reports,#public_comment,#obfuscate"
-        let lines = rules.map { rule in
-            guard !isForAllowed else { return rule.host }
+        guard !isForAllowed else { return SeparatedText.csv([["#domain"]] + rules.map { [$0.host] }) }
+        let header = ["#domain", "#severity", "#reject_media", "#reject_reports", "#public_comment", "#obfuscate"]
+        let rows = rules.map { rule -> [String] in
             let severity =
                 switch rule.kind {
                 case .block: "suspend"
                 case .limit: "silence"
                 case .accept, .allow: "noop"
                 }
-            return
-                "\(rule.host),\(severity),\(rule.refusesPictures),\(rule.refusesReports),,false"
+            return [rule.host, severity, "\(rule.refusesPictures)", "\(rule.refusesReports)", "", "false"]
         }
-        return ([head] + lines).joined(separator: "\n") + "\n"
+        return SeparatedText.csv([header] + rows)
     }
-
 }

@@ -28,6 +28,7 @@ extension FederationAdmin {
         for stored in try await storedRules() { known[stored.rule.host] = stored.rule }
         var (result, changes) = (RuleImport(), [(new: HostRule, former: HostRule?)]())
         result.leftOut = list.leftOut
+        result.leftOut.add(list.unread)
         for row in list.rows {
             let former = known[row.host]
             let rule = row.change.applied(to: former, for: row.host)

@@ -29,6 +29,9 @@ package struct SkippedItems: Equatable, Sendable {
         if let example, reasons[index].examples.count < Self.exampleLimit { reasons[index].examples.append(example) }
     }
 
+    /// Reports a key or column that the reader of a file does not know.
+    package mutating func add(unknown name: String) { add(Phrase("Unknown keys and columns"), String(name.prefix(80))) }
+
     package mutating func add(_ others: SkippedItems) {
         for reason in others.reasons {
             add(reason.phrase, count: reason.count - reason.examples.count)

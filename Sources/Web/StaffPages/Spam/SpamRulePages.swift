@@ -88,7 +88,9 @@ final class SpamRulePages: Sendable {
             view.links = form["links"] ?? ""
             view.holds = holds.map { Choice(value: $0.rawValue, label: $1, isChosen: $0.rawValue == form["hold"]) }
             view.question = .init(
-                warnings: (list.warnings.prefix(20) + [trial.summary].compactMap { $0 }).map { say($0) },
+                warnings: (list.warnings.prefix(BlogLimits.refusedWords) + [trial.summary].compactMap { $0 }).map {
+                    say($0)
+                },
                 examples: trial.examples.map {
                     .init(author: $0.author.text, time: "", reason: say($0.reason), excerpt: $0.excerpt)
                 })
