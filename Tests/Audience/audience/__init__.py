@@ -1,0 +1,1 @@
+"""A seeded test of who reads a post: see ../README.md."""

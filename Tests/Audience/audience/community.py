@@ -1,0 +1,57 @@
+"""Sets up a server with the model's people, topics and follows."""
+
+import json
+from collections.abc import Iterable, Sequence
+from urllib.parse import quote
+
+from servers import Cluster, wait_until
+
+from .instances import CONTEXT, HOST, Instances, actor_of
+from .model import FOLLOWERS, READ_ONLY_TOPIC, REMOTE, REMOTE_FOLLOWER, TOPICS, VISITOR, WRITERS
+from .person import PASSWORD, Person
+
+
+class Community:
+    def __init__(self, cluster: Cluster, members: Iterable[str], options: Sequence[str] = ()) -> None:
+        self.cluster, self.server = cluster, cluster.servers["a"]
+        cluster.start(options=["--no-request-limits", *options])
+        cluster.wait()
+        cluster.operate("admin", "user", "create", "keeper", "--role", "admin", given=PASSWORD + "\n")
+        cluster.operate("admin", "sign-up", "open")
+        # Previews ignore `outgoing-host`, so their requests would leave this machine.
+        cluster.operate("admin", "site", "--link-previews", "off")
+        self.admin = self.join("keeper", "/login")
+        self.people = {name: self.join(name) for name in sorted(members)} | {VISITOR: Person(self.server)}
+        for name in self.people.keys() & WRITERS:
+            self.add_followers(self.people[name])
+
+    def join(self, name: str, path: str = "/signup") -> Person:
+        person = Person(self.server)
+        person.enter(path, name)
+        return person
+
+    def add_followers(self, writer: Person) -> None:
+        for name, person in self.people.items():
+            if name in FOLLOWERS and person is not writer:
+                person.api("POST", f"/api/v1/accounts/{writer.id}/follow")
+
+    def add_topics(self) -> None:
+        form = self.admin.form("/admin/topics", "/admin/topics")
+        for topic, readers in TOPICS.items():
+            posters = readers if topic == READ_ONLY_TOPIC else WRITERS
+            form.fill(topic=topic, reading="some", readers=" ".join([*WRITERS, *readers]), posting="some", posters=" ".join(posters))
+            self.admin.submit(form)
+
+    def federate(self, instances: Instances) -> None:
+        files = ["--client-file", self.cluster.client_file, "--operator-file", self.cluster.operator_file]
+        # A server announces its public address a moment after its start.
+        wait_until(lambda: self.cluster.program.run("admin", "federation", "on", *files).returncode == 0, "federation is on")
+        wait_until(lambda: self.server.request("GET", "/actor", headers={"Host": HOST}).status == 200, "the site has a key")
+        actor = actor_of(REMOTE_FOLLOWER)
+        for name in WRITERS:
+            follow = CONTEXT | {"id": f"{actor}/{name}", "type": "Follow", "actor": actor, "object": f"https://{HOST}/users/{name}"}
+            body = json.dumps(follow).encode()
+            self.server.request("POST", "/inbox", body, instances.signed(REMOTE_FOLLOWER, "/inbox", body))
+        wait_until(lambda: instances.received(REMOTE_FOLLOWER).count('"Accept"') >= len(WRITERS), "the follows are accepted", 60)
+        for person in sorted(REMOTE):
+            self.admin.api("GET", f"/api/v2/search?resolve=true&q={quote('@' + person)}")
