@@ -31,7 +31,7 @@ extension FederationAdmin {
         result.leftOut.add(list.unread)
         for row in list.rows {
             let former = known[row.host]
-            let rule = row.change.applied(to: former, for: row.host)
+            let rule = self.rule(after: row.change, to: former, for: row.host)
             if setting.site?.owns(row.host) == true {
                 result.leftOut.add("Your own site", row.host)
                 continue

@@ -70,13 +70,20 @@ extension FederationAdmin {
         return rule
     }
 
+    func rule(after change: RuleChange, to former: HostRule?, for host: String) -> HostRule {
+        var rule = change.applied(to: former, for: host)
+        // Servers of 0.3.0 could not change a block that remembers a rule.
+        if database.offers(.replacedRules) { rule.remember(former) }
+        return rule
+    }
+
     private func write(
         _ change: RuleChange, for host: String, by administrator: Administrator
     ) async throws -> StoredRule {
         for _ in 0..<8 {
             let former = try await rule(for: host)
             if former == nil { try await checkRoom(for: 1) }
-            let rule = change.applied(to: former?.rule, for: host)
+            let rule = self.rule(after: change, to: former?.rule, for: host)
             if let former, former.rule == rule { return former }
             let role = try await overrulesList(rule) ? Account.Role.admin : Self.role(toChange: former?.rule, to: rule)
             var transaction = try BlogTransaction(by: administrator, atLeast: role)
@@ -99,6 +106,28 @@ extension FederationAdmin {
         throw BlogError.justChanged
     }
 
+    /// Ends a block or limit, and keeps the other restrictions of its target. Every way of taking one back must use this, and not `removeRule`.
+    /// - Returns: false if the target has no rule of this kind.
+    @discardableResult
+    package func lift(_ kind: HostRule.Kind, for host: String, by administrator: Administrator) async throws -> Bool {
+        guard let former = try await rule(for: Self.target(host))?.rule, former.kind == kind else { return false }
+        guard let rest = former.lifted, !former.isListed else {
+            try await removeRule(for: host, by: administrator)
+            return true
+        }
+        let role = try await overrulesList(rest) ? Account.Role.admin : Self.role(toChange: former, to: rest)
+        var transaction = try BlogTransaction(by: administrator, atLeast: role)
+        transaction.replace(Template(exactly: former.fields), in: FederationSpaces.rules, with: rest.fields)
+        transaction.add(.auditEntry("federation", administrator.name, former.host, rest.kind.rawValue))
+        do {
+            try await database.commit(transaction)
+        } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
+        return true
+    }
+
+    /// Earlier rules may have names that are refused today.
+    private static func target(_ text: String) -> String { (try? InstanceName.read(text)) ?? text.trimmed.lowercased() }
+
     package func removeRule(for host: String, by user: SignedInUser) async throws {
         try await removeRule(for: host, by: .user(user))
     }
@@ -108,8 +137,7 @@ extension FederationAdmin {
     }
 
     package func removeRule(for host: String, by administrator: Administrator) async throws {
-        // Earlier rules may have names that are refused today.
-        let host = (try? InstanceName.read(host)) ?? host.trimmed.lowercased()
+        let host = Self.target(host)
         let former = try await rule(for: host)?.rule
         guard former?.isListed != true else {
             throw BlogError(
@@ -129,8 +157,11 @@ extension FederationAdmin {
         _ name: AccountName, _ isSuspended: Bool, reason: String, by user: SignedInUser
     ) async throws {
         let handle = federation.person(name)?.handle ?? name.text
-        guard isSuspended else { return try await removeRule(for: handle, by: user) }
-        try await change(handle, RuleChange(.block, comment: reason), by: .user(user))
+        if isSuspended {
+            try await change(handle, RuleChange(.block, comment: reason), by: .user(user))
+        } else {
+            try await lift(.block, for: handle, by: .user(user))
+        }
     }
 
     // MARK: - Checks

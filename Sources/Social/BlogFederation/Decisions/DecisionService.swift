@@ -166,11 +166,8 @@ package struct DecisionService: BlogService {
     @discardableResult
     package func lift(_ kind: Decision.Kind, of name: AccountName, by staff: Administrator) async throws -> Decision? {
         var account = try await subject(name, of: staff)
-        let handle = account.handle.text.lowercased()
-        if account.remote != nil,
-            try await federationAdmin.rule(for: handle)?.rule.kind == (kind == .limit ? .limit : .block)
-        {
-            try await federationAdmin.removeRule(for: handle, by: staff)
+        if account.remote != nil {
+            try await federationAdmin.lift(kind == .limit ? .limit : .block, for: account.handle.text, by: staff)
         }
         let inForce = try await database.decisionsInForce(kind, about: account.name)
         let restores = kind == .suspension && account.remote == nil && account.standing == .suspended

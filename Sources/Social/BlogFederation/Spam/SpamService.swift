@@ -139,10 +139,9 @@ package struct SpamService: BlogService {
 
     private func restore(_ account: Account, by administrator: Administrator) async throws {
         if let person = account.remote {
-            guard try await federationAdmin.rule(for: person.handle.lowercased())?.rule.kind == .block else {
+            guard try await federationAdmin.lift(.block, for: person.handle, by: administrator) else {
                 throw BlogError(.invalid, "This account has no suspension of its own. Unblock its instance.")
             }
-            try await federationAdmin.removeRule(for: person.handle, by: administrator)
         } else {
             try await decisions.lift(.suspension, of: account.name, by: administrator)
         }

@@ -71,7 +71,7 @@ package struct RuleImport: Sendable {
         for (rule, former) in rules {
             // A transaction also finds the former rules.
             let size = [rule, former].reduce(0) {
-                $0 + ($1.map { $0.host.utf8.count + $0.comment.utf8.count + 64 } ?? 0)
+                $0 + ($1.map { $0.fields.encodedBytes + 64 } ?? 0)
             }
             if part.count == rulesPerPart || bytes + size > bytesPerPart {
                 parts.append(part)

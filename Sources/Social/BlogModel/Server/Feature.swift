@@ -12,6 +12,7 @@ package enum Feature: Sendable {
         siteLook, spamRules, verifiedLinks, video
     case filesInThreads, followersOnlyNotice, mailPlaceholders, maskedFormSecrets, publicRuleDetails, reopenedReports,
         rightsInLatestState, sealedPushTokens, secretVersions
+    case collectionMarks, kindsInLatestState, replacedRules
     case chargedWrites, droppingHiddenTuples
     case logIndexInLatestState
 
@@ -28,6 +29,7 @@ package enum Feature: Sendable {
         case .filesInThreads, .followersOnlyNotice, .mailPlaceholders, .maskedFormSecrets, .publicRuleDetails,
             .reopenedReports, .rightsInLatestState, .sealedPushTokens, .secretVersions:
             10
+        case .collectionMarks, .kindsInLatestState, .replacedRules: 11
         case .chargedWrites, .droppingHiddenTuples: 11
         case .logIndexInLatestState: 11
         }

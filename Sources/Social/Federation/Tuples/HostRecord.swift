@@ -225,9 +225,24 @@ package struct HostRule: Hashable, Sendable {
         case accept
     }
 
+    /// The parts of a milder rule that a block has replaced.
+    private struct Replaced: Hashable, Sendable {
+        var kind: Kind
+        var comment: String
+        var refusesPictures: Bool
+        var refusesReports: Bool
+
+        var words: [String] {
+            ["was-\(kind.rawValue)"] + (refusesPictures ? ["was-no-pictures"] : [])
+                + (refusesReports ? ["was-no-reports"] : [])
+        }
+    }
+
     /// A host such as `b.example`, or a full name such as `bea@b.example`.
     package var host: String
-    package var kind: Kind
+    package var kind: Kind {
+        didSet { if kind != .block { replaced = nil } }
+    }
     /// A line for the staff.
     package var comment: String
     /// A line for everybody, if the site publishes its rules.
@@ -240,6 +255,8 @@ package struct HostRule: Hashable, Sendable {
     package var refusesReports = false
     /// Whether the rule comes from a shared blocklist, and not from the site's staff.
     package var isListed = false
+    /// The block's own tuple has it, so it follows the block through moves, new handles and restores.
+    private var replaced: Replaced?
 
     package init(_ kind: Kind, _ host: String, comment: String = "") {
         self.kind = kind
@@ -261,6 +278,14 @@ package struct HostRule: Hashable, Sendable {
         if words.contains("public-comment"), let end = comment.lastIndex(of: "\n") {
             (self.comment, publicComment) = (String(comment[..<end]), String(comment[end...].dropFirst()))
         }
+        if let end = self.comment.lastIndex(of: "\n"),
+            let former = Kind.allCases.first(where: { words.contains("was-\($0.rawValue)") })
+        {
+            replaced = Replaced(
+                kind: former, comment: String(self.comment[end...].dropFirst()),
+                refusesPictures: words.contains("was-no-pictures"), refusesReports: words.contains("was-no-reports"))
+            self.comment.removeSubrange(end...)
+        }
     }
 
     package var fields: [Value] {
@@ -269,14 +294,34 @@ package struct HostRule: Hashable, Sendable {
             isListed ? "listed" : nil, isObfuscated ? "obfuscated" : nil,
             publicComment.isEmpty ? nil : "public-comment",
         ]
-        let comments = publicComment.isEmpty ? comment : "\(comment)\n\(publicComment)"
+        let comments = [comment, replaced?.comment, publicComment.isEmpty ? nil : publicComment].compactMap { $0 }
         return Self.format.fields {
             switch $0 {
             case .target: .string(host)
-            case .rule: .string(words.compactMap { $0 }.joined(separator: " "))
-            case .comment: .string(comments)
+            case .rule: .string((words.compactMap { $0 } + (replaced?.words ?? [])).joined(separator: " "))
+            case .comment: .string(comments.joined(separator: "\n"))
             }
         }
+    }
+
+    /// Lets a block remember the milder rule that it replaces.
+    package mutating func remember(_ former: HostRule?) {
+        guard kind == .block, let former, former.kind != .block else { return }
+        replaced = Replaced(
+            kind: former.kind, comment: former.comment.split(whereSeparator: \.isNewline).joined(separator: " "),
+            refusesPictures: former.refusesPictures, refusesReports: former.refusesReports)
+    }
+
+    /// The rule that is left when this block or limit ends; nil if none is.
+    package var lifted: HostRule? {
+        var rule = self
+        rule.kind = replaced?.kind ?? .accept
+        // For an instance, `accept` would be an exception from the rules for its parent domains.
+        guard let replaced else { return host.contains("@") && (refusesPictures || refusesReports) ? rule : nil }
+        rule.comment = replaced.comment
+        rule.refusesPictures = refusesPictures || replaced.refusesPictures
+        rule.refusesReports = refusesReports || replaced.refusesReports
+        return rule
     }
 
     /// The host as the site publishes it. An obfuscated one keeps its dots, and a quarter at each end.

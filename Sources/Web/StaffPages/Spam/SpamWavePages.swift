@@ -102,8 +102,8 @@ final class SpamWavePages: Sendable {
         }
         onWave(&routes, "unblock") { [self] form, viewer, user in
             let (say, host) = (viewer.say, form["host"] ?? "")
-            try await federationAdmin.removeRule(for: host, by: user)
-            return FlashMessage(say("There is no rule for \(String(host.prefix(255))) any more."))
+            try await federationAdmin.lift(.block, for: host, by: .user(user))
+            return FlashMessage(say("\(String(host.prefix(255))) is no longer blocked."))
         }
     }
 
