@@ -65,7 +65,8 @@ package struct WebPages {
             peopleLists: parts.peopleLists
         ).addRoutes(to: &routes)
         RelationRoutes(
-            accounts: microblog.accounts, relationships: microblog.relationships, forms: parts.forms
+            accounts: microblog.accounts, clock: microblog.clock, relationships: microblog.relationships,
+            forms: parts.forms
         ).addRoutes(to: &routes)
         HiddenPeoplePages(
             clock: microblog.clock, relationships: microblog.relationships, timelines: microblog.timelines,

@@ -94,6 +94,10 @@ struct MessagePageTests {
                 let left = action == "leave" ? [("left", "yes")] : []
                 #expect(try await press("\(id)/restore", left).contains("#post-\(sent.post)"))
             }
+            // Undo must not end an earlier mute.
+            #expect(try await app.ask("POST", "/api/v1/statuses/\(sent.post)/mute").status == 200)
+            #expect(try await !press("\(id)/leave").contains(#"name="left""#))
+            _ = try await press("\(id)/restore")
             // An app that does not say who may read the reply.
             let answer = #"{"status":"@alice hi","in_reply_to_id":"\#(sent.post)"}"#
             #expect(try await app.ask("POST", "/api/v1/statuses", answer).body.contains(#""visibility":"direct""#))

@@ -60,6 +60,25 @@ struct PostMenuTests {
         }
     }
 
+    @Test("Undo keeps an earlier mute, an earlier block, and hidden boosts")
+    func earlierState() async throws {
+        try await withPosts { alice, _, _ in
+            let (yes, no) = ([("set", "yes"), ("back", "/")], [("set", "no"), ("back", "/")])
+            _ = try await press("/users/bob/mute", yes, by: alice)
+            #expect(try await press("/users/bob/mute/1", yes, by: alice).contains(#"name="mute-ends" value="never""#))
+            let undone = try await press("/users/bob/mute", no + [("mute-ends", "never")], by: alice)
+            #expect(undone.contains("Your earlier mute applies again.") && !undone.contains("Black tea"))
+
+            for action in ["follow", "hide-boosts"] { _ = try await press("/users/carol/\(action)", yes, by: alice) }
+            for _ in 0..<2 {
+                #expect(
+                    try await press("/users/carol/block", yes, by: alice).contains(#"name="hide-boosts" value="yes""#))
+                #expect(try await !press("/users/carol/block", yes, by: alice).contains(">Undo<"))
+                _ = try await press("/users/carol/block", no + [("follow", "yes"), ("hide-boosts", "yes")], by: alice)
+            }
+        }
+    }
+
     @Test("block somebody, also from the page of their post, which is then gone; Undo also follows them again")
     func block() async throws {
         try await withPosts { alice, _, posts in

@@ -75,7 +75,7 @@ final class CollectionPages: Sendable {
         var (followed, problem): ([AccountName], BlogError?) = ([], nil)
         for name in shown.people.map(\.account.name) where name != user.name {
             let known = relationships.relationship(of: user.name, to: name)
-            guard !known.isFollowing, !known.isBlocking else { continue }
+            guard !known.isFollowing, !known.hasAsked, !known.isBlocking else { continue }
             do {
                 try await relationships.relate(name, .follow, true, as: user)
                 followed.append(name)

@@ -77,11 +77,12 @@ final class MessagePages: Sendable {
         routes.on(.post, "/messages/:id/leave") { [self] context in
             let (_, viewer, user) = try await forms.submitted(context)
             let id = try Self.conversationID(context)
-            try await mute(id, true, as: user)
+            let wasMuted = try await mute(id, true, as: user)
             try await timelines.remove(conversation: id, isForGood: true, as: user)
             let notice = FlashMessage(
                 viewer.say("You left the conversation, and will not see new messages in it."),
-                undo: .init(action: "/messages/\(id)/restore", fields: [.init(name: "left", value: "yes")]))
+                undo: .init(
+                    action: "/messages/\(id)/restore", fields: wasMuted ? [] : [.init(name: "left", value: "yes")]))
             return try await flash.send(notice, with: .redirect("/messages"), to: user, context)
         }
         routes.on(.post, "/messages/:id/restore") { [self] context in
@@ -95,9 +96,12 @@ final class MessagePages: Sendable {
     }
 
     /// Stops notifications about a conversation, or resumes them.
-    private func mute(_ id: UInt64, _ isSet: Bool, as user: SignedInUser) async throws {
+    /// - Returns: whether they were stopped before.
+    @discardableResult
+    private func mute(_ id: UInt64, _ isSet: Bool, as user: SignedInUser) async throws -> Bool {
         let page = try await timelines.conversation(id, before: nil, upTo: 1, of: user)
         try await relationships.muteConversation(of: page.conversation.last.id, isSet, as: user)
+        return page.conversation.last.original.post.isMuted
     }
 
     private static func conversationID(_ context: RequestContext) throws(APIError) -> UInt64 {

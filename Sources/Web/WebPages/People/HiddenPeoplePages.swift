@@ -68,13 +68,15 @@ final class HiddenPeoplePages: Sendable {
         routes.on(.post, "/servers/:host/block") { [self] context in
             try await forms.pressed(context) { user, form, say in
                 let (host, isSet) = (context.parameter("host"), form.flag("set"))
+                let former = relationships.hosts(blockedBy: user.name)
                 try await relationships.block(host: host, isSet, as: user)
                 let name = String(host.prefix(255))
                 guard isSet else { return FlashMessage(say("You no longer block \(name).")) }
                 let fields = [("set", "no"), ("back", WayBack.own(form["back"]))]
                 let undo = FlashMessage.Undo(
                     action: context.path, fields: fields.map { .init(name: $0.0, value: $0.1) })
-                return FlashMessage(say("You blocked \(name)."), undo: undo)
+                let isNew = relationships.hosts(blockedBy: user.name).count > former.count
+                return FlashMessage(say("You blocked \(name)."), undo: isNew ? undo : nil)
             }
         }
     }

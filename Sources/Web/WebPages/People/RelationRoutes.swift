@@ -8,11 +8,13 @@ import TupleSpace
 /// Buttons that change what a user has to do with a person or a topic: follow, mute, block.
 final class RelationRoutes: Sendable {
     private let accounts: AccountService
+    private let clock: BlogClock
     private let relationships: RelationshipService
     private let forms: Forms
 
-    init(accounts: AccountService, relationships: RelationshipService, forms: Forms) {
+    init(accounts: AccountService, clock: BlogClock, relationships: RelationshipService, forms: Forms) {
         self.accounts = accounts
+        self.clock = clock
         self.relationships = relationships
         self.forms = forms
     }
@@ -39,21 +41,20 @@ final class RelationRoutes: Sendable {
         }
         routes.on(.post, "/users/:user/mute") { [self] context in
             try await hidden(context) { user, account, form, say in
-                try await relationships.relate(account.name, .mute, form.flag("set"), as: user)
+                if form.flag("set") { return try await mute(account, seconds: nil, as: user, say) }
+                if let (hearsThem, seconds) = FormerRelation.mute(in: form, at: clock.now) {
+                    try await relationships.mute(account.name, hearsThem: hearsThem, seconds: seconds, as: user)
+                    return FlashMessage(say("Your earlier mute applies again."))
+                }
+                try await relationships.relate(account.name, .mute, false, as: user)
                 let name = "@\(account.handle)"
-                return form.flag("set")
-                    ? FlashMessage(say("You muted \(name)."), undo: .init(action: context.path))
-                    : FlashMessage(say("You no longer mute \(name)."))
+                return FlashMessage(say("You no longer mute \(name)."))
             }
         }
         for days: UInt64 in [1, 7] {
             routes.on(.post, "/users/:user/mute/\(days)") { [self] context in
                 try await hidden(context) { user, account, _, say in
-                    try await relationships.mute(
-                        account.name, hearsThem: false, seconds: days * 86_400, as: user)
-                    let name = "@\(account.handle)"
-                    return FlashMessage(
-                        say("You muted \(name)."), undo: .init(action: "\(PagePath.id(ofPerson: account.name))/mute"))
+                    try await mute(account, seconds: days * 86_400, as: user, say)
                 }
             }
         }
@@ -86,21 +87,33 @@ final class RelationRoutes: Sendable {
         }
     }
 
+    private func mute(_ account: Account, seconds: UInt64?, as user: SignedInUser, _ say: Language) async throws
+        -> FlashMessage
+    {
+        let former = FormerRelation.fields(ofMute: relationships.relationship(of: user.name, to: account.name))
+        try await relationships.mute(account.name, hearsThem: false, seconds: seconds, as: user)
+        let name = "@\(account.handle)"
+        return FlashMessage(
+            say("You muted \(name)."),
+            undo: .init(action: "\(PagePath.id(ofPerson: account.name))/mute", fields: former))
+    }
+
     private func block(
         _ context: RequestContext, _ user: SignedInUser, _ account: Account, _ form: Parameters, _ say: Language
     ) async throws -> FlashMessage {
         let name = "@\(account.handle)"
         let known = relationships.relationship(of: user.name, to: account.name)
-        let wasFollowed = known.isFollowing || known.hasAsked
         try await relationships.relate(account.name, .block, form.flag("set"), as: user)
         guard form.flag("set") else {
-            if form.flag("follow") { try await relationships.relate(account.name, .follow, true, as: user) }
+            if let former = FormerRelation.follow(in: form) {
+                try await relationships.follow(account.name, known.followOptions.adding(former), as: user)
+            }
             return FlashMessage(say("You no longer block \(name)."))
         }
         // A block also ends following.
         let undo = FlashMessage.Undo(
-            action: context.path, fields: wasFollowed ? [.init(name: "follow", value: "yes")] : [])
-        var notice = FlashMessage(say("You blocked \(name)."), undo: undo)
+            action: context.path, fields: FormerRelation.fields(ofFollow: known))
+        var notice = FlashMessage(say("You blocked \(name)."), undo: known.isBlocking ? nil : undo)
         // The page of a post by this person is not there any more.
         let pages = [account.name, account.handle].compactMap(PagePath.person)
         if pages.contains(where: { WayBack.own(form["back"]).hasPrefix("\($0)/") }) { notice.address = pages.first }
