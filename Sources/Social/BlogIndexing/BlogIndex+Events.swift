@@ -117,6 +117,10 @@ extension BlogIndex.State {
             members.set(access, id, isPresent: isPresent)
         } else if let choice = PreviewChoice(fields) {
             previews.set(choice, id, isPresent: isPresent)
+        } else if let refusal = CollectionRefusal(fields) {
+            personal.changeCollectionMarks { $0.refusals.set(refusal, id, isPresent: isPresent) }
+        } else if let update = CollectionUpdate(fields) {
+            RecordIndexer(state: self).change(update, id, isPresent: isPresent)
         } else if RebuildRequest.layout.matches(fields) {
             rebuildRequests.change(id, isPresent: isPresent)
         } else {

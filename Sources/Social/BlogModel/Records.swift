@@ -79,6 +79,8 @@ package enum Records {
         RebuildRequest.layout.shape,
         AuditRecord.layout.shape,
         AutoDeletionHorizon.layout.shape,
+        CollectionRefusal.layout.shape,
+        CollectionUpdate.layout.shape,
         OldLink.layout.shape,
         OldLink.trustLayout.shape,
         ChallengeResponse.layout.shape,

@@ -11,6 +11,12 @@ package protocol ChangeableRecord: Sendable {
     func record(by name: AccountName) -> PersonalRecord
     /// - Throws: `invalid`, or `tooMany` if the owner has too many of them.
     func check(by name: AccountName, in index: BlogIndex) throws(BlogError)
+    /// The steps that tell others of a change. They run in its transaction, with the server's rights.
+    func steps(toAnnounceChangeOf former: Self, by name: AccountName, in database: BlogDatabase) -> [Transaction.Step]
+}
+
+extension ChangeableRecord {
+    package func steps(toAnnounceChangeOf _: Self, by _: AccountName, in _: BlogDatabase) -> [Transaction.Step] { [] }
 }
 
 /// Records that users keep in tuples of their own (`PersonalRecord`): how they add, change and delete them. Nobody on
@@ -66,9 +72,12 @@ extension BlogDatabase {
         _ id: TupleID, as user: SignedInUser, _ body: (inout Thing) throws -> Void
     ) async throws -> Thing {
         try await update(id, as: user) { record, thing, transaction in
+            let former = thing
             try body(&thing)
             try thing.check(by: user.name, in: index)
             let new = thing.record(by: user.name)
+            let announcement = thing.steps(toAnnounceChangeOf: former, by: user.name, in: self)
+            if !announcement.isEmpty { transaction = BlogTransaction(for: user, announcement, federating: .nothing) }
             if new != record { transaction.replace(record.template, in: record.kind.space, with: new.fields) }
         }
     }

@@ -110,6 +110,12 @@ struct NotificationKindTests {
             case .addedToCollection:
                 try await send(bob, "collections", #"{"name":"Rowers","account_ids":["\#(id(of: "alice"))"]}"#)
                 return "added you to a collection:"
+            case .collectionUpdate:
+                try await send(bob, "collections", #"{"name":"Rowers","account_ids":["\#(id(of: "alice"))"]}"#)
+                let list = try await bob.ask("GET", "/api/v1/accounts/\(id(of: "bob"))/collections").body
+                let collection = try #require(list.firstMatch(of: #/collections\\?/(\d+)/#)?.1)
+                try await send(bob, "collections/\(collection)", #"{"name":"Cheats"}"#, by: "PUT")
+                return "changed a collection that includes you:"
             case .moderationWarning:
                 try await write(Decision(.warning, about: "alice", by: "bob").fields, to: BlogSpaces.reports)
                 return "Read the details"
@@ -133,9 +139,10 @@ struct NotificationKindTests {
             let site = Site(store: store, alice: try await alice.application(), bob: try await bob.application())
             let pageText = try await site.cause(kind)
 
-            try await eventually("it is pushed") { !receiver.requests.isEmpty }
-            let push = try JSONParser.parse(Array(device.read(try #require(receiver.requests.first)).utf8))
-            #expect(push["notification_type"]?.text == "\"\(kind.apiName)\"")
+            let push = try await eventually("it is pushed") { () async throws -> JSON? in
+                try receiver.requests.map { try JSONParser.parse(Array(device.read($0).utf8)) }
+                    .first { $0["notification_type"]?.text == "\"\(kind.apiName)\"" }
+            }
             let title = try #require(push["title"]?.text)
             #expect(!["null", #""""#, #""alice""#, #""bob""#].contains(title))
 

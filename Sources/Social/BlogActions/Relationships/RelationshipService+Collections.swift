@@ -37,9 +37,9 @@ extension RelationshipService {
         return found
     }
 
-    /// The collection to which a notification says that the reader was added; nil for other notifications.
+    /// The collection that a notification is about; nil for other notifications.
     package func collection(of notification: BlogNotification, for reader: Reader?) -> ShownCollection? {
-        guard notification.kind == .addedToCollection, let reader else { return nil }
+        guard notification.kind.isAboutCollection, let reader else { return nil }
         return index.read { state in
             state.collections.collection(of: notification, for: reader.name).flatMap {
                 state.collections.shown($0, of: notification.from, to: reader)
@@ -60,7 +60,7 @@ extension RelationshipService {
         guard count < BlogLimits.collections else {
             throw BlogError(.tooMany, "You already have \(BlogLimits.collections) collections, the most you can.")
         }
-        for name in people { try checkCanCollect(name, for: user) }
+        for name in people { try checkCanCollect(name, in: .zero, for: user) }
         var transaction = BlogTransaction(as: user, federating: .nothing)
         let written = transaction.add(collection.record(by: user.name).written)
         // Older servers accept only few steps. The people beyond them follow.
@@ -88,11 +88,13 @@ extension RelationshipService {
         // Delete the people first. If the server crashes here, the user still finds the collection, and can delete it again.
         try await database.takeAll(people, BlogSpaces.relations)
         try await database.delete(PeopleCollection.self, id, as: user)
+        try await database.takeAll(CollectionRefusal.template(of: id, owner: user.name), BlogSpaces.settings)
+        try await database.takeAll(CollectionUpdate(of: id, owner: user.name).template, BlogSpaces.settings)
     }
 
     /// - Returns: the id of the entry.
     package func add(_ name: AccountName, toCollection id: TupleID, as user: SignedInUser) async throws -> TupleID {
-        try checkCanCollect(name, for: user)
+        try checkCanCollect(name, in: id, for: user)
         let (known, shown) = index.read { state in
             (state.personal.members(ofCollection: id, of: user.name), state.collections.people(in: id, of: user.name))
         }
@@ -119,7 +121,7 @@ extension RelationshipService {
         throw BlogDatabase.notSaved
     }
 
-    /// Removes somebody from a collection. Its owner can do that, and the person.
+    /// Removes somebody from a collection. Its owner can do that, and the person, who then cannot be added again.
     package func remove(_ entry: TupleID, fromCollection id: TupleID, as user: SignedInUser) async throws {
         guard case .record(let record)? = index.read({ $0.facts[entry] }), record.kind == .collected,
             record[.collection].tupleID == id
@@ -127,14 +129,40 @@ extension RelationshipService {
         guard [record.by, record[.user].name].contains(user.name) else { throw BlogError.noRecord }
         // The server does it, because the tuple may belong to somebody else.
         let step = Transaction.Step.takeIfAny(space: record.kind.space, .init(record.template))
-        try await database.commit(BlogTransaction(for: user, [step], federating: .nothing))
+        let refusal = try await steps(toStore: CollectionRefusal(by: user.name, of: id, owner: record.by))
+        try await database.commit(BlogTransaction(for: user, [step] + refusal, federating: .nothing).essential)
         // A program may have written the tuple several times.
         try await database.takeAll(record.template, record.kind.space)
     }
 
-    private func checkCanCollect(_ name: AccountName, for user: SignedInUser) throws(BlogError) {
-        guard index.read({ $0.collections.canCollect(name, by: user.name) }) else {
-            throw BlogError(.invalid, "\(name) does not want to be in collections.")
+    private func steps(toStore refusal: CollectionRefusal) async throws -> [Transaction.Step] {
+        guard refusal.user != refusal.owner, try database.supports(.collectionMarks) else { return [] }
+        // A program that deletes a collection leaves its refusals behind. They must not pile up.
+        let earlier = try await database.readAll(
+            CollectionRefusal.template(by: refusal.user, owner: refusal.owner), from: BlogSpaces.settings)
+        let outdated = earlier.compactMap { CollectionRefusal($0.tuple.fields) }.filter { old in
+            index.read { $0.facts[old.collection] == nil }
+        }
+        return outdated.map(\.removal) + refusal.steps
+    }
+
+    /// Removes two people from each other's collections.
+    func separateCollections(of one: AccountName, and other: AccountName) async throws {
+        for (owner, name) in [(one, other), (other, one)]
+        where index.read({ !$0.personal.collections(of: owner).isEmpty }) {
+            let kind = PersonalRecord.Kind.collected
+            try await database.takeAll(kind.template(by: owner, [.user: .name(name)]), kind.space)
+        }
+    }
+
+    /// - Parameter id: zero for a new collection.
+    package func canCollect(_ name: AccountName, in id: TupleID, for user: SignedInUser) -> Bool {
+        index.read { $0.collections.obstacle(to: name, in: id, of: user.name) == nil }
+    }
+
+    private func checkCanCollect(_ name: AccountName, in id: TupleID, for user: SignedInUser) throws(BlogError) {
+        if let obstacle = index.read({ $0.collections.obstacle(to: name, in: id, of: user.name) }) {
+            throw obstacle.error(about: name)
         }
     }
 }
@@ -143,4 +171,10 @@ extension PeopleCollection: ChangeableRecord {
     package static let kind = PersonalRecord.Kind.collection
 
     package func check(by _: AccountName, in _: BlogIndex) throws(BlogError) { try check() }
+
+    package func steps(toAnnounceChangeOf former: Self, by name: AccountName, in database: BlogDatabase) -> [Transaction
+        .Step]
+    {
+        saysTheSame(as: former) || !database.offers(.collectionMarks) ? [] : CollectionUpdate(of: id, owner: name).steps
+    }
 }

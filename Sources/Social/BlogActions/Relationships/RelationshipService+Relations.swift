@@ -21,6 +21,10 @@ extension RelationshipService {
             try await resetFollowOptions(about: name, after: .mute, as: user)
         case .block:
             let wasFollower = index.read { $0.followers.contains(name, of: user.name) }
+            // A block by a program or by release 0.3.0 has only hidden the entries, so they also go when it ends.
+            if isSet || index.read({ $0.people.blocks(user.name, name) }) {
+                try await separateCollections(of: user.name, and: name)
+            }
             try await database.set(.block(by: user.name, name), isSet, as: user)
             guard isSet else { return }
             if wasFollower {

@@ -7,24 +7,30 @@ package struct CollectionRules {
 
     /// Nil if the collection no longer shows the user.
     package func collection(of notification: BlogNotification, for name: AccountName) -> PeopleCollection? {
-        guard case .record(let record)? = state.facts[notification.id.tuple], let id = record[.collection].tupleID,
-            let personal = state.personal[notification.from], personal.collected[id]?[name] == notification.id.tuple,
-            canCollect(name, by: notification.from)
-        else { return nil }
-        return personal.collections[id]
+        let (owner, cause) = (notification.from, notification.id.tuple)
+        return state.personal.collections(of: owner).first { id, _ in
+            guard let entry = state.personal.members(ofCollection: id, of: owner)[name] else { return false }
+            return (entry == cause || state.personal.collectionMarks.updates[.init(of: id, owner: owner)] == cause)
+                && obstacle(to: name, in: id, of: owner) == nil
+        }?.value
     }
 
-    /// Whether a user can recommend somebody. People who do not want to be found are not recommended, nor are those who block the user.
-    package func canCollect(_ name: AccountName, by owner: AccountName) -> Bool {
+    /// Nil if a collection may show this person. A block by the person looks like the wish not to be found.
+    package func obstacle(to name: AccountName, in id: TupleID, of owner: AccountName) -> CollectionObstacle? {
         guard let account = state.accounts[name.key], account.name == name, account.standing == .active else {
-            return false
+            return name.isRemote ? .remote : .noAccount
         }
-        return name == owner || state.preferences(of: name).isDiscoverable && !state.blocks.areApart(name, owner)
+        if name == owner { return nil }
+        if state.people.blocks(owner, name) { return .blockedByOwner }
+        if !state.preferences(of: name).isDiscoverable || state.blocks.areApart(name, owner) { return .unwilling }
+        return state.personal.collectionMarks.refusals[.init(by: name, of: id, owner: owner)] == nil ? nil : .hasLeft
     }
 
     /// The people whom a collection shows, each with the id of the tuple that adds them. Some may have changed their minds since they were added.
     package func people(in collection: TupleID, of owner: AccountName) -> [AccountName: TupleID] {
-        state.personal.members(ofCollection: collection, of: owner).filter { canCollect($0.key, by: owner) }
+        state.personal.members(ofCollection: collection, of: owner).filter {
+            obstacle(to: $0.key, in: collection, of: owner) == nil
+        }
     }
 
     /// Returns nil if the owner's account is not active, or the owner and the reader do not see each other.

@@ -61,7 +61,7 @@ package struct NotificationFeed {
                     state.reportRules.handlesReports(about: report.about, account)
                 else { return false }
             }
-            if notification.kind == .addedToCollection,
+            if notification.kind.isAboutCollection,
                 state.collections.collection(of: notification, for: person.name) == nil
             {
                 return false
@@ -90,7 +90,7 @@ package struct NotificationFeed {
         guard let author, author == notification.from else { return false }
         switch notification.kind {
         case .favourite, .boost, .mention, .follow, .followRequest, .report, .quotedUpdate, .severed, .undelivered,
-            .accountNotice, .moderationWarning, .addedToCollection:
+            .accountNotice, .moderationWarning, .addedToCollection, .collectionUpdate:
             return true
         case .quote:
             guard let quoted = state.quoted(by: post), state.author(ofPost: quoted) == person.name else { return false }

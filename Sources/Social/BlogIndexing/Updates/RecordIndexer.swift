@@ -25,11 +25,12 @@ struct RecordIndexer {
             state.personal.change(of: record.by) { $0.change(collection: record, id, isPresent: isPresent) }
         case .collected:
             state.personal.change(of: record.by) { $0.change(collected: record, id, isPresent: isPresent) }
-            guard let name = record[.user].name else { return }
-            if isPresent {
-                state.notifier.notify(name, .init(id: NotificationID(id), kind: .addedToCollection, from: record.by))
-            } else {
-                state.notifier.retract(name, id)
+            guard let name = record[.user].name, let collection = record[.collection].tupleID else { return }
+            notify(name, of: .addedToCollection, id, from: record.by, isPresent: isPresent)
+            // A new index loads the updates before the entries.
+            if let update = state.personal.collectionMarks.updates[.init(of: collection, owner: record.by)], update > id
+            {
+                notify(name, of: .collectionUpdate, update, from: record.by, isPresent: isPresent)
             }
         case .filter: state.personal.change(of: record.by) { $0.change(filter: record, id, isPresent: isPresent) }
         case .preferences, .furtherPreferences:
@@ -67,6 +68,21 @@ struct RecordIndexer {
         // These are read from `Person.records`.
         case .alias, .formerFollower, .push: break
         }
+    }
+
+    func change(_ update: CollectionUpdate, _ id: TupleID, isPresent: Bool) {
+        state.personal.changeCollectionMarks { $0.updates.set(update, id, isPresent: isPresent) }
+        for (name, entry) in state.personal.members(ofCollection: update.collection, of: update.owner) where entry < id
+        {
+            notify(name, of: .collectionUpdate, id, from: update.owner, isPresent: isPresent)
+        }
+    }
+
+    private func notify(
+        _ name: AccountName, of kind: NotificationKind, _ id: TupleID, from: AccountName, isPresent: Bool
+    ) {
+        guard isPresent else { return state.notifier.retract(name, id) }
+        state.notifier.notify(name, .init(id: NotificationID(id), kind: kind, from: from))
     }
 
     /// Applies the part of `FollowOptions` that asks for a notification of each post.

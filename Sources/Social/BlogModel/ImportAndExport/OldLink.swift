@@ -22,5 +22,5 @@ package enum OldLink {
     package enum TrustColumn: Int, CaseIterable { case key, choice }
     package static let trustLayout = RecordLayout<TrustColumn>(
         "old links", in: BlogSpaces.settings, limits: .servers(.tiny, .onePer("account")),
-        onAccountDeletion: .removeByKey(in: .key), afterRestore: .fromBackup)
+        onAccountDeletion: .removeByKey(in: .key), afterRestore: .ifInLatestState)
 }

@@ -1,3 +1,5 @@
+import TupleSpace
+
 /// What the deletion of a local account does to a kind of tuple. `AccountService.forget` carries these rules out.
 package enum DeletionRule<Column: Sendable>: Sendable {
     /// The tuple never concerns a local account.
@@ -36,7 +38,8 @@ package enum CustomDeletion: String, Sendable {
 
 /// What a restore from a backup does to a kind of tuple.
 package enum RestoreRule: Equatable, Sendable {
-    /// The site gets the tuples as the backup has them. Choose this only if they decide nobody's access.
+    /// The site gets the tuples as the backup has them. Choose this only if they hold nobody's access, consent or protection.
+    /// `RestoredChoicesTests` asks for the reason.
     case fromBackup
     /// `LatestState` records these tuples, so that the restore can repeat or report changes from after the backup.
     case fromLatestState
@@ -46,6 +49,12 @@ package enum RestoreRule: Equatable, Sendable {
     case addedFromLatestState
     /// The tuple is a choice that may do either. The site gets those that it had last.
     case replacedFromLatestState
+    /// The tuple is changed in place, so its id does not tell its content. It stays only if the site still had it last, and gets its last content.
+    /// One from after the backup is added only if its kind restricts something.
+    case updatedFromLatestState
+    /// The tuple is a refusal if it ends with this value. The site gets the refusals that it had last. Each replaces the tuple whose first
+    /// `keyFields` fields are the same.
+    case refusalsFromLatestState(endingWith: Value, keyFields: Int)
     /// The tuple works once, or admits whoever knows a code. A restore removes it, and so does the replacement of the site's secrets.
     case dropped
     case custom(String)

@@ -30,6 +30,8 @@ import Localization
     case moderationWarning = "moderation_warning"
     /// Somebody put the user into a collection.
     case addedToCollection = "added_to_collection"
+    /// A collection with the user got another name, description, topic or warning.
+    case collectionUpdate = "collection_update"
 
     package struct Traits: OptionSet, Sendable {
         package let rawValue: UInt8
@@ -57,7 +59,7 @@ import Localization
         case .favourite, .boost, .follow: [.isGrouped, .obeysPolicy]
         case .mention, .followRequest, .quote: .obeysPolicy
         case .status, .update, .quotedUpdate: []
-        case .addedToCollection: [.obeysPolicy, .needsFallback]
+        case .addedToCollection, .collectionUpdate: [.obeysPolicy, .needsFallback]
         case .poll: [.mayBeOwn, .isLate]
         case .report: [.isLate, .needsFallback]
         case .severed, .undelivered: [.mayBeOwn, .needsFallback, .ignoresPushPolicy]
@@ -66,6 +68,8 @@ import Localization
     }
 
     package static let grouped = Set(allCases.filter { $0.traits.contains(.isGrouped) })
+
+    package var isAboutCollection: Bool { self == .addedToCollection || self == .collectionUpdate }
 
     /// The name in the Mastodon API.
     package var apiName: String { self == .boost ? "reblog" : rawValue }
@@ -83,6 +87,7 @@ import Localization
         case .update, .quotedUpdate: Phrase("\(name) edited a post")
         case .quote: Phrase("\(name) quoted your post")
         case .addedToCollection: Phrase("\(name) added you to a collection")
+        case .collectionUpdate: Phrase("\(name) changed a collection that includes you")
         case .poll: Phrase("A poll has ended")
         case .report: Phrase("\(name) reported something")
         case .severed, .undelivered: Phrase("Federation")
@@ -109,6 +114,7 @@ import Localization
         case .quote: "quoted you"
         case .quotedUpdate: "edited what you quoted"
         case .addedToCollection: "added you to a collection"
+        case .collectionUpdate: "changed a collection that includes you"
         case .poll: "made a poll that has ended"
         case .report: "reported something"
         case .severed: "lost follows, because this site blocked an instance or account: see the page /notifications"

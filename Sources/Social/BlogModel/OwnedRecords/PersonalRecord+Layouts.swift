@@ -1,3 +1,5 @@
+import TupleSpace
+
 extension PersonalRecord.Kind: OwnedKind {
     package var space: String { layout.space }
 
@@ -7,16 +9,20 @@ extension PersonalRecord.Kind: OwnedKind {
         case .pin: OwnedLayout(shared, [.post], .withOwner, .fromBackup)
         case .vote: OwnedLayout(shared, [.post, .choices, .question], .custom(.votes), .fromBackup)
         case .featuredTopic: OwnedLayout(shared, [.hashtag], .withOwner, .fromBackup)
-        case .endorsement: OwnedLayout(shared, [.user], .withOwner(or: .user), .fromBackup)
-        case .collection: OwnedLayout(shared, [.name, .map], .withOwner, .fromBackup)
-        case .collected: OwnedLayout(shared, [.collection, .user], .withOwner(or: .user), .fromBackup)
+        case .endorsement: OwnedLayout(shared, [.user], .withOwner(or: .user), .ifInLatestState)
+        case .collection: OwnedLayout(shared, [.name, .map], .withOwner, .updatedFromLatestState)
+        case .collected: OwnedLayout(shared, [.collection, .user], .withOwner(or: .user), .ifInLatestState)
         case .alias: OwnedLayout(shared, [.handle, .actor], .withOwner, .ifInLatestState)
-        case .successor: OwnedLayout(shared, [.handle, .actor], .withOwner, .fromBackup)
+        case .successor: OwnedLayout(shared, [.handle, .actor], .withOwner, .ifInLatestState)
         case .closedBoost: OwnedLayout(shared, [.post, .isSet], .withOwner, .fromBackup)
-        case .approval: OwnedLayout(shared, [.post, .target, .proof], .withOwner, .fromBackup)
-        case .mutedThread: OwnedLayout(own, [.post], .withOwner, .fromBackup)
+        case .approval:
+            OwnedLayout(
+                shared, [.post, .target, .proof], .withOwner,
+                .refusalsFromLatestState(endingWith: .string(""), keyFields: 4))
+        case .mutedThread: OwnedLayout(own, [.post], .withOwner, .addedFromLatestState)
         case .note: OwnedLayout(own, [.user, .text], .withOwner(or: .user), .fromBackup)
-        case .list, .filter: OwnedLayout(own, [.title, .map], .withOwner, .fromBackup)
+        case .list: OwnedLayout(own, [.title, .map], .withOwner, .fromBackup)
+        case .filter: OwnedLayout(own, [.title, .map], .withOwner, .updatedFromLatestState)
         case .listMember: OwnedLayout(own, [.list, .user], .withOwner(or: .user), .fromBackup)
         case .marker: OwnedLayout(own, [.timeline, .lastRead, .version], .withOwner, .fromBackup)
         case .notificationPolicy, .preferences, .furtherPreferences:
@@ -33,14 +39,17 @@ extension PersonalRecord.Kind: OwnedKind {
         case .undelivered: OwnedLayout(own, [.target, .post], .withOwner, .fromBackup)
         case .overQuota: OwnedLayout(own, [.quota, .month], .withOwner, .fromBackup)
         case .notice: OwnedLayout(own, [.event, .key, .detail], .withOwner, .fromBackup)
-        case .acceptingFollowers: OwnedLayout(own, [.after], .withOwner, .fromBackup)
+        case .acceptingFollowers: OwnedLayout(own, [.after], .withOwner, .ifInLatestState)
         case .blockedHost: OwnedLayout(own, [.host], .withOwner, .fromLatestState)
-        case .followOptions: OwnedLayout(own, [.user, .map], .withOwner(or: .user), .fromBackup)
+        case .followOptions: OwnedLayout(own, [.user, .map], .withOwner(or: .user), .replacedFromLatestState)
         case .push: OwnedLayout(own, [.session, .map], .withOwner, .ifInLatestState)
-        case .scheduled: OwnedLayout(own, [.time, .map], .withOwner, .ifInLatestState)
+        case .scheduled: OwnedLayout(own, [.time, .map], .withOwner, .updatedFromLatestState)
         case .announcementRead: OwnedLayout(own, [.announcement], .withOwner, .fromBackup)
         case .announcementReaction: OwnedLayout(own, [.announcement, .emoji], .withOwner, .fromBackup)
-        case .conversation: OwnedLayout(own, [.number, .lastRead, .lastRemoved], .withOwner, .fromBackup)
+        case .conversation:
+            OwnedLayout(
+                own, [.number, .lastRead, .lastRemoved], .withOwner,
+                .refusalsFromLatestState(endingWith: .id(.max), keyFields: 3))
         }
     }
 

@@ -10,7 +10,7 @@ package enum PreviewChoice: String, Sendable {
 
     static let layout = RecordLayout<ChoiceColumn>(
         "link previews", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
-        afterRestore: .fromBackup)
+        afterRestore: .replacedFromLatestState)
     package static let template = layout.template(last: .string)
 
     package init?(_ fields: [Value]) {

@@ -21,6 +21,11 @@ package struct PeopleCollection: Equatable, Sendable, Identifiable {
 
     package init(name: String) { self.name = name }
 
+    /// Whether both say the same about their people.
+    package func saysTheSame(as other: PeopleCollection) -> Bool {
+        (name, description, topic, isSensitive) == (other.name, other.description, other.topic, other.isSensitive)
+    }
+
     package func check() throws(BlogError) {
         guard !name.unicodeScalars.allSatisfy(\.isBlank), name.count <= Self.nameLength,
             description.count <= Self.descriptionLength, max(name.utf8.count, description.utf8.count) <= 1_000

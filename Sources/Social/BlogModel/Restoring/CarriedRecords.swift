@@ -47,7 +47,7 @@ extension CarriedRights.Record {
     /// Whether it belongs to a member, and not to the site or to a program's policy.
     package var isOwned: Bool { space == BlogSpaces.own || space == BlogSpaces.relations }
 
-    fileprivate var isOversized: Bool { isOwned && Records.isOversized(fields, in: space) }
+    package var isOversized: Bool { isOwned && Records.isOversized(fields, in: space) }
     private var isChoice: Bool {
         isOwned && Records.shape(of: fields, in: space)?.afterRestore == .replacedFromLatestState
     }
@@ -61,6 +61,15 @@ extension CarriedRights.Record {
 
     /// Of the records with one subject, only the newest counts. For a member's choice, these are all fields but the last.
     package var subject: Self { isChoice ? Self(space: space, fields: fields.dropLast()) : self }
+
+    /// The steps by which a restore adds the record.
+    package var steps: [Transaction.Step] {
+        let written = Transaction.Step.write(fields, to: space)
+        guard isOwned, case .refusalsFromLatestState(_, let count)? = Records.shape(of: fields, in: space)?.afterRestore
+        else { return [written] }
+        let former = Template(fields.enumerated().map { $0 < count ? .literal($1) : .any })
+        return [.takeIfAny(space: space, .init(former)), written]
+    }
 
     /// Enough to tell admins whose record it is.
     package var heading: Self { isOversized ? Self(space: space, fields: Array(fields.prefix(2))) : self }

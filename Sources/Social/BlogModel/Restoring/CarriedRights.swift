@@ -19,6 +19,11 @@ package struct CarriedRights: Equatable, Sendable {
     package var grants: [TupleID] = []
     /// The tuples that are added or replaced.
     package var records = CarriedRecords()
+    /// The tuples that are changed in place, by id.
+    package var contents: [TupleID: Record] = [:]
+    /// The tags of the kinds that the state's server has looked for; nil before feature level 11. The state says nothing about other kinds, so a
+    /// restore must not take their tuples for removed.
+    package var tags: Set<String>?
     /// By space. The default policy has the empty name.
     package var policies: [String: Policy] = [:]
     package var federation: FederationSetting?
@@ -33,6 +38,18 @@ package struct CarriedRights: Equatable, Sendable {
 
     package init() {}
 
+    /// The kinds that release 0.3.0 carries. Never change this list.
+    private static let firstTags: Set<String> = [
+        "accepted-notifications", "alias", "approved-follower", "approves-followers", "federation key", "follow",
+        "further-preferences", "granted", "held", "held-follower", "mail", "notification-policy", "poster",
+        "preferences", "private", "push", "quote-policy", "reader", "relay", "released", "restricted", "scheduled",
+        "secret version", "sign-up", "withdrawn-quote",
+    ]
+
+    package static let currentTags = Set(Records.all.filter { $0.afterRestore != .fromBackup }.compactMap(\.tag))
+
+    package func knows(_ shape: RecordShape) -> Bool { shape.tag.map((tags ?? Self.firstTags).contains) ?? false }
+
     /// They are encoded as records of a space without a name, which release 0.3.0 can read and ignores.
     private static let unlisted = ["record", "", "unlisted quote policies"].map { Value.string($0) }
 
@@ -41,6 +58,8 @@ package struct CarriedRights: Equatable, Sendable {
         var tuples: [[Value]] = [[.string("rights")]]
         tuples += PackedIDs(grants).values.map { [.string("grants"), $0] }
         tuples += records.all.map { [.string("record"), .string($0.space)] + $0.fields }
+        tuples += contents.map { [.string("content"), .id($0.key), .string($0.value.space)] + $0.value.fields }
+        if let tags { tuples.append([.string("tags"), .list(tags.sorted().map { .string($0) })]) }
         for (space, policy) in policies {
             var writer = ByteWriter()
             policy.encode(into: &writer)
@@ -61,6 +80,10 @@ package struct CarriedRights: Equatable, Sendable {
         case ("record", 5) where fields.starts(with: Self.unlisted):
             if let name = fields[3].name { unlistedQuotePolicies[name] = fields[4].tupleID }
         case ("record", 3...): records.add(Record(space: fields[1].text ?? "", fields: Array(fields[2...])))
+        case ("content", 4...):
+            guard let id = fields[1].tupleID, let space = fields[2].text else { return false }
+            contents[id] = Record(space: space, fields: Array(fields[3...]))
+        case ("tags", 2): if case .list(let list) = fields[1] { tags = Set(list.compactMap(\.text)) }
         case ("policy", 3):
             let policy = (fields[2].bytes ?? []).withUnsafeBytes { bytes -> Policy? in
                 var reader = ByteReader(bytes)

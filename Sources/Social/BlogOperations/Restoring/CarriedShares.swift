@@ -6,7 +6,7 @@ import TupleSpace
 /// a program can write any number that name no account or quote of this site.
 struct CarriedShares {
     /// Each record also counts with its place in the state's tables.
-    static let limits = (bytes: 1 << 20, overhead: 200, hostBytes: 255)
+    static let limits = (bytes: 1 << 20, overhead: 200, hostBytes: 255, optionBytes: 1_024)
 
     private let index: BlogIndex
     private var used: [AccountName: Int] = [:]
@@ -35,6 +35,14 @@ struct CarriedShares {
             case .heldFollower: record[.user].name.map(exists) ?? false
             case .blockedHost: record[.host].text.map { $0.utf8.count <= limits.hostBytes } ?? false
             case .approvesFollowers: record[.isSet] == .bool(true)
+            case .followOptions:
+                record.fields.encodedBytes <= limits.optionBytes && record[.user].name.map(exists) == true
+            case .mutedThread:
+                record[.post].tupleID.map { state.personal.mutedThreads(of: record.by)[$0] != nil } ?? false
+            case .approval:
+                record.fields.encodedBytes <= limits.optionBytes
+                    && record[.post].tupleID.flatMap(state.author(ofPost:)) != nil
+            case .collection, .filter, .scheduled, .conversation: false
             default: true
             }
         default: return true

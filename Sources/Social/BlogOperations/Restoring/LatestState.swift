@@ -37,7 +37,7 @@ struct LatestState: Equatable, Sendable {
     var access = SiteAccess.open
     /// The tuples by which people block or mute each other, or block an instance.
     var blocks = CarriedRecords()
-    /// The rules that block or limit an instance or a remote actor.
+    /// The rules for instances and remote actors, except those that only allow.
     var rules: [HostRule] = []
     /// The remote actors whom these blocks and rules name.
     var actors: [RemotePerson] = []

@@ -10,12 +10,13 @@ import TupleSpace
 extension RestoreService {
     func addBlocks(to latest: inout LatestState) async throws {
         var shares = CarriedShares(index)
+        let hasEnds = latest.rights?.knows(PersonalRecord.Kind.followOptions.shape) == true
         for template in [
             FactKind.block.template(), FactKind.mute.template(), PersonalRecord.Kind.blockedHost.template(),
         ] {
             try await database.forEach(template, in: BlogSpaces.own) { stored in
                 // A mute for a limited time must not come back for good.
-                if case .mute(let name, let other)? = Fact(stored.tuple.fields),
+                if !hasEnds, case .mute(let name, let other)? = Fact(stored.tuple.fields),
                     index.read({ $0.personal.followOptions(of: name, about: other)?.mutedUntil != nil })
                 {
                     return
@@ -25,22 +26,39 @@ extension RestoreService {
             }
         }
         guard index.read({ $0.federation.setting != nil }) else { return }
-        latest.rules = try await database.readAll(HostRule.anyRule, from: FederationSpaces.rules)
-            .compactMap { HostRule($0.tuple.fields) }.filter { [.block, .limit].contains($0.kind) }
+        latest.rules = try await restrictingRules()
         let named = latest.blocks.all.compactMap { $0.fields.last?.name } + latest.rules.map { AccountName($0.host) }
         let names = Set(named.filter(\.isRemote))
         latest.actors = names.sorted().compactMap { name in index.read { $0.federation.account(named: name)?.remote } }
     }
 
+    private func restrictingRules() async throws -> [HostRule] {
+        try await database.readAll(HostRule.anyRule, from: FederationSpaces.rules)
+            .compactMap { HostRule($0.tuple.fields) }.filter {
+                $0.kind != .allow || $0.refusesPictures || $0.refusesReports
+            }
+    }
+
     func repeatBlocks(of later: LatestState, beside now: LatestState, _ writer: RestoreWriter) async throws {
+        let time = clock.now
         let new = later.blocks.all.filter { record in
-            guard now.blocks[record] == nil, let owner = Fact(record.fields)?.by else { return false }
-            return owner.isRemote || index.read { $0.isLocal(owner) }
+            guard let fact = Fact(record.fields), fact.by.isRemote || index.read({ $0.isLocal(fact.by) }) else {
+                return false
+            }
+            guard case .mute(let name, let other) = fact else { return now.blocks[record] == nil }
+            // The backup may have the same mute with an earlier end.
+            return later.end(ofMuteOf: other, by: name) ?? .distantFuture > time
         }
         try await writer.write(new) { record in
             var transaction = BlogTransaction()
             switch Fact(record.fields) {
             case .block(let name, let other): transaction.block(other, by: name)
+            case .mute(let name, let other):
+                let lease = later.end(ofMuteOf: other, by: name).map {
+                    Timeout.lasting(min($0.since(time), .longestLease))
+                }
+                transaction.add(.takeIfAny(space: record.space, .init(exactly: record.fields)))
+                transaction.add(.write(record.fields, to: record.space, lease: lease ?? .forever))
             case let fact?: transaction.set(fact)
             case nil: break
             }
@@ -48,10 +66,19 @@ extension RestoreService {
         }
         guard index.read({ $0.federation.setting != nil }) else { return }
         for actor in Set(later.actors).subtracting(now.actors) { try await addIfUnknown(actor, writer) }
-        let rules = Set(later.rules).subtracting(now.rules)
+        let rules = Set(later.rules).subtracting(try await restrictingRules())
         try await writer.write(rules.map { .init(space: FederationSpaces.rules, fields: $0.fields) }) { rule in
             let former = HostRule.template(for: HostRule(rule.fields)?.host ?? "")
             return [.takeIfAny(space: rule.space, .init(former)), .write(rule.fields, to: rule.space)]
         }
+    }
+}
+
+extension LatestState {
+    /// Nil for a mute without an end.
+    fileprivate func end(ofMuteOf other: AccountName, by name: AccountName) -> WallTime? {
+        let any = FollowOptions().record(of: other, by: name, notifiesSince: nil)
+        let stored = rights?.records[CarriedRights.Record(space: any.kind.space, fields: any.fields).subject]
+        return stored.flatMap { PersonalRecord($0.fields) }.flatMap { FollowOptions($0) }?.mutedUntil
     }
 }

@@ -121,13 +121,13 @@ extension RestoreService {
             latest.passwords[PasswordRecord.layout.row(stored)?[.key].text ?? ""] = stored.tuple.fields
         }
         latest.factors = try await sessions.secondFactors.all(.local)
-        try await addBlocks(to: &latest)
         latest.safeguards = try await safeguards()
         // Release 0.2.0 could not read the state, and a server may still go back to it.
         if database.offers(.rightsInLatestState) {
             latest.rights = try await carriedRights(isLarge: index.read(\.localPosts.count) > limit ?? .max)
             latest.follows = index.read({ CarriedFollows.current(in: $0) })
         }
+        try await addBlocks(to: &latest)
         latest.reasons = try await auditLog.suspensionReasons()
         latest.tokens = Set(try await admin.allTokens(consistency: .local).map(\.digest))
         latest.mailboxes = try await MailQueue(database: database).mailboxes()

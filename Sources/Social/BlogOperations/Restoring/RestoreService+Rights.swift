@@ -11,6 +11,7 @@ extension RestoreService {
     struct RightsChanges {
         var removed: [(id: TupleID, record: CarriedRights.Record)] = []
         var added: [CarriedRights.Record] = []
+        var updated: [(id: TupleID, record: CarriedRights.Record)] = []
         /// Nil for a space whose policy was removed. The default policy may be stricter.
         var policies: [String: Policy?] = [:]
 
@@ -18,7 +19,7 @@ extension RestoreService {
         var actions: [UndoneAction] {
             var topics: Set<String> = []
             var people: Set<AccountName> = []
-            for record in removed.map(\.record) + added {
+            for record in (removed + updated).map(\.record) + added {
                 let stored = StoredTuple(id: .zero, tuple: Tuple(record.fields))
                 if record.space == BlogSpaces.topics, let topic = TopicRight.topic(of: stored) {
                     topics.insert(TopicTable.key(topic))
@@ -37,15 +38,26 @@ extension RestoreService {
     /// - Parameter isLarge: whether the site has too many posts to read all their quote policies.
     func carriedRights(isLarge: Bool) async throws -> CarriedRights {
         var rights = CarriedRights()
+        // Release 0.3.0 could not read the state, and a server may still go back to it.
+        if database.offers(.kindsInLatestState) { rights.tags = CarriedRights.currentTags }
         rights.policies = try await policies()
         let programs = programRights(under: rights.policies)
-        try await forEachGrant(programs) { id, _ in rights.grants.append(id) }
+        try await forEachGrant(programs, knownTo: rights) { id, _ in rights.grants.append(id) }
         rights.grants = Set(rights.grants).sorted()
-        let whole = kinds(.addedFromLatestState) + kinds(.replacedFromLatestState) + programs.restrictions
+        let whole =
+            restrictions(knownTo: rights) + kinds(.replacedFromLatestState, knownTo: rights) + programs.restrictions
         let quotePolicies = ProgramRights.Kind(space: BlogSpaces.relations, template: FactKind.quotePolicy.template())
         var shares = CarriedShares(index)
         try await forEach(of: whole.filter { $0 != quotePolicies }) { _, record in
             if shares.admits(record) { rights.records.add(record) }
+        }
+        if rights.tags != nil {
+            for kind in kinds(.updatedFromLatestState, knownTo: rights) {
+                var shares = CarriedShares(index)
+                try await forEach(of: [kind]) { id, record in
+                    if !record.isOversized, shares.admits(record) { rights.contents[id] = record }
+                }
+            }
         }
         var late = saved.quotePolicies.withLock { $0 }
         try await CarriedQuotePolicies(database: database).add(to: &rights, isLarge: isLarge, late: &late)
@@ -59,12 +71,12 @@ extension RestoreService {
     func changes(toReach later: CarriedRights, at time: WallTime) async throws -> RightsChanges {
         var changes = RightsChanges()
         let (granted, programs) = (Set(later.grants), programRights(under: later.policies))
-        try await forEachGrant(programs) { id, record in
+        try await forEachGrant(programs, knownTo: later) { id, record in
             if !granted.contains(id) { changes.removed.append((id, record.heading)) }
         }
         let quotePolicies = CarriedQuotePolicies(database: database)
         var (present, choices) = (CarriedRecords(), [(id: TupleID, subject: CarriedRights.Record)]())
-        try await forEach(of: kinds(.replacedFromLatestState)) { id, record in
+        try await forEach(of: kinds(.replacedFromLatestState, knownTo: later)) { id, record in
             guard !quotePolicies.ignores(record, toReach: later), let subject = present.add(record) else { return }
             choices.append((id, subject))
         }
@@ -72,11 +84,12 @@ extension RestoreService {
             if let record = present[subject], record != later.records[subject] { changes.removed.append((id, record)) }
         }
         changes.removed.removeAll { clock.time(of: $0.id) > time }
-        try await forEach(of: kinds(.addedFromLatestState) + programs.restrictions) { _, record in present.add(record) }
+        try await forEach(of: restrictions(knownTo: later) + programs.restrictions) { _, record in present.add(record) }
         let spaces = Set(shapes.map(\.space) + programs.restrictions.map(\.space))
         changes.added = later.records.all.filter {
             present[$0.subject] != $0 && spaces.contains($0.space) && !quotePolicies.ignores($0, toReach: later)
         }
+        try await addUpdates(toReach: later, to: &changes)
         let current = try await policies()
         let changed = later.policies.filter { space, policy in
             // `renewPolicies` upgrades these, and must first add tuples that today's policies look for.
@@ -95,13 +108,40 @@ extension RestoreService {
         return changes
     }
 
+    private func addUpdates(toReach later: CarriedRights, to changes: inout RightsChanges) async throws {
+        let removed = Set(changes.removed.map(\.id))
+        var missing = Set(later.contents.values.filter { Fact($0.fields)?.restricts == true })
+        try await forEach(of: kinds(.updatedFromLatestState, knownTo: later)) { id, record in
+            // An earlier attempt has added its records under new ids.
+            let last = later.contents[id] ?? record
+            if !removed.contains(id) { missing.remove(last) }
+            if last != record { changes.updated.append((id, last)) }
+        }
+        changes.added += later.contents.sorted { $0.key < $1.key }.compactMap { missing.remove($0.value) }
+    }
+
+    /// Keeps the tuple's id, by which other records and apps know it.
+    private func update(_ id: TupleID, to record: CarriedRights.Record) async throws {
+        let any = Template(record.fields.map { _ in .any })
+        guard let stored = try await server.readAll(any, from: record.space, page: Page(only: id)).tuples.first else {
+            return
+        }
+        var transaction = BlogTransaction(federating: .nothing)
+        transaction.replace(Template(exactly: stored.tuple.fields), in: record.space, with: record.fields)
+        try await database.commit(transaction)
+    }
+
     /// Removes first, so that no follow counts under a restriction that is newer than the follow.
     func apply(_ changes: RightsChanges, _ later: CarriedRights, _ writer: RestoreWriter) async throws {
         try await changes.removed.forEachConcurrently { id, record in
             let (kind, owner) = LeftOutRecords.describe(record.fields, in: record.space)
             try await writer.write(kind, of: owner) { _ = try await server.take(id, from: record.space) }
         }
-        try await writer.write(changes.added) { [.write($0.fields, to: $0.space)] }
+        for (id, record) in changes.updated {
+            let (kind, owner) = LeftOutRecords.describe(record.fields, in: record.space)
+            try await writer.write(kind, of: owner) { try await update(id, to: record) }
+        }
+        try await writer.write(changes.added, by: \.steps)
         for (space, policy) in changes.policies {
             try await writer.write("policy", of: nil) {
                 _ = try await admin.setPolicy(policy, of: space.isEmpty ? nil : space)
@@ -123,8 +163,19 @@ extension RestoreService {
         return Records.all.filter { federates || !FederationSpaces.all.contains($0.space) }
     }
 
-    private func kinds(_ rule: RestoreRule) -> [ProgramRights.Kind] {
-        shapes.filter { $0.afterRestore == rule }.map { .init(space: $0.space, template: Template($0.templateFields)) }
+    private func kinds(_ rule: RestoreRule, knownTo state: CarriedRights) -> [ProgramRights.Kind] {
+        shapes.filter { $0.afterRestore == rule && state.knows($0) }.map {
+            .init(space: $0.space, template: Template($0.templateFields))
+        }
+    }
+
+    /// The tuples that a restore only adds.
+    private func restrictions(knownTo state: CarriedRights) -> [ProgramRights.Kind] {
+        let refusals = shapes.filter(state.knows).compactMap { shape -> ProgramRights.Kind? in
+            guard case .refusalsFromLatestState(let last, _) = shape.afterRestore else { return nil }
+            return .init(space: shape.space, template: Template(shape.templateFields.dropLast() + [.literal(last)]))
+        }
+        return kinds(.addedFromLatestState, knownTo: state) + refusals
     }
 
     private func programRights(under policies: [String: Policy]) -> ProgramRights {
@@ -141,9 +192,11 @@ extension RestoreService {
         }
     }
 
-    private func forEachGrant(_ programs: ProgramRights, _ visit: (TupleID, CarriedRights.Record) -> Void) async throws
-    {
-        try await forEach(of: kinds(.ifInLatestState) + programs.grants, visit)
+    private func forEachGrant(
+        _ programs: ProgramRights, knownTo state: CarriedRights, _ visit: (TupleID, CarriedRights.Record) -> Void
+    ) async throws {
+        let own = kinds(.ifInLatestState, knownTo: state) + kinds(.updatedFromLatestState, knownTo: state)
+        try await forEach(of: own + programs.grants, visit)
         // Rules for instances share one layout, and only some of them let anybody in.
         let rules = index.read { $0.federation.rulesInForce }
         for stored in rules.all where [.allow, .accept].contains(stored.rule.kind) {

@@ -48,11 +48,16 @@ extension ImportService {
             try await attempt("People you recommend") { try await accounts.endorse(name, true, as: user) }
         }
         for collection in new.collections where !known.collections.contains(where: { $0.name == collection.name }) {
-            for name in collection.people where accounts.account(named: name) == nil {
+            func collectable(_ name: AccountName) -> AccountName? {
+                accounts.account(named: name).flatMap {
+                    relationships.canCollect($0.name, in: .zero, for: user) ? $0.name : nil
+                }
+            }
+            for name in collection.people where collectable(name) == nil {
                 leftOut.add("People who could not be added to a list or collection", "\(collection.name): \(name)")
             }
             try await attempt("Collections") {
-                let people = collection.people.compactMap { accounts.account(named: $0)?.name }
+                let people = collection.people.compactMap(collectable)
                 _ = try await relationships.add(collection.collection, with: people, as: user)
             }
         }

@@ -95,7 +95,7 @@ final class CollectionEditingPages: Sendable {
             : timelines.accounts(like: sought, limit: 2 * Self.suggestedPeople, for: user.reader)
         let others = found.filter { account in
             !known.contains(account.name)
-                && (account.name == user.name || accounts.preferences(of: account.name).isDiscoverable)
+                && relationships.canCollect(account.name, in: collection.id, for: user)
         }.prefix(Self.suggestedPeople)
         let back = context.request.method == .get ? WayBack.address(context) : "\(url)/edit"
         func member(_ account: Account, isSet: Bool) -> FollowsView.Person {
@@ -112,7 +112,8 @@ final class CollectionEditingPages: Sendable {
             noOthers: others.isEmpty
                 ? sought.isEmpty
                     ? say("Search for people to add them here.")
-                    : say("Nobody else with that name can be added. Some people do not want to be in collections.")
+                    : found.first(where: \.name.isRemote).map { say(CollectionObstacle.remote.error(about: $0.handle)) }
+                        ?? say("Nobody else with that name can be added. Some people do not want to be in collections.")
                 : nil)
         return .page(view, template: "editcollection", status: outcome.status)
     }

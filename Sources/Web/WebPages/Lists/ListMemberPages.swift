@@ -136,8 +136,9 @@ final class ListMemberPages: Sendable {
         let isFollowed =
             account.name == user.name
             || relationships.relationship(of: user.name, to: account.name).isFollowing
-        let canCollect = account.name == user.name || accounts.preferences(of: account.name).isDiscoverable
-        let collections = canCollect ? relationships.collections(of: user.name, for: user.reader) : []
+        let collections = relationships.collections(of: user.name, for: user.reader).filter {
+            relationships.canCollect(account.name, in: $0.collection.id, for: user)
+        }
         let view = PersonListsView(
             frame: await frames.frame(say("Lists with \(name)"), at: path, viewer),
             heading: say("Lists with \(name)"),
@@ -189,7 +190,7 @@ struct PersonListsView: FramedView {
     var personURL: String
     var hint: String?
     var lists: [Entry]
-    /// Nil if the user has no collections, or the person does not want to be in any.
+    /// Nil if the user has no collections, or the person cannot be in any.
     var collectionsHeading: String?
     var collections: [Entry]
 }

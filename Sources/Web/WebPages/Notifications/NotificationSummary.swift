@@ -144,6 +144,7 @@ extension ShownNotificationGroup {
         case .quote: say("quoted your post:")
         case .quotedUpdate: say("edited a post that you quoted:")
         case .addedToCollection: say("added you to a collection:")
+        case .collectionUpdate: say("changed a collection that includes you:")
         case .poll: say("made a poll that has ended:")
         case .report: say("reported:")
         // These have a sentence of their own.
@@ -158,7 +159,7 @@ extension NotificationKind {
         case .mention: "reply"
         case .favourite: "like"
         case .boost: "boost"
-        case .follow, .followRequest, .addedToCollection: "person"
+        case .follow, .followRequest, .addedToCollection, .collectionUpdate: "person"
         case .status, .update: "notifications"
         case .quote, .quotedUpdate: "quote"
         case .poll: "poll"

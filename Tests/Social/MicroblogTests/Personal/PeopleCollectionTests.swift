@@ -26,11 +26,44 @@ struct PeopleCollectionTests {
                 await expectProblem(.notFound) { _ = try names(id, for: "carol", blog) }
                 #expect(blog.relationships.collections(of: "bob", for: "carol").isEmpty)
                 try await blog.relationships.relate(name, .block, false, as: user)
+                #expect(try names(id, for: nil, blog) == ["mallory"])
+                _ = try await blog.relationships.add("carol", toCollection: id, as: bob)
             }
             var preferences = Preferences()
             preferences.isDiscoverable = false
             try await blog.accounts.set(preferences, as: carol)
             #expect(try names(id, for: nil, blog) == ["mallory"])
+        }
+    }
+
+    @Test("cannot get back somebody who left, not even by a program, and tell only the others of a new name")
+    func leaving() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
+            let id = try await blog.relationships.add(PeopleCollection(name: "Bakers"), with: ["mallory"], as: bob)
+            // A removal by the owner is no refusal.
+            for user in [bob, carol] {
+                let entry = try await blog.relationships.add("carol", toCollection: id, as: bob)
+                try await blog.relationships.remove(entry, fromCollection: id, as: user)
+            }
+            for (name, reason) in [("carol", .hasLeft), ("bea@b.example", .remote)]
+                as [(AccountName, CollectionObstacle)]
+            {
+                await #expect(throws: reason.error(about: name)) {
+                    try await blog.relationships.add(name, toCollection: id, as: bob)
+                }
+            }
+            let entry = PersonalRecord(.collected, by: "bob", [.id(id), .name("carol")])
+            _ = try await test.raw("bob").write(Tuple(entry.fields), to: entry.kind.space, key: nil)
+            for name in ["Cooks", "Crooks"] {
+                try await blog.relationships.changeCollection(id, as: bob) { $0.name = name }
+            }
+            #expect(try names(id, for: nil, blog) == ["mallory"])
+            func kinds(of user: SignedInUser) async throws -> [NotificationKind] {
+                try await blog.notifications.notifications(of: user, StatusPage(limit: 5)).map(\.notification.kind)
+            }
+            let told = [try await kinds(of: carol), try await kinds(of: test.signIn("mallory"))]
+            #expect(told == [[], [.collectionUpdate, .addedToCollection]])
         }
     }
 

@@ -139,6 +139,8 @@ struct RecordTests {
         case .ifInLatestState: "backup, if in the latest state"
         case .addedFromLatestState: "backup and latest state"
         case .replacedFromLatestState: "replaced by the latest state"
+        case .updatedFromLatestState: "backup, updated from the latest state"
+        case .refusalsFromLatestState: "backup, and the refusals of the latest state"
         case .dropped: "dropped"
         case .custom(let description): description
         }

@@ -6,6 +6,7 @@ import TupleSpace
 /// A dictionary that a method returns has the id of each item's tuple. These ids give the order of the items.
 package final class PersonalTable: IndexTable {
     @exclusivity(unchecked) private var rows: [AccountName: BlogIndex.Personal] = [:]
+    @exclusivity(unchecked) private(set) var collectionMarks = CollectionMarks()
 
     /// For several questions about one user.
     package subscript(name: AccountName) -> BlogIndex.Personal? { rows[name] }
@@ -39,6 +40,8 @@ package final class PersonalTable: IndexTable {
     package func followOptions(of name: AccountName, about other: AccountName) -> FollowOptions? {
         rows[name]?.followOptions[other]?.followOptions
     }
+
+    func changeCollectionMarks(_ change: (inout CollectionMarks) -> Void) { change(&collectionMarks) }
 
     func change(of name: AccountName, _ change: (inout BlogIndex.Personal) -> Void) {
         // The value is removed from the dictionary first, so that it is changed in place and not copied.

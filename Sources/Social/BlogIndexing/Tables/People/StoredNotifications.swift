@@ -91,7 +91,7 @@ extension NotificationKind {
         switch self {
         case .mention, .favourite, .boost, .status, .update, .quote, .quotedUpdate, .poll: true
         case .follow, .followRequest, .report, .severed, .undelivered, .accountNotice, .moderationWarning,
-            .addedToCollection:
+            .addedToCollection, .collectionUpdate:
             false
         }
     }
