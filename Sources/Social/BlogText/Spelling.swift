@@ -5,6 +5,8 @@ import TupleSpace
 package enum Spelling {
     /// The key that all spellings of a name have in common. It ignores case, wide and joined letters, invisible characters (Unicode's
     /// NFKC_Casefold), and the dot on an i, which Turkish capitals have. It keeps accents.
+    ///
+    /// Rights are stored under this key. Never let it ignore more, or two topics with different rights would become one.
     package static func key(_ name: String) -> String {
         if name.utf8.allSatisfy({ $0 < 0x80 }) { return CaseFolding.fold(name) }
         let seen = name.unicodeScalars.filter { !$0.properties.isDefaultIgnorableCodePoint }
@@ -16,13 +18,11 @@ package enum Spelling {
         return key.isEmpty ? CaseFolding.fold(name) : String(key)
     }
 
-    /// A key without the accents on Latin letters. In other scripts, such marks are letters of their own.
-    package static func withoutAccents(_ key: String) -> String {
-        if key.utf8.allSatisfy({ $0 < 0x80 }) { return key }
-        var bare = String.UnicodeScalarView()
-        for scalar in key.decomposedStringWithCanonicalMapping.unicodeScalars
-        where !(0x300...0x36F).contains(scalar.value) || bare.last?.isASCII != true { bare.append(scalar) }
-        return String(bare).precomposedStringWithCanonicalMapping
+    /// The form under which readers find a name: #lodz also lists #Łódź. Topics with different rights can have the same one.
+    package static func loose(_ name: String) -> String {
+        if name.utf8.allSatisfy({ $0 < 0x80 }) { return name.lowercased() }
+        let letters = Folding.loose(name)
+        return letters.isEmpty ? name : String(composing: letters)
     }
 
     /// The names under which the rights of a topic are stored: the name as it is written, and the forms that policies look up for other

@@ -191,7 +191,7 @@ struct SearchFileTests {
         #expect(try database.search("hay2", above: 0, below: .max, limit: 9) == [2])
     }
 
-    @Test("drops the deleted words that a compaction of release 0.3.0 has missed")
+    @Test("replaces a file of release 0.3.0, with the deleted words that its compactions have missed")
     func leftovers() async throws {
         let machine = try Machine()
         let post = try await machine.post("needle")
@@ -199,13 +199,8 @@ struct SearchFileTests {
         try machine.database().execute(
             "INSERT INTO posts_0 (rowid, message) VALUES (7, 'xylophone'); DELETE FROM posts_0 WHERE rowid = 7")
         #expect(try machine.database().checkpoint() && machine.hasOnDisk("ylophone"))
-        let shared = try machine.disk.open(Self.path + "-synced", .read).readRange(0, count: 20)
-        try machine.disk.open(Self.path + "-synced", .create).write(shared, at: 0)
-        try await machine.run { words in
-            try await waitUntil(words, finds: "needle", in: [post])
-            try await eventually("all steps are done") { try await words.compact(at: 1) > SearchIndex.earlyCompaction }
-            try await waitUntil(words, finds: "needle", in: [post])
-        }
+        try machine.database().execute("UPDATE origin SET origin = 'words 7 in parts, restored 0'")
+        try await machine.run { try await waitUntil($0, finds: "needle", in: [post]) }
         #expect(try !machine.hasOnDisk("ylophone") && machine.log == [])
     }
 

@@ -12,6 +12,7 @@ struct SearchHighlightTests {
         arguments: [
             ("tea", "Teapot, steam, TEA", "<mark>Teapot</mark>, steam, <mark>TEA</mark>"),
             ("cafe strasse", "Café Straße", "<mark>Café</mark> <mark>Straße</mark>"),
+            ("lodz ガン", "🧵Łódź ｶﾞﾝﾀﾞﾑ", "🧵<mark>Łódź</mark> <mark>ｶﾞﾝ</mark>ﾀﾞﾑ"), ("👍", "yes👍🏽", "yes<mark>👍🏽</mark>"),
             ("花見", "東京で花見をした", "東京で<mark>花見</mark>をした"),
             ("\"two cups\" -milk from:ann", "two cups, milk, ann", "<mark>two</mark> <mark>cups</mark>, milk, ann"),
             ("a amp", "<a href=\"/a\">\u{301}x &amp; a</a>", "<a href=\"/a\">\u{301}x &amp; <mark>a</mark></a>"),

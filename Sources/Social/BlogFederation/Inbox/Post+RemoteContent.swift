@@ -14,6 +14,7 @@ extension Post {
         var content = RemoteContent()
         content.tags = tags
         content.tags.hashtags = Self.hashtags(tags.hashtags, asWritten: body.hashtags)
+        content.sentHashtags = tags.hashtags.filter { !content.tags.hashtags.contains($0) }
         content.quote = note.quote
         content.quoteApproval = note.quoteApproval
         content.link = note.content.link ?? (note.quote == nil ? Self.firstLink(in: body) : nil)
@@ -28,6 +29,7 @@ extension Post {
             }
             if bytes <= 500 {
                 content.tags.emoji = []
+                content.sentHashtags = []
                 content.tags.mentions = tags.mentions.filter { !$0.name.contains("@") }
             }
             content.spans = bytes > 200 ? shown.spans : shown.spans.suffix(1)
@@ -55,14 +57,14 @@ extension Post {
     /// Some services leave addresses, mentions and hashtags without a link.
     private static func body(of note: Note, _ tags: NoteTags) -> FormattedText {
         var body = note.content.text(tags)
-        let hashtags = Set(tags.hashtags.map(Spelling.key))
+        let hashtags = Set(tags.hashtags.map(Spelling.loose))
         for var span in FormattedText(plain: body.text).spans.prefix(100) {
             let word = String(body[span.range].dropFirst())
             if span.kind == .mention {
                 span.target = tags.mentions.first { $0.name.lowercased() == word.lowercased() }?.id ?? ""
             }
             if span.kind == .link || !span.target.isEmpty
-                || span.kind == .hashtag && hashtags.contains(Spelling.key(word))
+                || span.kind == .hashtag && hashtags.contains(Spelling.loose(word))
             {
                 body.add(reference: span)
             }

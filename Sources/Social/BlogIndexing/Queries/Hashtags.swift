@@ -7,10 +7,10 @@ import TupleSpace
 package struct Hashtags {
     let state: BlogIndex.State
 
-    /// The keys that a search for a hashtag finds: the word with and without accents. Topics with limited access stand alone.
+    /// The keys that a search for a hashtag finds: those with the same `Spelling.loose` form. Topics with limited access stand alone.
     package func spellings(of key: String) -> [String] {
         guard state.topicRights[key] == nil else { return [key] }
-        let bare = Spelling.withoutAccents(key)
+        let bare = Spelling.loose(key)
         let accented = [
             state.topics, state.members.topics, state.federation.timeline.hashtags, state.hashtagsOutsideTimelines,
         ].flatMap {
@@ -29,6 +29,14 @@ package struct Hashtags {
         else { return false }
         let written = state.topics.keys(ofWordsIn: id) + state.members.topics.keys(ofWordsIn: id).dropFirst()
         return !written.contains(key)
+    }
+
+    /// The same for many posts. Public posts are compared by the number of their topic, which is faster than reading its key.
+    private func onlyInherits(_ key: String, numbered number: TopicID?, _ id: TupleID, at header: PostHeader) -> Bool {
+        guard header.topic != .notPublic else { return onlyInherits(key, id) }
+        guard header.topic == number, !state.topics.hasWord(header.topic, in: id), let parent = state.parent(of: id)
+        else { return false }
+        return state.posts[parent.post]?.topic == number || inherits(key, from: parent.post)
     }
 
     /// Whether a post has a hashtag, whoever may read it.
@@ -56,12 +64,15 @@ package struct Hashtags {
         var days = Array(repeating: (uses: 0, people: Set<PersonID>()), count: 7)
         let (today, access) = (now.dayNumber, state.access(for: reader))
         let start = state.clock.firstID(at: WallTime(dayNumber: today) - .days(6))
+        let number = state.topics.number(ofKey: key)
         let remote = reader == nil ? nil : state.topicLists.remotePosts(under: key)
         for list in state.topicLists.localLists(under: key, for: reader.name) + [remote].compactMap({ $0 }) {
             var rest = Self.countedUses
             list.forEach(above: start, newestFirst: true) { id in
                 let age = Int(today - min(today, state.clock.time(of: id).dayNumber))
-                if age < days.count, access.allows(id), !onlyInherits(key, id), let post = state.posts[id] {
+                if age < days.count, let post = state.posts[id], !onlyInherits(key, numbered: number, id, at: post),
+                    access.allows(id)
+                {
                     days[age].uses += 1
                     days[age].people.insert(post.author)
                 }

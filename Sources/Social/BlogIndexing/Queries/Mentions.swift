@@ -31,7 +31,7 @@ package struct Mentions {
             for mention in remote.tags.mentions where !mention.name.contains("@") {
                 references.add(user: AccountName(mention.name))
             }
-            references.hashtags = remote.tags.hashtags
+            references.hashtags = remote.listedHashtags
             references.links = remote.link.map { [$0[...]] } ?? []
             return references
         }

@@ -45,7 +45,7 @@ package struct TopicLists {
         state.topics[name] ?? (reader == nil ? nil : state.members.topics[name])
     }
 
-    /// The topics whose keys begin with a text.
+    /// The topics whose names begin with a text, in any spelling.
     package func topicsBeginning(with start: String, for reader: AccountName?) -> [TopicTable.Topic] {
         let others = reader == nil ? [] : state.members.topics.topics(beginningWith: start)
         return state.topics.topics(beginningWith: start) + others.filter { state.topics.number(ofKey: $0.key) == nil }
@@ -103,14 +103,14 @@ package struct TopicLists {
     package func summary(of topic: TopicTable.Topic, for reader: Reader?, now: WallTime) -> TopicSummary {
         var summary = TopicSummary(name: topic.name)
         let midnight = WallTime(dayNumber: now.dayNumber)
-        var people: Set<AccountName> = []
+        var people: Set<PersonID> = []
         let access = state.access(for: reader)
         for list in lists(of: topic, for: reader.name) {
             summary.posts += list.count
             list.forEach(above: state.clock.firstID(at: midnight), newestFirst: true) { id in
                 guard access.allows(id) else { return true }
                 summary.postsToday += 1
-                if let author = state.author(ofPost: id) { people.insert(author) }
+                if let author = state.posts[id]?.author { people.insert(author) }
                 return true
             }
         }

@@ -66,7 +66,7 @@ extension PostDetails {
     func furtherWords(of message: String) -> [String] {
         guard isMarkdown || remote != nil else { return [] }
         let visible = body(of: message).visibleText
-        return (visible == message ? [] : [visible]) + (remote?.tags.hashtags ?? []).map { "#\($0)" }
+        return (visible == message ? [] : [visible]) + (remote?.listedHashtags ?? []).map { "#\($0)" }
     }
 }
 

@@ -1,34 +1,16 @@
-import Foundation
-
 /// The texts of a post in the form in which filters look for words.
 package struct FilterText: Equatable, Sendable {
-    /// The letters of a text, with all accents, and without those that people often leave out.
-    struct Letters: Equatable, Sendable {
-        private(set) var accented: [Unicode.Scalar]
-        private(set) var plain: [Unicode.Scalar]
-
-        init(_ text: String) {
-            accented = FilterText.letters(of: text)
-            plain = accented.contains(where: \.isOftenLeftOut) ? accented.filter { !$0.isOftenLeftOut } : accented
-        }
-
-        fileprivate static func += (letters: inout Letters, more: Letters) {
-            letters.accented += more.accented
-            letters.plain += more.plain
-        }
-    }
-
     /// The author's words: the texts without links, and without the names of mentioned users.
-    private(set) var words = Letters("")
+    private(set) var words: [Unicode.Scalar] = []
     /// The texts with links and names, for filters that name these.
-    private(set) var whole = Letters("")
+    private(set) var whole: [Unicode.Scalar] = []
 
     package init(_ texts: [String]) {
         for text in texts where !text.isEmpty {
-            let all = Letters(text + "\n")
+            let all = Self.letters(of: text + "\n")
             whole += all
             let parts = MessagePart.parts(of: text)
-            words += parts.contains(where: \.isAddress) ? Letters(parts.map(\.words).joined() + "\n") : all
+            words += parts.contains(where: \.isAddress) ? Self.letters(of: parts.map(\.words).joined() + "\n") : all
         }
     }
 }
@@ -54,80 +36,30 @@ extension MessagePart {
 // MARK: - Letters
 
 extension FilterText {
-    /// The letters of a text in lower case, without invisible characters. Wide and joined letters become plain ones, and ß becomes ss.
-    ///
-    /// The capital I stays: it is an i in most languages, and an ı in Turkish. Each filter decides that for itself.
+    /// The folded letters of a text, with all accents and signs.
     static func letters(of text: String) -> [Unicode.Scalar] {
-        if text.utf8.allSatisfy({ $0 < 0x80 }) {
-            return withEnds(Array(text.unicodeScalars)).map { letter in
-                ("A"..."Z").contains(letter) && letter != "I" ? Unicode.Scalar(UInt8(letter.value) | 0x20) : letter
-            }
-        }
-        let signs = String(String.UnicodeScalarView(text.unicodeScalars.map(usual)))
-        let plain = withEnds(Array(signs.precomposedStringWithCompatibilityMapping.unicodeScalars))
-        // The change to capitals turns ß into ss, and ς into σ.
-        let folded = String(String.UnicodeScalarView(plain.map(caseless))).lowercased().uppercased().lowercased()
-        var letters: [Unicode.Scalar] = []
-        for letter in separated(folded).decomposedStringWithCanonicalMapping.unicodeScalars {
-            // Programs write İ in lower case as an i with a second dot.
-            if letter == "\u{307}", letters.last == "i" { continue }
-            letters.append(letter == capitalI ? "I" : letter == dotlessI ? "ı" : letter)
-        }
-        return letters
+        let letters = Folding.folded(withEnds(Folding.decomposed(text)))
+        return letters.allSatisfy { $0.value < 0xE00 } ? letters : separated(letters)
     }
 
-    // Characters for private use, which do not change with the case.
-    private static let capitalI: Unicode.Scalar = "\u{E000}"
-    private static let dotlessI: Unicode.Scalar = "\u{E001}"
-
-    private static func caseless(_ letter: Unicode.Scalar) -> Unicode.Scalar {
-        switch letter {
-        case "I": capitalI
-        case "ı": dotlessI
-        case "İ": "i"
-        // Russians often write ё as е.
-        case "\u{401}", "\u{451}": "\u{435}"
-        default: letter
-        }
-    }
-
-    /// Replaces what keyboards write for an apostrophe or a hyphen.
-    private static func usual(_ sign: Unicode.Scalar) -> Unicode.Scalar {
-        switch sign {
-        case "\u{2018}", "\u{2019}", "\u{201B}", "\u{2B9}", "\u{2BC}", "\u{2032}", "\u{B4}", "\u{FF07}": "'"
-        case "\u{2010}", "\u{2011}", "\u{FF0D}": "-"
-        default: sign
-        }
-    }
-
-    private enum Script {
-        case withSpaces, korean, katakana, withoutSpaces
-
-        init(_ letter: Unicode.Scalar) {
-            guard letter.isOfScriptWithoutSpaces else {
-                self = .withSpaces
-                return
+    /// Puts spaces around the words that need none, as in `AIが`. Korean and Katakana words stay whole, because their ends are visible.
+    private static func separated(_ text: [Unicode.Scalar]) -> [Unicode.Scalar] {
+        var (letters, end, last) = ([Unicode.Scalar](), 0, Unicode.Scalar?.none)
+        for word in Words.all(in: text) {
+            let first = text[word.range.lowerBound]
+            // Other emoji cannot be taken for a part of their neighbours.
+            guard word.kind == .unspacedLetter || first.isHalfOfFlag else { continue }
+            if let last, end == word.range.lowerBound {
+                if last.isKorean && first.isKorean || last.isKatakana && first.isKatakana { letters.removeLast() }
+            } else {
+                letters += text[end..<word.range.lowerBound]
+                letters.append(" ")
             }
-            switch letter.value {
-            case 0x30A1...0x30FF, 0x31F0...0x31FF: self = .katakana
-            case 0x1100...0x11FF, 0xA960...0xA97F, 0xAC00...0xD7FF: self = .korean
-            default: self = .withoutSpaces
-            }
+            letters += text[word.range]
+            letters.append(" ")
+            (end, last) = (word.range.upperBound, first)
         }
-    }
-
-    /// Puts a space between two scripts, as in `AIが`, and between the letters of scripts without spaces. Korean and Katakana words stay whole.
-    private static func separated(_ text: String) -> String {
-        var (letters, last) = (String.UnicodeScalarView(), Script.withSpaces)
-        for letter in text.unicodeScalars where !letter.isLeftOut {
-            if !letter.isMark {
-                let script = Script(letter)
-                if script != last || script == .withoutSpaces { letters.append(" ") }
-                last = script
-            }
-            letters.append(letter)
-        }
-        return String(letters)
+        return letters + text[end...]
     }
 
     // MARK: - Ends of words
@@ -137,14 +69,14 @@ extension FilterText {
     private static func withEnds(_ text: [Unicode.Scalar]) -> [Unicode.Scalar] {
         var (marked, isMostlySmall) = (text, Bool?.none)
         for index in text.indices.dropFirst().dropLast() {
-            guard let end = text[index].asEnd, text[index - 1].isWord, text[index + 1].isWord else { continue }
+            guard let end = text[index].asEnd, text[index - 1].isOfWord, text[index + 1].isWord else { continue }
             if text[index] == "." {
                 if text[index + 1].properties.isUppercase { marked[index] = end }
                 continue
             }
             let words = [
-                Capitals(text[..<index].reversed().prefix(while: \.isWord)),
-                Capitals(text[(index + 1)...].prefix(while: \.isWord)),
+                Capitals(text[..<index].reversed().prefix(while: \.isOfWord)),
+                Capitals(text[(index + 1)...].prefix(while: \.isOfWord)),
             ]
             guard words.contains(where: \.isAcronym) else { continue }
             // In a text that is all in capitals, every word looks like an acronym.
@@ -196,14 +128,7 @@ extension Unicode.Scalar {
         }
     }
 
-    /// Whether people often leave out this accent: acute, grave and circumflex. Others make another letter, such as the dots of ö and the tilde of ñ.
-    fileprivate var isOftenLeftOut: Bool { (0x300...0x302).contains(value) }
+    var isOfWord: Bool { isWord || isMarkOfWord }
 
-    /// Whether this is an accent or a part of a Korean syllable, so that the letter before it is another one.
-    var changesLetter: Bool {
-        switch value {
-        case 0x300...0x36F, 0x1160...0x11FF, 0x3099...0x309A: true
-        default: false
-        }
-    }
+    fileprivate var isKatakana: Bool { (0x30A1...0x30FF).contains(value) || (0x31F0...0x31FF).contains(value) }
 }

@@ -1,46 +1,66 @@
-import Foundation
-
-/// Brings texts and searches into the form of the index of posts. SQLite itself ignores case and accents.
+/// Brings texts and searches into the form of the index of posts. SQLite gets finished words: it only splits at the signs of ASCII, and
+/// ignores the case of its letters.
 package enum SearchWords {
     /// The version of this form. An index file with another version is rebuilt.
-    package static let version = 7
+    package static let version = 8
 
-    /// A text in the form of the index. In scripts without spaces, each letter becomes a word, so that 花見 is found in 東京で花見をした. Wide and joined
-    /// letters become plain ones, ß becomes ss, and ı becomes i. Invisible characters are removed, and signs that most people leave out.
-    ///
-    /// SQLite's trigrams would miss words of two letters, which most Chinese words are.
+    /// The words of a text, with spaces between them. Emoji come last, so that they do not interrupt a phrase.
     package static func indexed(_ text: String) -> String {
         if text.utf8.allSatisfy({ $0 < 0x80 }) { return text }
-        var words = String.UnicodeScalarView()
-        var wasAlone = false
-        let plain = text.precomposedStringWithCompatibilityMapping.lowercased().uppercased().lowercased()
-        for scalar in plain.unicodeScalars where !scalar.isLeftOut {
-            if !scalar.isMark {
-                let isAlone = scalar.isOfScriptWithoutSpaces
-                if isAlone || wasAlone { words.append(" ") }
-                wasAlone = isAlone
-            }
-            words.append(scalar)
+        let letters = Folding.loose(text)
+        let words = Words.all(in: letters)
+        return joined(words.filter { $0.kind != .emoji } + words.filter { $0.kind == .emoji }, of: letters)
+    }
+
+    private static func joined(_ words: [Words.Word], of letters: [Unicode.Scalar]) -> String {
+        var line: [Unicode.Scalar] = []
+        for word in words {
+            if !line.isEmpty { line.append(" ") }
+            line += letters[word.range]
         }
-        return String(words)
+        return String(composing: line)
     }
 
-    /// A name in the form of the index, with a space before each word. So one line contains another if the other name begins at one of its words.
-    package static func line(_ name: String) -> String {
-        " " + indexed(Spelling.key(name)).split(separator: " ").joined(separator: " ")
+    /// Returns a test whether a name has this text at the beginning of one of its words.
+    package static func beginsWord(_ text: String) -> (_ name: String) -> Bool {
+        let wanted = Array(Folding.loose(text).split(separator: " ").joined(separator: [" "]))
+        return { name in
+            guard !name.isEmpty, let first = wanted.first else { return false }
+            let name = Folding.loose(name)
+            guard name.contains(first) else { return false }
+            let starts = Words.all(in: name).map(\.range.lowerBound)
+            return name.indices.contains { start in
+                name[start] == first && (first.wordKind == nil || starts.contains(start))
+                    && name[start...].starts(with: wanted)
+            }
+        }
     }
 
-    /// The first words of a text in the form of the index. In scripts without spaces, a word is several letters with spaces between them.
-    package static func words(of text: String) -> [String] {
-        text.precomposedStringWithCompatibilityMapping.split { !$0.isLetter && !$0.isNumber }.prefix(limit)
-            .map { indexed(String($0.prefix(64))) }.filter { !$0.isEmpty }
+    /// The first terms of a search, in the form of the index. A term is a word, or several that touch each other, as in Chinese.
+    package static func terms(of text: String) -> [String] {
+        let letters = Folding.loose(text)
+        var terms: [[Words.Word]] = []
+        for word in Words.all(in: letters) {
+            if let last = terms.last?.last, last.range.upperBound == word.range.lowerBound,
+                (last.kind == .emoji) == (word.kind == .emoji)
+            {
+                terms[terms.count - 1].append(word)
+            } else {
+                terms.append([word])
+            }
+        }
+        return terms.prefix(limit).map { joined(Array($0.prefix(wordsInTerm)), of: letters) }
     }
 
-    /// The words in quotes, so that they must stand together and none is read as an operator. Nil if there are none.
+    /// The words in quotes, so that they must stand together and none is read as an operator. Emoji may stand anywhere. Nil if there are neither.
     package static func phrase(_ text: String) -> String? {
-        let words = words(of: text)
-        return words.isEmpty ? nil : "\"\(words.joined(separator: " "))\""
+        func isEmoji(_ term: String) -> Bool { term.unicodeScalars.first?.isEmojiWord ?? false }
+        let terms = terms(of: text)
+        let phrases = [terms.filter { !isEmoji($0) }.joined(separator: " ")] + terms.filter(isEmoji)
+        return terms.isEmpty ? nil : phrases.filter { !$0.isEmpty }.map { "\"\($0)\"" }.joined(separator: " ")
     }
+
+    private static let wordsInTerm = 64
 
     /// The number of words that a search looks for, and also of those that it excludes. Any others are ignored.
     package static let limit = 16
@@ -51,8 +71,7 @@ package enum SearchWords {
     private static func sign(_ word: String) -> String { "\u{E000}\(word)" }
 
     /// Separates the words of a message from the address of a quoted post: see `SQLiteDatabase.searchTables`.
-    package static let end = String(endSign)
-    static let endSign: Unicode.Scalar = "\u{E001}"
+    package static let end = "\u{E001}"
 
     /// Every post has this sign, because FTS5 can exclude words only from something.
     package static let everyPost = sign("post")
@@ -62,16 +81,6 @@ package enum SearchWords {
     /// - Parameter code: `pt-BR` has the same sign as `pt`.
     package static func sign(ofLanguage code: String) -> String {
         sign("lang\(code.lowercased().prefix { $0 != "-" && $0 != "_" })")
-    }
-}
-
-extension Unicode.Scalar {
-    /// Whether the index leaves out this character: joiners, soft hyphens and the like, vowel signs of Hebrew and Arabic, and the Arabic tatweel.
-    var isLeftOut: Bool {
-        switch value {
-        case 0x591...0x5BD, 0x5BF, 0x5C1...0x5C2, 0x5C4...0x5C5, 0x5C7, 0x610...0x61A, 0x640, 0x64B...0x65F, 0x670: true
-        default: properties.isDefaultIgnorableCodePoint
-        }
     }
 }
 

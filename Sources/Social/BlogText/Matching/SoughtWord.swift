@@ -6,14 +6,14 @@ package struct SoughtWord: Equatable, Sendable {
     struct Form: Hashable, Sendable {
         /// The letter that the capital I stands for: an i, unless the word has an ı.
         fileprivate let capitalI: Unicode.Scalar
-        /// Whether accents must be the same. In short words they make another word: *thé* is not *the*.
-        fileprivate let hasAccents: Bool
+        /// The shorter a word is, the more likely an accent makes another one: *thé* is not *the*, and *schön* is not *schon*. A search may find
+        /// too much, but a filter would hide posts unnoticed.
+        fileprivate let accents: Folding.Accents
         /// Whether the word can stand in a link or in a user's name. All others are looked for in the author's words only.
         fileprivate let isAddress: Bool
 
         func letters(of text: FilterText) -> [Unicode.Scalar] {
-            let text = isAddress ? text.whole : text.words
-            return hasAccents ? text.accented : text.plain
+            Folding.keeping(accents, of: isAddress ? text.whole : text.words)
         }
 
         func letter(_ sign: Unicode.Scalar) -> Unicode.Scalar { sign == "I" ? capitalI : sign.withoutEnd }
@@ -25,25 +25,27 @@ package struct SoughtWord: Equatable, Sendable {
     private let isBrief: Bool
 
     package init(_ text: String) {
-        let all = FilterText.Letters(text)
-        let length = all.plain.count { $0.isWord }
+        let all = FilterText.letters(of: text)
+        let length = all.count { $0.isWord }
         isBrief = length < (Capitals(text.unicodeScalars).isAcronym ? 4 : 3)
         let form = Form(
-            capitalI: all.plain.contains("ı") ? "ı" : "i", hasAccents: length < 4,
+            capitalI: all.contains("ı") ? "ı" : "i", accents: length < 4 ? .all : length < 6 ? .strong : .ignored,
             isAddress: text.contains { "./@".contains($0) })
         self.form = form
-        let letters = (form.hasAccents ? all.accented : all.plain).map(form.letter)
-        // In scripts without spaces, each letter gets one before it.
-        self.letters = Array(letters.dropFirst(letters.first == " " && text.first != " " ? 1 : 0))
+        // In scripts without spaces, each letter has got spaces around it.
+        var letters = Folding.keeping(form.accents, of: all).drop { $0 == " " }
+        while letters.last == " " { letters.removeLast() }
+        self.letters = letters.map(form.letter)
     }
 
     /// Whether the letters of the word, which end at this place of a text, are this word there, and not a part of another one.
     func stands(in text: [Unicode.Scalar], endingAt offset: Int, isWhole: Bool, _ dots: inout DotsInRuns) -> Bool {
         guard let first = letters.first, let last = letters.last else { return false }
-        if offset + 1 < text.count, text[offset + 1].changesLetter { return false }
+        if offset + 1 < text.count, text[offset + 1].changes(last) { return false }
         guard isWhole else { return true }
         let begins = !first.isWord || isEnd(of: text, at: offset - letters.count, -1, &dots)
-        return begins && (!last.isWord || last.isKorean || isEnd(of: text, at: offset + 1, 1, &dots))
+        // Koreans write endings without a space.
+        return begins && (!last.isOfWord || last.isKorean || isEnd(of: text, at: offset + 1, 1, &dots))
     }
 
     // MARK: - Whole words
@@ -53,7 +55,7 @@ package struct SoughtWord: Equatable, Sendable {
     private func isEnd(of text: [Unicode.Scalar], at offset: Int, _ way: Int, _ dots: inout DotsInRuns) -> Bool {
         guard text.indices.contains(offset) else { return true }
         let (sign, next) = (text[offset], offset + way)
-        if sign.isWord || sign.isMark || sign == "@" && way < 0 { return false }
+        if sign.isOfWord || sign == "@" && way < 0 { return false }
         guard text.indices.contains(next), text[next].isWord else { return true }
         switch sign {
         // `www.` does not make another address.
@@ -93,7 +95,4 @@ struct DotsInRuns {
 
 extension Unicode.Scalar {
     fileprivate var isDigit: Bool { ("0"..."9").contains(self) }
-
-    /// Koreans write endings without a space, and begin each word with one.
-    fileprivate var isKorean: Bool { (0x1100...0x11FF).contains(value) }
 }

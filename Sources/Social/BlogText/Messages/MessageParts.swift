@@ -152,7 +152,8 @@ extension MessagePart {
         if let byte = character.asciiValue {
             return byte == UInt8(ascii: "_") || byte == UInt8(ascii: "-") || Unicode.Scalar(byte).isWord
         }
-        return character.isLetter || character.isNumber || joiners.contains(character) || marks.contains(character)
+        return character.unicodeScalars.first?.isWord == true || joiners.contains(character)
+            || marks.contains(character)
     }
 
     /// Characters that join words, as in `dist-sys`, `il·lusió` and `レオナルド・ダ・ヴィンチ`.

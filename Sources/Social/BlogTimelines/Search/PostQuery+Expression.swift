@@ -35,13 +35,9 @@ extension PostQuery {
         guard let last = terms.last else { return nil }
         let all = terms.prefix(SearchWords.limit).joined(separator: " ")
         guard case .words? = wanted.last?.condition, terms.count <= SearchWords.limit else { return all }
-        // FTS5 ignores a term whose letters it does not know, but not before `AND`.
-        let others = terms.dropLast()
-        guard others.allSatisfy({ $0.contains(where: \.isPlainLetterOrDigit) }),
-            let words = completions(last.filter { $0 != "\"" })
-        else { return all + "*" }
+        guard let words = completions(String(last.unicodeScalars.filter { $0 != "\"" })) else { return all + "*" }
         let any = words.isEmpty ? last : words.map { "\"\($0)\"" }.joined(separator: " OR ")
-        return (others + ["(\(any))"]).joined(separator: " AND ")
+        return (terms.dropLast() + ["(\(any))"]).joined(separator: " AND ")
     }
 
     /// The people by one of whom the posts must be.
@@ -56,7 +52,7 @@ extension PostQuery {
 
     /// A user's name as the index has it. Nil if it consists of signs, which the index leaves out.
     fileprivate static func name(_ name: AccountName) -> String? {
-        name.text.contains { $0.isLetter || $0.isNumber } ? "\"\(name.text.filter { $0 != "\"" })\"" : nil
+        SearchWords.phrase(name.text).map { "(\($0))" }
     }
 }
 
@@ -73,7 +69,7 @@ extension PostQuery.Condition {
 
     fileprivate var terms: [String] {
         switch self {
-        case .words(let text): SearchWords.words(of: text).map { "\"\($0)\"" }
+        case .words(let text): SearchWords.terms(of: text).map { "\"\($0)\"" }
         case .phrase(let text): [SearchWords.phrase(text)].compactMap { $0 }
         default: []
         }
@@ -89,7 +85,7 @@ extension PostQuery.Condition {
         case .language(let code): "{traits claimed} : \"\(SearchWords.sign(ofLanguage: code))\""
         case .topic(let name):
             // The index leaves out the topic of posts without one.
-            TopicTable.key(name) == Post.noTopic ? nil : SearchWords.phrase(name).map { "{message topic} : \($0)" }
+            TopicTable.key(name) == Post.noTopic ? nil : SearchWords.phrase(name).map { "{message topic} : (\($0))" }
         case .from, .time, .library, .anywhere: nil
         }
     }

@@ -65,9 +65,12 @@ struct SearchConditions {
         case .trait: return state.parent(of: id).map { state.posts[$0.post] != nil && access.allows($0.post) } ?? false
         case .time(let above, let below): return id > above && id < below
         case .topic(let name):
+            func isUnder(_ key: String) -> Bool {
+                state.topicLists.hasTopic(id, key) && state.topicRules.shows(id, under: key)
+                    || state.limited[id]?.topic == key
+            }
             let key = TopicTable.key(name)
-            return state.topicLists.hasTopic(id, name) && state.topicRules.shows(id, under: key)
-                || state.limited[id]?.topic == key
+            return isUnder(key) || state.hashtags.spellings(of: key).contains { $0 != key && isUnder($0) }
         case .library:
             guard let reader, let person else { return false }
             return state.author(ofPost: id) == reader || state.reactions.isMarked(id, .favourite, by: reader)

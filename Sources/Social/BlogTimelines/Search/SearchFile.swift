@@ -138,16 +138,6 @@ final class SearchFile: Sendable {
     /// - Returns: false if a long search was in the way.
     func checkpoint() throws -> Bool { try writing.use(self) { try $0.checkpoint() } }
 
-    /// Does one step of a sweep through the posts' texts.
-    /// - Returns: the sweep after that step.
-    func clearLeftovers(_ sweep: LeftoverSweep) throws -> LeftoverSweep {
-        try writing.use(self) { database in
-            var sweep = sweep
-            try sweep.step(in: database, tables: database.searchParts().map { $0.table + "_content" })
-            return sweep
-        }
-    }
-
     func read<Result: Sendable>(_ body: @Sendable (SQLiteDatabase) throws -> Result) throws -> Result {
         // The first connections are preferred, because their caches have what was read last.
         for connection in reading { if let result = try connection.useIfFree(self, body) { return result } }

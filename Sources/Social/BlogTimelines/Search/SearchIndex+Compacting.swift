@@ -1,7 +1,6 @@
 import BlogModel
 import IndexRuntime
 import Storage
-import Synchronization
 
 /// Removes deleted text from the file within a day. Only the parts that have any are rewritten.
 extension SearchIndex {
@@ -13,13 +12,10 @@ extension SearchIndex {
     static let staleMilliseconds: Int64 = 23 * 3_600_000
     /// A part with at most this many posts is rewritten in a second or two, so it need not wait.
     private static let smallPart: Int64 = 50_000
-    /// New posts are indexed between the steps of `clearLeftovers`.
-    private static let pauseBetweenSteps = Duration.seconds(2)
 
     /// - Returns: the pause until the next compaction.
     @discardableResult
     func compact(at now: WallTime, smallPart: Int64 = smallPart) async throws -> Duration {
-        guard try await clearLeftovers() else { return Self.pauseBetweenSteps }
         var pause = Self.staleMilliseconds
         for part in try await write({ try $0.searchParts() }) where part.staleSince > 0 {
             let age = Int64(clamping: now.milliseconds) - part.staleSince
@@ -32,20 +28,5 @@ extension SearchIndex {
             }
         }
         return try await thread.run { [file] in try file.checkpoint() } ? .milliseconds(pause) : Self.earlyCompaction
-    }
-
-    /// Removes some of the deleted text that release 0.3.0 has left: first from the lists of each part, and then from the pages with the texts.
-    /// - Returns: whether none is left.
-    private func clearLeftovers() async throws -> Bool {
-        guard try await write({ $0.hasLeftovers }) else { return true }
-        let (rebuilt, sweep) = clearing.withLock { $0 }
-        if let part = try await write({ try $0.searchParts() }).dropFirst(rebuilt).first {
-            try await write { try $0.rebuildWords(of: part) }
-            clearing.withLock { $0.rebuiltParts += 1 }
-        } else {
-            let next = try await thread.run { [file] in try file.clearLeftovers(sweep) }
-            clearing.withLock { $0.sweep = next }
-        }
-        return false
     }
 }

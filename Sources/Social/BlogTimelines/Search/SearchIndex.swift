@@ -17,8 +17,6 @@ package final class SearchIndex: Sendable {
     /// Opens, writes and closes `file`.
     let thread = BackgroundThread(named: "search", limit: 16)
     let nextCompaction = Mutex(ContinuousClock.now + SearchIndex.firstCompaction)
-    /// How far `clearLeftovers` has come.
-    let clearing = Mutex((rebuiltParts: 0, sweep: LeftoverSweep()))
     /// When the file was last unreadable, and how often in a row.
     private let readFailures = Mutex((last: ContinuousClock.now, count: 0))
     private let log: FailureLog

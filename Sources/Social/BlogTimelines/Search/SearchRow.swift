@@ -40,13 +40,15 @@ extension SearchRow {
             SearchWords.everyPost, hasLink ? SearchWords.sign(of: .link) : nil, post.limited?.details.searchTraits,
         ]
         let claimed = [
-            facts.details?.searchTraits, facts.parentAuthor.map { "\(SearchWords.sign(of: .reply)) \($0)" },
+            facts.details?.searchTraits,
+            facts.parentAuthor.map { "\(SearchWords.sign(of: .reply)) \(SearchWords.indexed($0.text))" },
             facts.isQuote ? SearchWords.sign(of: .quote) : nil,
         ]
         self.init(
             message: message.joined(separator: " "),
             topic: SearchWords.indexed(post.topic == Post.noTopic ? "" : post.topic),
-            beside: (post.limited?.details ?? facts.details)?.searchWords ?? "", user: post.user.text,
+            beside: (post.limited?.details ?? facts.details)?.searchWords ?? "",
+            user: SearchWords.indexed(post.user.text),
             traits: traits.compactMap { $0 }.joined(separator: " "),
             claimed: claimed.compactMap { $0 }.joined(separator: " "))
     }
@@ -65,7 +67,7 @@ extension SearchRow {
 extension PostDetails {
     /// The words that people wrote beside the message, as they are in the index. The message itself has the options of a poll.
     fileprivate var searchWords: String {
-        let texts: [String] = [warning] + images.map(\.description) + (remote?.tags.hashtags ?? []).map { "#\($0)" }
+        let texts: [String] = [warning] + images.map(\.description) + (remote?.listedHashtags ?? []).map { "#\($0)" }
         return SearchWords.indexed(texts.filter { !$0.isEmpty }.joined(separator: "\n"))
     }
 

@@ -10,11 +10,10 @@ extension SQLiteDatabase {
     /// The bytes of the longest word.
     private static let longestCompletion = 256
 
+    /// - Parameter beginning: one of `SearchWords.terms`.
     /// - Returns: all words in the index that begin with this one. Nil if they are too many or too long, or if FTS5 is as fast by itself.
     func completions(of beginning: String) throws(StorageError) -> [String]? {
-        // For other letters, only SQLite knows the form that they have in the index.
-        guard beginning.utf8.count > 3, beginning.allSatisfy(\.isPlainLetterOrDigit) else { return nil }
-        let beginning = beginning.lowercased()
+        guard beginning.unicodeScalars.count > 3, !beginning.utf8.contains(UInt8(ascii: " ")) else { return nil }
         var found: [String] = []
         for table in try searchParts().map(\.table) {
             var least = beginning
@@ -31,9 +30,4 @@ extension SQLiteDatabase {
         }
         return found
     }
-}
-
-extension Character {
-    /// Whether this is one of the letters and digits of ASCII.
-    var isPlainLetterOrDigit: Bool { isASCII && (isLetter || isNumber) }
 }

@@ -70,8 +70,7 @@ extension SQLiteDatabase {
         let part = SearchPart(first: first)
         try execute(
             """
-            CREATE VIRTUAL TABLE \(part.table) USING fts5(
-                \(Self.columns), tokenize = "unicode61 remove_diacritics 2 categories 'L* N* Co Mn Mc'", prefix = '1 2 3');
+            CREATE VIRTUAL TABLE \(part.table) USING fts5(\(Self.columns), tokenize = ascii, prefix = '1 2 3');
             CREATE VIRTUAL TABLE \(part.table)_words USING fts5vocab(\(part.table), instance);
             """)
         return part
@@ -91,7 +90,7 @@ extension SQLiteDatabase {
     }
 
     /// Makes the lists of a part anew from its texts. This takes three times as long as a merge.
-    func rebuildWords(of part: SearchPart) throws(StorageError) {
+    private func rebuildWords(of part: SearchPart) throws(StorageError) {
         try execute("INSERT INTO \(part.table) (\(part.table)) VALUES ('rebuild')")
     }
 

@@ -88,11 +88,10 @@ extension TimelineService {
     ) -> [Account] {
         let wanted = Spelling.key(text.hasPrefix("@") ? String(text.dropFirst().prefix { $0 != "@" }) : text)
         guard !wanted.isEmpty else { return [] }
-        let words = SearchWords.line(wanted)
+        let isInName = SearchWords.beginsWord(wanted)
         func isLikeIt(_ account: Account) -> Bool {
             account.standing == .active
-                && (account.handle.key.hasPrefix(wanted)
-                    || SearchWords.line(account.profile.displayName).contains(words))
+                && (account.handle.key.hasPrefix(wanted) || isInName(account.profile.displayName))
         }
         let (named, friends) = index.read { state in
             let following = reader.name.flatMap(state.person)?.following ?? [:]

@@ -37,7 +37,7 @@ struct LinearCostTests {
         "rules against spam": {
             spam.reason(toRefuse: Post(id: .init(0), user: "a", topic: "a", message: $0), markdown) == nil ? 0 : 1
         },
-        "topics and names": { Spelling.withoutAccents(Spelling.key(PostRules.plain(topic: $0))).utf8.count },
+        "topics and names": { Spelling.loose(Spelling.key(PostRules.plain(topic: $0))).utf8.count },
         "a post's problems": { PostRules.problems(user: $0, topic: $0, message: $0).count },
         "emoji codes": { CustomEmoji.codes(in: $0).count },
     ]

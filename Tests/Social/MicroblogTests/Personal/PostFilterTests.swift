@@ -57,6 +57,7 @@ struct PostFilterTests {
             ("thé", "the tea", false), ("uber", "über uns", false), ("ano", "un año", false), ("Αθήνα", "ΑΘΗΝΑ", true),
             ("istanbul", "İSTANBUL", true), ("ısı", "ISI", true), ("sinir", "sınır", false), ("11", "9,11", false),
             ("アイ", "アイスが好き", false), ("アイス", "アイスが好き", true), ("비", "준비", false), ("비", "비가 온다", true),
+            ("schon", "schön", false), ("hore", "høre", false), ("thé", "théâtre", false), ("좋아", "좋아ㅠㅠ", true),
             ("col", "col·legi", false), ("ai.example", "see https://www.ai.example/b", true), ("@ai", "ask @ai", true),
         ])
     func languages(word: String, text: String, isFound: Bool) { #expect(fits(word, text, isWhole: true) == isFound) }

@@ -48,7 +48,7 @@ package struct TopicTable {
     private let lists = StoredLists()
     private let lastNumber = StoredTotal<Int32>(.max)
     private let byKey = StoredTable<Entry>()
-    /// The keys that have accents, by their form without them.
+    /// The keys that differ from their `Spelling.loose` form, by that form.
     private let accented = StoredTable<Entry>()
     private let hash = StoredHash()
     private let words = StoredTable<Word>()
@@ -87,24 +87,27 @@ package struct TopicTable {
     func accentedKeys(of bare: String) -> Set<String> {
         var keys: Set<String> = []
         forEachNumber(of: bare, in: accented) { number in
-            if case let key = key(of: number), Spelling.withoutAccents(key) == bare { keys.insert(key) }
+            if case let key = key(of: number), Spelling.loose(key) == bare { keys.insert(key) }
             return true
         }
         return keys
     }
 
-    /// The topics whose keys begin with a text.
+    /// The topics whose names begin with a text, in any spelling.
     func topics(beginningWith text: String) -> [Topic] {
+        let text = Spelling.loose(text)
         let bytes = text.decomposed.utf8
         let first = Entry(start: Self.start(bytes, filledWith: 0), hash: 0, number: .zero)
         let last = Entry(start: Self.start(bytes, filledWith: .max), hash: .max, number: .max)
-        var numbers: [TopicID] = []
-        byKey.forEach(from: first, to: last) { entry in
-            numbers.append(entry.number)
-            return true
+        var numbers: Set<TopicID> = []
+        for table in [byKey, accented] where !table.isEmpty {
+            table.forEach(from: first, to: last) { entry in
+                numbers.insert(entry.number)
+                return true
+            }
         }
         // In this order, each chunk of names is read once.
-        return numbers.sorted().map(topic).filter { $0.key.hasPrefix(text) }
+        return numbers.sorted().map(topic).filter { $0.key.hasPrefix(text) || Spelling.loose($0.key).hasPrefix(text) }
     }
 
     private static func start(_ bytes: String.UTF8View, filledWith filler: UInt8) -> UInt64 {
@@ -134,6 +137,8 @@ package struct TopicTable {
     /// - Parameter topic: the number of the topic that it was posted to.
     func numbers(of id: TupleID, postedTo topic: TopicID) -> [TopicID] { [topic] + words(of: id).map(\.topic) }
 
+    func hasWord(_ topic: TopicID, in id: TupleID) -> Bool { words(of: id).contains { $0.topic == topic } }
+
     /// The keys of a post's `#words`, in the order of the text.
     func keys(ofWordsIn id: TupleID) -> [String] { words(of: id).map { key(of: $0.topic) } }
 
@@ -156,7 +161,7 @@ package struct TopicTable {
         lastNumber.value = number.rawValue
         names.add(number, name: name, key: key)
         byKey.set(entry(key, number))
-        if case let bare = Spelling.withoutAccents(key), bare != key { accented.set(entry(bare, number)) }
+        if case let bare = Spelling.loose(key), bare != key { accented.set(entry(bare, number)) }
         return number
     }
 
@@ -202,7 +207,7 @@ package struct TopicTable {
         guard lists[number] == nil else { return updateName(of: number) }
         let key = key(of: number)
         byKey.remove(entry(key, number))
-        accented.remove(entry(Spelling.withoutAccents(key), number))
+        accented.remove(entry(Spelling.loose(key), number))
         names.remove(number)
     }
 }

@@ -1,0 +1,49 @@
+/// Finds the terms of a search in a text as it was written, so that a page can mark them.
+package struct SearchTerms: Sendable {
+    /// The folded words of each term.
+    private let terms: [[[Unicode.Scalar]]]
+
+    package init(_ search: String) {
+        terms = SearchWords.terms(of: search).map { Folding.loose($0).split(separator: " ").map(Array.init) }
+    }
+
+    package var isEmpty: Bool { terms.isEmpty }
+
+    /// The pieces of a text, in order. A word is found if it begins with a term.
+    package func divide(_ text: Substring) -> [(text: String, isFound: Bool)] {
+        let written = Array(text.unicodeScalars)
+        var (pieces, end) = ([(text: String, isFound: Bool)](), 0)
+        for range in ranges(in: written) {
+            pieces.append((String(scalars: written[end..<range.lowerBound]), false))
+            pieces.append((String(scalars: written[range]), true))
+            end = range.upperBound
+        }
+        return pieces + [(String(scalars: written[end...]), false)]
+    }
+
+    private func ranges(in text: [Unicode.Scalar]) -> [Range<Int>] {
+        let words = Words.all(in: text)
+        let folded = words.map { Folding.loose(text[$0.range]) }
+        func matches(_ place: Int, _ sought: [Unicode.Scalar]) -> Bool {
+            words[place].kind == .letters ? folded[place].starts(with: sought) : folded[place] == sought
+        }
+        // A mark within a row of emoji could take a skin tone from its hand.
+        func isJoined(_ left: Int, _ right: Int) -> Bool {
+            words[left].kind == .emoji && words[right].kind == .emoji
+                && words[left].range.upperBound == words[right].range.lowerBound
+        }
+        var (ranges, free) = ([Range<Int>](), 0)
+        for start in words.indices where start >= free {
+            let term = terms.first { term in
+                start + term.count <= words.count && term.indices.allSatisfy { matches(start + $0, term[$0]) }
+            }
+            guard let term, !term.isEmpty else { continue }
+            var (first, last) = (start, start + term.count - 1)
+            while first > free, isJoined(first - 1, first) { first -= 1 }
+            while last + 1 < words.count, isJoined(last, last + 1) { last += 1 }
+            ranges.append(words[first].range.lowerBound..<words[last].range.upperBound)
+            free = last + 1
+        }
+        return ranges
+    }
+}
