@@ -42,7 +42,6 @@ package final class IndexFile: Sendable {
     /// Both connections are open, or neither is. A caller that needs both locks `writer` first.
     private let writer = Mutex<SQLiteDatabase?>(nil)
     private let reader = Mutex<SQLiteDatabase?>(nil)
-    private let sweep = Mutex(LeftoverSweep())
     /// Whether the file stays when this object ends.
     package let isKept = Atomic(false)
 
@@ -159,15 +158,6 @@ package final class IndexFile: Sendable {
 
     /// See `SQLiteDatabase.checkpoint`.
     package func checkpoint() throws -> Bool { try saving { try $0.checkpoint() } }
-
-    /// Does one step of the `LeftoverSweep`, if the file needs it.
-    package func clearLeftovers() throws {
-        try saving { database in
-            var next = sweep.withLock { $0 }
-            try next.step(in: database, tables: ["blobs"])
-            sweep.withLock { [next] in $0 = next }
-        }
-    }
 
     private func saving<Result: Sendable>(_ body: @Sendable (SQLiteDatabase) throws -> Result) throws -> Result {
         do {

@@ -70,16 +70,8 @@ final class IndexSaver: Sendable {
     private func run() async {
         let timer = Task { while await Task.pause(for: Self.interval) { alarm.yield() } }
         defer { timer.cancel() }
-        var nextSweep = ContinuousClock.now
         for await _ in wakeups {
-            if await !save(isDurable: isAwaited) {
-                await Task.pause(for: Self.pauseAfterFailure)
-            } else if nextSweep <= .now, let file = index.read({ $0.store?.cache.file }) {
-                await index.log.attempt(to: "clear deleted text from the index") {
-                    try await thread.run { try file.clearLeftovers() }
-                }
-                nextSweep = .now + Self.interval / 2
-            }
+            if await !save(isDurable: isAwaited) { await Task.pause(for: Self.pauseAfterFailure) }
         }
         _ = await save(isDurable: true)
     }
