@@ -185,6 +185,7 @@ public enum Notice: Sendable, Equatable {
     case snapshotRefused(LogIndex, by: NodeID, String)
     case sessionsExpired(Int)
     case costlyCommand(CostlyCaller)
+    case lastWillsRefused(tuples: Int, firstSpace: String)
     case diverged(NodeID, at: LogIndex)
     case configurationChanged(LogIndex)
     /// The name of a member, because the configuration no longer has it once the member has left.

@@ -15,7 +15,7 @@ struct Harness {
     /// Batches are applied in parts of so many.
     var commandsPerPart = Int.max
     private var batch = BatchWriter()
-    private var applied = Applied()
+    private(set) var applied = Applied()
 
     init(sessions: UInt64...) {
         for session in sessions { open(session) }

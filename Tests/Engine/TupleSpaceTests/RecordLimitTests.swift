@@ -130,6 +130,7 @@ struct RecordLimitTests {
                 as: "bob")
             #expect(store(fields, by: .write, &test)?.code == .notAllowed)
             test.harness.apply(0, 0, .expireSessions([SessionID(3)]))
+            #expect(test.harness.applied.refusedLastWills == [Self.space])
             #expect(count(fields, test) == .count(UInt64(limit - 1)))
         }
     }

@@ -180,8 +180,8 @@ final class StatusBoard: Sendable {
     func note(_ notice: Notice) {
         switch notice {
         case .leaderChanged(.some, _): status.withLock { $0.leaderChanges += 1 }
-        // Only the log names users. These notices would also push the cluster's own events off the list.
-        case .costlyReader, .costlyCommand: return
+        // Only the log names users and spaces. These notices would also push the cluster's own events off the list.
+        case .costlyReader, .costlyCommand, .lastWillsRefused: return
         default: break
         }
         let names = current
@@ -254,6 +254,8 @@ extension Notice {
         case .snapshotRefused(let index, let by, let reason):
             "\(name(by)) discarded the pieces it received of the snapshot at log index \(index): \(reason)"
         case .costlyCommand(let caller): "\(caller). See docs/administration/limits.md"
+        case .lastWillsRefused(let count, let space):
+            "last wills could not write \(count) of their tuples, the first in the space \(space): the owner has lost the right or reached a limit. See docs/administration/limits.md"
         case .sessionsExpired(let count): "\(count) silent session\(count == 1 ? "" : "s") end"
         case .diverged(let id, let index): "the state of \(name(id)) differs at log index \(index)"
         case .configurationChanged(let index): "the members changed at log index \(index)"

@@ -56,6 +56,9 @@ extension Replica {
         for caller in applied.costlyCallers where applying.costly.admits(caller, at: now) {
             effects.notices.append(.costlyCommand(caller))
         }
+        if let space = applied.refusedLastWills.first {
+            effects.notices.append(.lastWillsRefused(tuples: applied.refusedLastWills.count, firstSpace: space))
+        }
         for session in applied.sessionsOpened {
             sessions.opened(session.id, timeoutMilliseconds: session.timeoutMilliseconds, at: now)
         }

@@ -59,7 +59,10 @@ extension StateMachine {
                         guard let name,
                             name.withUnsafeBytes({ checkRecord(tuple, in: space, for: Caller(name: $0)) }) == nil,
                             let number = name.withUnsafeBytes({ addSpace(space, for: Caller(name: $0)) })
-                        else { return note(.notDeposited, 0) }
+                        else {
+                            applied.refusedLastWills.append(one.space)
+                            return note(.notDeposited, 0)
+                        }
                         let id = tupleID(after: lastTupleID)
                         _ = name.withUnsafeBytes {
                             store(id, tuple, in: space, number, lease: one.lease.milliseconds, caller: $0)

@@ -151,13 +151,15 @@ public struct Applied: Sendable {
     public var work = 0
     public var mostWork = 0
     public var costlyCallers: [CostlyCaller] = []
+    /// The space of each tuple that a last will could not write. No client is left who could get a reply.
+    package var refusedLastWills: [String] = []
 
     public init() {}
 
     public mutating func reset() {
         outcomes.removeAll(keepingCapacity: true)
         bytes.reset()
-        (work, mostWork, costlyCallers) = (0, 0, [])
+        (work, mostWork, costlyCallers, refusedLastWills) = (0, 0, [], [])
         sessionsOpened.removeAll(keepingCapacity: true)
         sessionsEnded.removeAll(keepingCapacity: true)
     }
