@@ -54,9 +54,8 @@ extension StateMachine {
         switch operation {
         case .write(let write): return rule.includes(write.tuple, in: write.space)
         case .keyed(let keyed): return OperationView(keyed.operation).map { $0.isKeyable && mayAddToDisk($0) } ?? false
-        case .statement(let bytes, _):
-            let steps = Transaction(encoded: bytes, extended: true)?.alternatives.flatMap(\.steps) ?? []
-            return steps.contains { step in
+        case .statement(let transaction, _):
+            return transaction.alternatives.flatMap(\.steps).contains { step in
                 guard case .write(let space, let tuple, _) = step else { return false }
                 return rule.mayInclude(tuple, in: space)
             }

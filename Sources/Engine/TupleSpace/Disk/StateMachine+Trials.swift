@@ -105,8 +105,8 @@ extension StateMachine {
         case .replace(let new):
             _ = tuples.shape(of: new.id)
             _ = refusal(ofRecord: new.tuple, in: new.space, replacing: new.id, for: caller, &allowance)
-        case .statement(let bytes, _):
-            guard let transaction = Transaction(encoded: bytes, extended: true), transaction.refusal == nil,
+        case .statement(let transaction, _):
+            guard transaction.refusal == nil,
                 case .noMatch = plan(transaction, for: caller, &allowance), transaction.timeout != .none
             else { return }
             // A later command of the same entry may wake it.

@@ -138,7 +138,7 @@ enum OperationView {
     case takeAll(TakeAll)
     case replace(Replacement)
     /// The bytes of a valid transaction.
-    case statement(UnsafeRawBufferPointer, isExtended: Bool)
+    case statement(Transaction, bytes: UnsafeRawBufferPointer)
     case reserve(Reserve)
     case reservation(id: UInt64, Operation.ReservationAction)
     /// The bytes of a valid operation of a rare kind, which is decoded in full when it is done.
@@ -236,14 +236,16 @@ enum OperationView {
             return .rare(UnsafeRawBufferPointer(rebasing: scan.bytes[(scan.offset - 1)..<reader.offset]))
         case OperationCode.statement:
             let bytes = scan.rest
-            guard Transaction(encoded: bytes, extended: false) != nil else { return nil }
+            guard let transaction = Transaction(encoded: bytes, extended: false) else { return nil }
             scan.offset = scan.bytes.count
-            return .statement(bytes, isExtended: false)
+            return .statement(transaction, bytes: bytes)
         case OperationCode.extendedStatement:
             let bytes = scan.rest
-            guard Transaction(encoded: bytes, extended: true)?.isExtended == true else { return nil }
+            guard let transaction = Transaction(encoded: bytes, extended: true), transaction.isExtended else {
+                return nil
+            }
             scan.offset = scan.bytes.count
-            return .statement(bytes, isExtended: true)
+            return .statement(transaction, bytes: bytes)
         case OperationCode.cancel: return .cancel(sequence: scan.varint())
         case OperationCode.release: return .release(sequence: scan.varint(), delay: 0)
         case OperationCode.releaseLater:
@@ -290,7 +292,7 @@ enum OperationView {
         case .rare(let bytes):
             ![OperationCode.leave, OperationCode.raiseLevel, OperationCode.limitMemory, OperationCode.limitDisk]
                 .contains(bytes[0])
-        case .statement(let bytes, isExtended: true): Transaction(encoded: bytes, extended: true)?.holds == false
+        case .statement(let transaction, _): !transaction.holds
         case .openSession, .endSession, .expireSessions, .cancel, .release,
             .acknowledge, .keyed:
             false

@@ -72,8 +72,7 @@ extension StateMachine {
             return permission(.read, .take, .write, in: replacement.space, for: caller).failure
         case .renew(let renewal): return permission(.read, .write, in: renewal.space, for: caller).failure
         case .keyed(let keyed): return OperationView(keyed.operation).flatMap { refusal(of: $0, for: caller) }
-        case .statement(let bytes, let isExtended):
-            return Transaction(encoded: bytes, extended: isExtended).flatMap { refusal(of: $0, for: caller) }
+        case .statement(let transaction, _): return refusal(of: transaction, for: caller)
         case .rare(let bytes): return Operation(encoded: bytes).flatMap { refusal(ofRare: $0, for: caller) }
         case .endSession, .expireSessions, .reservation, .cancel, .release, .acknowledge: return nil
         }
@@ -129,18 +128,15 @@ extension OperationView {
         switch self {
         case .write, .replace: true
         case .keyed(let keyed): OperationView(keyed.operation)?.writes ?? false
-        case .statement(let bytes, let isExtended):
-            Transaction(encoded: bytes, extended: isExtended)?.alternatives.contains {
-                $0.steps.contains { $0.use?.right == .write }
-            }
-                ?? false
+        case .statement(let transaction, _):
+            transaction.alternatives.contains { $0.steps.contains { $0.use?.right == .write } }
         default: false
         }
     }
 }
 
 extension Transaction.Guard {
-    fileprivate var use: (space: String, right: Right)? {
+    var use: (space: String, right: Right)? {
         switch self {
         case .always: nil
         case .read(let space, _): (space, .read)

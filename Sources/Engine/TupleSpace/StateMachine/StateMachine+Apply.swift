@@ -180,7 +180,8 @@ extension StateMachine {
         case .takeByID(let space, let id): return takeByID(id, in: space, command)
         case .takeAll(let takeAll): return self.takeAll(takeAll, command, slot: slot)
         case .replace(let replacement): return replace(replacement, command, into: &applied)
-        case .statement(let bytes, _): return perform(transaction: bytes, command, slot: slot, key: key, into: &applied)
+        case .statement(let transaction, let bytes):
+            return perform(transaction, bytes, command, slot: slot, key: key, into: &applied)
         case .cancel(let sequence):
             cancel(sequence, slot: slot, into: &applied)
             return .done

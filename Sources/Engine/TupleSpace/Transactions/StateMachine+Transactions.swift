@@ -2,12 +2,9 @@ import ByteCoding
 
 extension StateMachine {
     mutating func perform(
-        transaction bytes: UnsafeRawBufferPointer, _ command: CommandView, slot: Int, key: Key?,
+        _ transaction: Transaction, _ bytes: UnsafeRawBufferPointer, _ command: CommandView, slot: Int, key: Key?,
         into applied: inout Applied
     ) -> Outcome {
-        guard let transaction = Transaction(encoded: bytes, extended: true) else {
-            return .failed(.malformed(command.operation))
-        }
         if let failure = transaction.refusal { return .failed(failure) }
         let isFull = table[slot].keptReplyBytes > Limits.keptReplyBytes
         guard !isFull || isShared(slot) else { return .failed(.keepsTooMuch) }
@@ -35,7 +32,7 @@ extension StateMachine {
         _ plan: TransactionPlan, caller: UnsafeRawBufferPointer, into applied: inout Applied
     ) -> Outcome {
         note(.transaction, UInt64(plan.alternative) << 32 | UInt64(plan.steps.count))
-        var reply = ByteWriter()
+        var reply = ByteWriter(reserving: plan.replyBytes + 4)
         reply.write(ReplyCode.statement)
         reply.write(UInt8(plan.alternative))
         reply.writeVarint(UInt64(plan.steps.count))
@@ -198,7 +195,7 @@ extension Transaction {
     var refusal: Failure? {
         if case .milliseconds(let time) = timeout, time > Limits.timeoutMilliseconds { return .timeoutTooLong(time) }
         for alternative in alternatives {
-            if let space = alternative.guarded.looksFor?.space, !SpaceName.isValid(space) { return .invalidSpace }
+            if let space = alternative.guarded.use?.space, !SpaceName.isValid(space) { return .invalidSpace }
             for step in alternative.steps {
                 switch step {
                 case .write(let space, _, let lease), .writeHidden(let space, _, let lease, _):

@@ -221,6 +221,7 @@ extension Transaction.TupleExpression {
     fileprivate init(from reader: inout ByteReader, _ extended: Bool) throws(MalformedBytes) {
         let count = try reader.readCount(of: "fields")
         fields = []
+        fields.reserveCapacity(min(count, Limits.fieldsPerTuple))
         for _ in 0..<min(count, Limits.fieldsPerTuple + 1) {
             fields.append(try Transaction.Field(from: &reader, extended))
         }
@@ -247,6 +248,7 @@ extension Transaction.TemplateExpression {
     fileprivate init(from reader: inout ByteReader) throws(MalformedBytes) {
         let count = try reader.readCount(of: "template fields")
         fields = []
+        fields.reserveCapacity(min(count, Limits.fieldsPerTuple))
         for _ in 0..<min(count, Limits.fieldsPerTuple + 1) {
             fields.append(try Transaction.TemplateField(from: &reader))
         }
