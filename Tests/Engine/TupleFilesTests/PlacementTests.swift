@@ -301,7 +301,7 @@ struct PlacementTests {
         let ids = (0..<20).map { site.post("post \($0)") }
         try site.moveAll()
         func reads(_ operation: Operation) -> Int? {
-            site.batch(operation).withUnsafeBytes { site.machine.fileReads(of: $0, atMost: 500) }
+            site.machine.fileReads(of: site.batch(operation), atMost: 500)
         }
         func absent(_ tuple: Tuple) -> Operation {
             .statement(

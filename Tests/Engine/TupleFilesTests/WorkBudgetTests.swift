@@ -48,7 +48,7 @@ extension TestSite {
     }
 
     fileprivate func reads(_ operation: Operation) -> Int? {
-        batch(operation).withUnsafeBytes { machine.fileReads(of: $0, atMost: 500) }
+        machine.fileReads(of: batch(operation), atMost: 500)
     }
 }
 

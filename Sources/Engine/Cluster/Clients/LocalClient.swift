@@ -152,7 +152,7 @@ final class LocalClient: Sendable {
     }
 
     static func encode(_ operation: Operation) -> [UInt8] {
-        var writer = ByteWriter()
+        var writer = ByteWriter(reserving: 256)
         operation.encode(into: &writer)
         return writer.take()
     }
@@ -214,7 +214,7 @@ final class LocalClient: Sendable {
     func query(
         _ query: Query, consistency: Consistency, timeout: Timeout = .none, as credential: Credential
     ) async -> Answer {
-        var writer = ByteWriter()
+        var writer = ByteWriter(reserving: 256)
         query.encode(into: &writer)
         let bytes = writer.take()
         return await ask { .query($0, bytes, consistency, timeout, credential) }

@@ -71,7 +71,8 @@ extension ReplicaInbox {
             from: NodeID, index: LogIndex, nextOffset: UInt64, complete: SnapshotMetadata?, refusal: String?)
         /// A piece of a snapshot does not continue the data that is here, for this reason.
         case pieceRefused(from: NodeID, String)
-        case installed(StateMachine, SnapshotMetadata)
+        /// Indirect, or every message would be as large as a state machine.
+        indirect case installed(StateMachine, SnapshotMetadata)
         case notLoaded(SnapshotMetadata, reason: String)
         case pieceExported(RequestToken, SnapshotPiece)
         case pieceNotExported(RequestToken, reason: String)

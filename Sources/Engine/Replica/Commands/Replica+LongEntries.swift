@@ -52,8 +52,7 @@ extension Replica {
         guard entry.kind == .command, let limit = settings.tupleFile?.readsPerEntry else {
             return false
         }
-        let machine = machine
-        if let reads = entry.payload.withUnsafeBytes({ machine.fileReads(of: $0, atMost: limit) }) {
+        if let reads = machine.fileReads(of: entry.payload, atMost: limit) {
             applying.bytesInPass += reads * Self.bytesPerRead
             return false
         }

@@ -20,7 +20,11 @@ extension StateMachine {
 
     /// Estimates how often a batch will read the file, by searching as its commands will.
     /// - Returns: nil if that is more often than `limit`, or if the batch may take long for another reason.
-    package func fileReads(of batch: UnsafeRawBufferPointer, atMost limit: Int) -> Int? {
+    package func fileReads(of batch: [UInt8], atMost limit: Int) -> Int? {
+        batch.withUnsafeBytes { fileReads(of: $0, atMost: limit) }
+    }
+
+    private func fileReads(of batch: UnsafeRawBufferPointer, atMost limit: Int) -> Int? {
         var terms = termsOfWork
         guard !waiters.searching.mayTakeLong(withBudget: terms.isEnforced) else { return nil }
         guard tuples.disk.count > 0 || terms.hasShares || !terms.isEnforced, BatchFrame.isValid(batch) else { return 0 }

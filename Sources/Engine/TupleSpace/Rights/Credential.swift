@@ -58,8 +58,15 @@ public struct TokenDigest: Hashable, Comparable, Sendable, CustomStringConvertib
 
     /// Returns nil unless the text is 64 lower-case hexadecimal digits.
     public init?(_ text: String) {
-        guard text.utf8.count == 64, text.utf8.allSatisfy(Self.isDigit) else { return nil }
-        self.text = text
+        var text = text
+        guard let digest = text.withUTF8({ Self(digits: UnsafeRawBufferPointer($0)) }) else { return nil }
+        self = digest
+    }
+
+    init?(digits: UnsafeRawBufferPointer) {
+        // Counting needs no branch, and the processor cannot predict one on random digits.
+        guard digits.count == 64, digits.reduce(0, { $0 &+ (Self.isDigit($1) ? 1 : 0) }) == 64 else { return nil }
+        text = String(decoding: digits, as: UTF8.self)
     }
 
     /// Returns nil unless there are 32 bytes.
@@ -84,7 +91,7 @@ public struct TokenDigest: Hashable, Comparable, Sendable, CustomStringConvertib
     public var description: String { text }
 
     private static func isDigit(_ byte: UInt8) -> Bool {
-        (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) || (UInt8(ascii: "a")...UInt8(ascii: "f")).contains(byte)
+        byte &- UInt8(ascii: "0") < 10 || byte &- UInt8(ascii: "a") < 6
     }
 }
 

@@ -82,8 +82,9 @@ extension StateMachine {
         guard credential.first == Credential.tokenMark else {
             return Identity(name: [], roles: [TokenRecord.adminRole])
         }
-        let text = String(decoding: credential.dropFirst(), as: UTF8.self)
-        return TokenDigest(text).flatMap { rights.tokens[$0] }.map {
+        return TokenDigest(digits: UnsafeRawBufferPointer(rebasing: credential.dropFirst())).flatMap {
+            rights.tokens[$0]
+        }.map {
             Identity(name: Array($0.user.utf8), roles: $0.roles)
         }
     }
@@ -188,7 +189,7 @@ extension StateMachine {
         _ parts: [Condition.Part], _ role: String, in space: String, of tuple: UnsafeRawBufferPointer?,
         for caller: Caller
     ) -> Bool? {
-        var template = ByteWriter()
+        var template = ByteWriter(reserving: 128)
         template.writeVarint(UInt64(parts.count))
         for part in parts {
             template.write(FieldTag.literal)

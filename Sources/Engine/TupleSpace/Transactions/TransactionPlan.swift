@@ -85,7 +85,15 @@ private struct TransactionPlanner {
     /// Transactions that have found less than this need no precautions against their size.
     private static let few = (tuples: 4, bytes: 4_096)
 
-    private let machine: StateMachine
+    /// As a field of the planner, the state would be copied for each step, with a reference count for each table.
+    private final class Shared {
+        let machine: StateMachine
+
+        init(_ machine: StateMachine) { self.machine = machine }
+    }
+
+    private let shared: Shared
+    private var machine: StateMachine { _read { yield shared.machine } }
     private let caller: Caller
     private(set) var plan: TransactionPlan
     private(set) var allowance: WorkAllowance
@@ -104,7 +112,7 @@ private struct TransactionPlanner {
 
     init(machine: StateMachine, caller: Caller, alternative: Int, _ allowance: WorkAllowance) {
         self.allowance = allowance
-        self.machine = machine
+        shared = Shared(machine)
         self.caller = caller
         plan = TransactionPlan(alternative: alternative, payer: CallerCounts.owner(caller.payer))
         lastID = machine.lastTupleID
@@ -259,7 +267,7 @@ private struct TransactionPlanner {
     private mutating func encode(_ expression: Transaction.TemplateExpression) throws(Stop) -> [UInt8] {
         let knows = !machine.mutations.contains(.formalsMatchAnything)
         let template = expression.template { knows ? value($0) : nil }
-        var writer = ByteWriter()
+        var writer = ByteWriter(reserving: 128)
         // Each field may repeat a large variable, so the allowance is checked field by field.
         if plan.foundBytes > Self.few.bytes {
             for case .literal(let value) in template.fields {
@@ -349,7 +357,7 @@ private struct TransactionPlanner {
     }
 
     private mutating func encode(_ expression: Transaction.TupleExpression) throws(Stop) -> [UInt8] {
-        var writer = ByteWriter()
+        var writer = ByteWriter(reserving: 128)
         writer.writeVarint(UInt64(expression.fields.count))
         for field in expression.fields {
             let value = value(field)
