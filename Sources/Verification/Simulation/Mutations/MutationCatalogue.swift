@@ -268,7 +268,9 @@ package struct KnownMutation: Sendable {
         .init("hardStateNotRestated", 16, .hardStateNotRestated, .snapshots.scripted("the first segments are gone")),
         .init("syncRetried", 26, .syncRetried, .failingDisks),
         .init("lastBatchNotRewritten", 26, .lastBatchNotRewritten, .failingDisks),
-        .init("nothingReserved", 27, .nothingReserved, .fullDisks.from(180)),
+        .init(
+            "nothingReserved", 27, .nothingReserved,
+            .fullDisks.noting("It needs an election while the disks and the last segments of a majority are full.")),
         .init("tornTailIncluded", 28, .tornTailIncluded, .powerLoss.from(45)),
         .init(
             "tornSegmentReused", 28, .tornSegmentReused,
