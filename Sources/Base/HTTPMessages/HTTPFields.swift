@@ -31,6 +31,7 @@ package struct HTTPFields: Equatable, Sendable {
     }
 
     package func contains(_ name: HTTPField.Name) -> Bool { fields.contains { $0.name == name } }
+    package func count(of name: HTTPField.Name) -> Int { fields.count { $0.name == name } }
 
     package mutating func append(_ field: HTTPField) { fields.append(field) }
     package mutating func append(contentsOf other: HTTPFields) { fields += other.fields }

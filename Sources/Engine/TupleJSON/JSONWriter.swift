@@ -68,11 +68,11 @@ extension JSON {
     private static func write(_ text: UnsafeBufferPointer<UInt8>, into bytes: inout [UInt8]) {
         var start = 0
         for offset in text.indices where !isPlain(text[offset]) {
-            bytes.append(contentsOf: text[start..<offset])
+            bytes.append(contentsOf: UnsafeBufferPointer(rebasing: text[start..<offset]))
             escape(text[offset], into: &bytes)
             start = offset + 1
         }
-        bytes.append(contentsOf: text[start...])
+        bytes.append(contentsOf: UnsafeBufferPointer(rebasing: text[start...]))
     }
 
     private static func isPlain(_ byte: UInt8) -> Bool {

@@ -6,7 +6,7 @@ import Microblog
 import TupleSpace
 
 /// Counts requests, and refuses forms of other sites and visitors of a closed site, at a place that all requests pass. So no route is forgotten.
-package struct RequestAdmission: Sendable {
+package final class RequestAdmission: Sendable {
     package let microblog: Microblog
     package let sessions: WebSessions
     package let limits: RequestLimits

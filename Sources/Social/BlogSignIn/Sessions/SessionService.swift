@@ -1,7 +1,7 @@
 import BlogStore
 
 /// Signing in and out, passwords, and applications that act for people.
-package struct SessionService: BlogService {
+package final class SessionService: BlogService {
     package let database: BlogDatabase
     package let passwords: PasswordHasher
     package let secondFactors: SecondFactorService

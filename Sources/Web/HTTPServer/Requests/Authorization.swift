@@ -5,11 +5,11 @@ import TupleSpace
 extension RequestContext {
     /// The token that the client sends (RFC 6750).
     package func credential() throws(APIError) -> Credential {
-        let fields = request.headers[values: .authorization]
-        guard let field = fields.first else { return .anonymous }
-        let parts = field.split(separator: " ", maxSplits: 1)
-        guard fields.count == 1, parts.count == 2, parts[0].lowercased() == "bearer",
-            let digest = TokenDigest(sha256: SHA256.hash(String(parts[1])))
+        guard let field = request.headers[.authorization] else { return .anonymous }
+        let parts = Array(field.utf8).split(separator: UInt8(ascii: " "), maxSplits: 1)
+        guard request.headers.count(of: .authorization) == 1, parts.count == 2,
+            parts[0].lazy.map({ $0 | 0x20 }).elementsEqual("bearer".utf8),
+            let digest = TokenDigest(sha256: SHA256.hash(Array(parts[1])))
         else {
             throw .unauthorized("malformed", "the Authorization header is 'Bearer' and a token")
         }

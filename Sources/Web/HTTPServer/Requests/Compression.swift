@@ -61,7 +61,9 @@ enum Compression {
 
     /// - Parameter codings: the value of `Accept-Encoding`, such as `gzip;q=1.0, br`.
     static func isWanted(_ codings: String) -> Bool {
-        WeightedValue.list(codings).contains { $0.value == "gzip" && $0.weight > 0 }
+        // Browsers begin the list with gzip.
+        codings == "gzip" || codings.hasPrefix("gzip,")
+            || WeightedValue.list(codings).contains { $0.value == "gzip" && $0.weight > 0 }
     }
 
     /// Collects the body that would be sent.

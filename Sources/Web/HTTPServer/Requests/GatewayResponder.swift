@@ -7,7 +7,7 @@ import WebBasics
 
 /// Turns a request into its response: finds the handler, turns errors into responses, and sets the headers that all
 /// responses have.
-package struct GatewayResponder: Sendable {
+package final class GatewayResponder: Sendable {
     package let routes: Routes
     package let metrics: HTTPMetrics
     package let positions: LatestPosition

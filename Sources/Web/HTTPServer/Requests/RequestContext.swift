@@ -2,11 +2,28 @@ import HTTPMessages
 
 /// One request, as a handler sees it.
 package struct RequestContext: Sendable {
-    package let request: Request
-    package let connection: Connection
-    package let origin: RequestOrigin
+    /// The part that never changes. It is one object, because contexts are copied at each step of a request.
+    private final class Arrival: Sendable {
+        let request: Request
+        let connection: Connection
+        let origin: RequestOrigin
+        let path: String
+        let refusal = Refusal()
+
+        init(_ request: Request, on connection: Connection, _ origin: RequestOrigin) {
+            self.request = request
+            self.connection = connection
+            self.origin = origin
+            path = Routes.withSingleSlashes(request.uri.path)
+        }
+    }
+
+    private let arrival: Arrival
+    package var request: Request { arrival.request }
+    package var connection: Connection { arrival.connection }
+    package var origin: RequestOrigin { arrival.origin }
     /// The path without the query, and without repeated slashes.
-    package let path: String
+    package var path: String { arrival.path }
     /// The options of the request's route.
     package var options = RouteOptions.page
     /// The pattern of the request's route.
@@ -15,7 +32,7 @@ package struct RequestContext: Sendable {
     package var parameters: [String: String] = [:]
     package var query: [(name: String, value: String)] = []
     package var caller = Caller()
-    package let refusal = Refusal()
+    package var refusal: Refusal { arrival.refusal }
     /// Counts the request's memory until the handler returns, or as long as a response's body keeps it. Nil before the caller is known.
     package var memory: RequestMemory.Reservation?
     /// Nil if all responses are made on the same threads, or if this response is already being made on the readers'
@@ -25,11 +42,8 @@ package struct RequestContext: Sendable {
     package init(
         _ request: Request, on connection: Connection, _ origin: RequestOrigin, readThreads: ReadThreads? = nil
     ) {
-        self.request = request
-        self.connection = connection
-        self.origin = origin
+        arrival = Arrival(request, on: connection, origin)
         self.readThreads = readThreads
-        path = Routes.withSingleSlashes(request.uri.path)
     }
 
     /// The name under which the caller takes turns and has a share of the memory: the user if known, or else the address.
@@ -101,11 +115,9 @@ package struct RequestContext: Sendable {
 
     /// The media type of the body, without parameters, in lower case.
     package var mediaType: String {
-        // Nearly every program sends exactly this. The code below is slower.
-        if request.headers.contains(where: { $0.name == .contentType && $0.value == "application/json" }) {
-            return "application/json"
-        }
         let field = request.headers[.contentType] ?? ""
+        // Nearly every program sends exactly this. The code below is slower.
+        if field == "application/json" { return field }
         let type = field.prefix { $0 != ";" }.lowercased()
         return String(type.drop { $0 == " " }.prefix { $0 != " " })
     }

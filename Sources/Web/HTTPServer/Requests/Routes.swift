@@ -25,17 +25,17 @@ package struct Routes: Sendable {
     }
 
     fileprivate enum Component: Sendable {
-        case literal(Substring)
+        case literal(String)
         /// `:name` matches any component that is not empty, and `@:name` matches the text after an @.
-        case variable(prefix: Substring, name: String)
+        case variable(prefix: String, name: String)
 
-        init(_ text: Substring) {
-            let prefix = text.prefix { $0 == "@" }
+        init(_ text: String) {
+            let prefix = String(text.prefix { $0 == "@" })
             let rest = text.dropFirst(prefix.count)
             self = rest.hasPrefix(":") ? .variable(prefix: prefix, name: String(rest.dropFirst())) : .literal(text)
         }
 
-        func takes(_ component: Substring) -> Bool {
+        func takes(_ component: String) -> Bool {
             switch self {
             case .literal(let text): text == component
             case .variable(let prefix, _):
@@ -63,9 +63,9 @@ package struct Routes: Sendable {
     /// The properties that a path shares with all patterns that may match it.
     private struct Shape: Hashable {
         var count: Int
-        var first: Substring
+        var first: String
 
-        init(_ components: [Substring]) {
+        init(_ components: [String]) {
             count = components.count
             first = components.first ?? ""
             // The rest of the component is a person's name.
@@ -78,7 +78,7 @@ package struct Routes: Sendable {
     private var literals: [String: [HTTPRequest.Method: Route]] = [:]
 
     /// The properties that all routes with the same first component have in common, by this component.
-    private var common: [Substring: RouteOptions] = [:]
+    private var common: [String: RouteOptions] = [:]
     private let defaultOptions: RouteOptions
 
     /// - Parameter defaultOptions: the options of routes that name none, and of URLs whose first component no route has.
@@ -142,9 +142,15 @@ package struct Routes: Sendable {
     }
 
     /// Splits a path into its components. Repeated slashes and a slash at the end make no difference, as in Mastodon.
-    private static func components(_ path: String) -> [Substring] {
+    private static func components(_ path: String) -> [String] {
         // Split by bytes: going through characters took longer than all the rest of finding a route.
-        path.utf8.split(separator: UInt8(ascii: "/")).map(Substring.init)
+        // Short strings need no reference counts, unlike substrings.
+        var path = path
+        return path.withUTF8 { bytes in
+            bytes.split(separator: UInt8(ascii: "/")).map {
+                String(decoding: UnsafeBufferPointer(rebasing: $0), as: UTF8.self)
+            }
+        }
     }
 
     /// The same path without repeated slashes.
@@ -189,7 +195,7 @@ package struct Routes: Sendable {
             allowed: allowed, others.dropFirst().reduce(first.options) { $0.common(with: $1.options) })
     }
 
-    private static func parameters(_ pattern: [Component], _ path: [Substring]) -> [String: String]? {
+    private static func parameters(_ pattern: [Component], _ path: [String]) -> [String: String]? {
         var parameters: [String: String] = [:]
         for case (.variable(let prefix, let name), let component) in zip(pattern, path) {
             guard let decoded = PercentCoding.decode(component.dropFirst(prefix.count)) else { return nil }

@@ -6,7 +6,7 @@ import TupleJSON
 import TupleSpace
 
 /// A request with its sender and its parameters.
-struct Call: Sendable {
+final class Call: Sendable {
     let context: RequestContext
     let parameters: Parameters
     /// Nil if nobody is signed in.

@@ -46,6 +46,7 @@ extension Parameters {
     package func untrimmedText(_ name: String) -> String? { self[name].map(Self.untrimmedText) }
 
     package static func untrimmedText(_ text: String) -> String {
+        if text.utf8.allSatisfy({ (0x20..<0x7F).contains($0) || $0 == 0xA }) { return text }
         var scalars = String.UnicodeScalarView()
         for scalar in PostRules.plain(message: text).unicodeScalars {
             switch scalar.value {
@@ -61,11 +62,11 @@ extension Parameters {
     package func text(_ name: String) -> String? { self[name].map(Self.text) }
 
     private static func text(_ text: String) -> String {
-        var scalars = untrimmedText(text).unicodeScalars
         // A no-break space at an end was put there on purpose.
-        let blanks: Set<Unicode.Scalar> = [" ", "\t", "\n"]
-        while scalars.last.map(blanks.contains) == true { scalars.removeLast() }
-        return String(scalars.drop(while: blanks.contains))
+        func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 0x9 || byte == 0xA }
+        var bytes = untrimmedText(text).utf8.drop(while: isBlank)
+        while bytes.last.map(isBlank) == true { bytes.removeLast() }
+        return String(Substring(bytes))
     }
 
     /// A text that is shown on one line, such as a name. Tabs and line breaks become spaces.
