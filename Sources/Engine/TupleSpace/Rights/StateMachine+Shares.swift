@@ -71,7 +71,7 @@ extension StateMachine {
     }
 
     /// - Parameter space: nil if the space does not exist.
-    func needsSlot(_ space: UInt16?) -> Bool { space.map(isEmpty) ?? true }
+    func needsSlot(_ space: UInt16?) -> Bool { if let space { isEmpty(space) } else { true } }
 
     func refusalOfSpaces(_ more: Int, for caller: Caller) -> Failure? {
         guard featureLevel >= FeatureLevels.shares else {

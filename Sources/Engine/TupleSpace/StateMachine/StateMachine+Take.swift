@@ -34,7 +34,7 @@ extension StateMachine {
         return wait(take, hold, command, slot: slot, key: key)
     }
 
-    /// The search of all commands. Calls `visit` with the matching tuples that the caller may have, until it returns false.
+    /// The search of takes. Calls `visit` with the matching tuples that the caller may have, until it returns false.
     /// - Returns: false if the search gave up: `allowance.failure` says why.
     @inline(__always)
     func search(

@@ -248,10 +248,13 @@ private struct TransactionPlanner {
         var bounds = TupleTable.Bounds()
         bounds.above = search.flatMap { lastFound[$0] }
         var (name, left, found) = (space, allowance, UInt64?.none)
-        let isComplete = template.withUnsafeBytes { template in
+        let gaveUpAt = template.withUnsafeBytes { template in
             name.withUTF8 { name in
-                machine.search(template, in: UnsafeRawBufferPointer(name), bounds, permission, for: caller, &left) {
-                    id, _ in
+                machine.tuples.search(
+                    template, in: UnsafeRawBufferPointer(name), bounds, within: &left, rightsPrice: permission.price
+                ) { [shared, caller] tuple in
+                    permission.isEverything || shared.machine.allows(permission, tuple, for: caller)
+                } _: { id, _ in
                     guard !used.contains(id) || machine.mutations.contains(.statementsFindTwice) else { return true }
                     found = id
                     return false
@@ -259,7 +262,9 @@ private struct TransactionPlanner {
             }
         }
         allowance = left
-        guard isComplete || machine.mutations.contains(.exhaustionIsAbsence) else { throw .failed(allowance.failure) }
+        guard gaveUpAt == nil || machine.mutations.contains(.exhaustionIsAbsence) else {
+            throw .failed(allowance.failure)
+        }
         if let search, let found { lastFound[search] = found }
         return found
     }
