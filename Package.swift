@@ -104,14 +104,15 @@ let social = folder(
             "openapi.json", "sample-people.json", "sample-posts.json"),
         module("Pictures", imports: "CSandbox", "CVips", "InputFiles", "Semaphores", "StarlingThreads", "Zlib"),
         module("WebPush", imports: "Base64Coding", "OutgoingHTTP", "Sodium", "StarlingCrypto"),
-        module("RichText", imports: "CMD4C", "HTMLTemplates", "WebBasics", exclude: "README.md"),
-        module("RecordCoding", imports: "TupleSpace"),
-        module(
-            "Federation", imports: "Base64Coding", "HexCoding", "RecordCoding", "RichText", "Sodium", "StarlingCrypto",
-            "TupleJSON", "TupleSpace", "WebBasics", exclude: "README.md"),
         module(
             "BlogText", imports: "Localization", "TupleJSON", "TupleSpace", "WebBasics", "WebResources",
             exclude: "README.md"),
+        module("RichText", imports: "BlogText", "CMD4C", "HTMLTemplates", "WebBasics", exclude: "README.md"),
+        module("RecordCoding", imports: "TupleSpace"),
+        module(
+            "Federation", imports: "Base64Coding", "BlogText", "HexCoding", "RecordCoding", "RichText", "Sodium",
+            "StarlingCrypto",
+            "TupleJSON", "TupleSpace", "WebBasics", exclude: "README.md"),
         module(
             "BlogModel", imports: "Base64Coding", "Blobs", "BlogText", "ByteCoding", "Federation", "Localization",
             "Pictures", "RecordCoding", "RichText", "Semaphores", "SMTP", "Sodium", "StarlingCrypto", "TupleJSON",
@@ -344,7 +345,7 @@ let socialTests = folder(
         tests(
             "PicturesTests", imports: "ByteCoding", "InputFiles", "Pictures", "Repository", "Zlib",
             needs: "picture-trial", "service-filter", exclude: "Samples"),
-        tests("RichTextTests", imports: "HTMLTemplates", "RichText"),
+        tests("RichTextTests", imports: "BlogText", "HTMLTemplates", "RichText"),
         tests("WebPushTests", imports: "OutgoingHTTP", "StarlingCrypto", "TestReceiver", "WebPush"),
         tests(
             "AccountArchivesTests", imports: "AccountArchives", "BlogModel", "Federation", "Localization", "Microblog",
@@ -357,7 +358,7 @@ let socialTests = folder(
             "Repository", "RichText", "Semaphores", "Simulation", "Sodium", "StarlingCollections", "StarlingCrypto",
             "StarlingThreads", "Storage", "TestIDs", "TestPlan", "Timeouts", "TupleJSON", "TupleSpace", "Waiting"),
         tests(
-            "FederationTests", imports: "Federation", "Raft", "Replica", "RichText", "Simulation", "Sodium",
+            "FederationTests", imports: "BlogText", "Federation", "Raft", "Replica", "RichText", "Simulation", "Sodium",
             "StarlingCrypto", "TestIDs", "TestPlan", "TupleJSON", "TupleSpace"),
         tests(
             "BlogFederationTests", imports: "BlogActions", "BlogFederation", "BlogIndexing", "BlogModel",
@@ -427,7 +428,7 @@ let verificationTests = folder(
         tests("ChaosTests", imports: "chaos-clients"),
         tests("SanitizerTests", imports: "CStarlingSockets"),
         tests(
-            "FuzzingTests", imports: "Base64Coding", "Blobs", "BlogIndexing", "ByteCoding", "Certificates",
+            "FuzzingTests", imports: "Base64Coding", "Blobs", "BlogIndexing", "BlogText", "ByteCoding", "Certificates",
             "ClientProtocol", "Cluster", "CStarlingSockets", "Federation", "HTMLTemplates", "HTTPMessages",
             "HTTPServer", "IndexRuntime", "LegacyClients", "LinkPreviews", "Microblog", "OutgoingHTTP", "PeerTransport",
             "Pictures", "Raft", "Replica", "Repository", "RichText", "Simulation", "StarlingClient", "StarlingCrypto",

@@ -330,7 +330,7 @@ package struct AccountFileReader {
     private func name(_ entry: String) -> AccountName? {
         let parts = entry.drop { $0 == "@" }.split(separator: "@")
         guard parts.count == 2 else { return parts.count == 1 ? AccountName(parts[0]) : nil }
-        let host = parts[1].lowercased()
+        let host = Handle.host(written: parts[1]) ?? parts[1].lowercased()
         if hosts.contains(host) { return AccountName(parts[0]) }
         return isFederated ? AccountName("\(parts[0])@\(host)") : nil
     }

@@ -1,3 +1,4 @@
+import BlogText
 import TupleSpace
 
 /// The public address of this site, from which the ids of its people and posts are made. Other instances store these
@@ -22,7 +23,11 @@ package struct SiteAddress: Hashable, Sendable, CustomStringConvertible {
     package var host: String { String(description.dropFirst(8)) }
 
     /// Whether a handle with this domain names a local user.
-    package func owns(_ domain: some StringProtocol) -> Bool { [host, accountDomain].contains(domain.lowercased()) }
+    package func owns(_ domain: some StringProtocol) -> Bool {
+        let name = domain.lowercased()
+        return [host, accountDomain].contains(
+            name.utf8.allSatisfy { $0 < 0x80 } ? name : Handle.host(written: name[...]))
+    }
 
     // MARK: - Ids
 

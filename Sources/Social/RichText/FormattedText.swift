@@ -126,30 +126,6 @@ extension FormattedText {
             kept + "…", spans: within.map { Span($0.kind, $0.range.clamped(to: 0..<end), target: $0.target) })
     }
 
-    /// Adds the references in all text that is neither markup, code nor a link. No reference crosses the edge of a span.
-    /// - Parameter find: returns the references in a piece of text, in order.
-    package mutating func addReferences(foundBy find: (String) -> [Span]) {
-        let bytes = Array(text.utf8)
-        let edges = Set(spans.flatMap { [$0.range.lowerBound, $0.range.upperBound] } + [0, bytes.count]).sorted()
-        var rest = spans[...]
-        var merged: [Span] = []
-        var literalEnd = 0
-        for (start, end) in zip(edges, edges.dropFirst()) {
-            while let span = rest.first, span.range.lowerBound <= start {
-                if span.kind.isLiteral { literalEnd = max(literalEnd, span.range.upperBound) }
-                merged.append(rest.removeFirst())
-            }
-            guard start >= literalEnd else { continue }
-            // `\@bob` mentions nobody.
-            let isEscaped = start > 0 && bytes[start - 1] == UInt8(ascii: "\\")
-            for new in find(bytes[start..<end].string) where !isEscaped || new.range.lowerBound > 0 {
-                guard merged.count + rest.count < Self.spanLimit else { break }
-                merged.append(Span(new.kind, start + new.range.lowerBound..<start + new.range.upperBound))
-            }
-        }
-        spans = merged + rest
-    }
-
     /// Adds a reference, unless its words are code, part of another reference, or cross the edge of a span.
     package mutating func add(reference new: Span) {
         let fits = spans.allSatisfy { span in
@@ -162,7 +138,7 @@ extension FormattedText {
 
 extension FormattedText.Kind {
     /// Whether words within such a span are never links, hashtags or emoji.
-    fileprivate var isLiteral: Bool {
+    var isLiteral: Bool {
         switch self {
         case .link, .mention, .hashtag, .fallback, .code, .preformatted: true
         default: false

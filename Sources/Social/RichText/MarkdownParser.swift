@@ -1,8 +1,18 @@
+import BlogText
+
 extension FormattedText {
-    /// Reads CommonMark. All line breaks stay, and HTML is text. The markup becomes fallback, so readers of plain text see the source.
-    /// Mentions, hashtags and bare links are found afterwards: see `addReferences`.
+    /// Reads CommonMark. All line breaks stay, and HTML is text. The markup becomes fallback, so readers of plain text see the source. But
+    /// entities are decoded, and mentions, hashtags and bare addresses lose the markup within them.
+    ///
+    /// These references get no spans, because a remote post lists its own.
     package init(markdown source: String) {
-        var parser = MarkdownParser(bytes: Array(source.utf8))
+        var parser = MarkdownParser(bytes: Array(source.utf8), marksReferences: false)
+        self = parser.parse()
+    }
+
+    /// Reads the Markdown of a local author, with spans for its mentions, hashtags and bare addresses.
+    package init(markdownSource source: String) {
+        var parser = MarkdownParser(bytes: Array(source.utf8), marksReferences: true)
         self = parser.parse()
     }
 }
@@ -19,7 +29,10 @@ private struct MarkdownParser {
         var isBegun = false
     }
 
-    let bytes: [UInt8]
+    private let bytes: [UInt8]
+    private let marksReferences: Bool
+    /// The references that were not added yet.
+    private var references: ArraySlice<MarkdownReference> = []
     private var builder = TextBuilder()
     /// The open blocks and spans, the innermost last.
     private var elements: [Element] = []
@@ -28,18 +41,25 @@ private struct MarkdownParser {
     /// The end of the source that was added.
     private var offset = 0
     private var indentation = 0
-    /// The last code block or heading that ended after the last text.
-    private var closedBlock: FormattedText.Kind?
+    /// The elements that ended after the last text.
+    private var closed: [FormattedText.Kind] = []
 
-    init(bytes: [UInt8]) { self.bytes = bytes }
+    init(bytes: [UInt8], marksReferences: Bool) {
+        self.bytes = bytes
+        self.marksReferences = marksReferences
+    }
 
     mutating func parse() -> FormattedText {
-        for event in MarkdownEvent.all(in: MarkdownMask(bytes).bytes) {
+        let events = MarkdownEvent.all(in: bytes)
+        if bytes.withUnsafeBytes(MessagePart.mayHaveMore) { references = JoinedText(events, in: bytes).references[...] }
+        for event in events {
             switch event {
             case .enter(let kind, let target): elements.append(Element(kind: kind, target: target))
             case .leave: leave()
             case .indentation(let count): indentation += count
-            case .text(let range): if range.lowerBound >= offset { add(text: range) }
+            case .text(let range, let decoded?): add(decoded, for: range)
+            case .text(let range, nil): add(text: range)
+            case .emptyItem(let range): add(bytes[range].string, for: range, as: .fallback)
             }
         }
         addGap(upTo: bytes.count, isLast: true)
@@ -51,10 +71,25 @@ private struct MarkdownParser {
         entered = min(entered, elements.count)
         guard element.isBegun, let kind = element.kind else { return }
         builder.end(kind)
-        if kind == .preformatted || kind == .heading { closedBlock = kind }
+        closed.append(kind)
     }
 
+    /// A reference is added whole where it begins, so it has the formatting of its sign.
     private mutating func add(text range: Range<Int>) {
+        while case let start = max(offset, range.lowerBound), start < range.upperBound {
+            if let next = references.first, next.range.lowerBound <= start {
+                references.removeFirst()
+                add(next.words, for: next.range, as: marksReferences ? FormattedText.Kind(next.part) : nil)
+            } else {
+                let end = min(range.upperBound, references.first?.range.lowerBound ?? .max)
+                add(bytes[start..<end].string, for: start..<end)
+            }
+        }
+    }
+
+    /// Adds the words that a range of the source stands for, after the markup before it.
+    private mutating func add(_ words: String, for range: Range<Int>, as kind: FormattedText.Kind? = nil) {
+        guard range.lowerBound >= offset else { return }
         let blanks = bytes[offset..<range.lowerBound].suffix(indentation).reversed().prefix { $0 == 0x20 || $0 == 9 }
         let start = range.lowerBound - blanks.count
         addGap(upTo: start, isLast: false)
@@ -62,30 +97,49 @@ private struct MarkdownParser {
             guard let kind = elements[index].kind else { continue }
             elements[index].isBegun = builder.begin(kind, target: elements[index].target)
         }
-        builder.append(bytes[start..<range.upperBound].string)
+        builder.append(bytes[start..<range.lowerBound].string)
+        if let kind { builder.append(words, as: kind) } else { builder.append(words) }
         entered = elements.count
         offset = range.upperBound
         indentation = 0
-        closedBlock = nil
+        closed.removeAll(keepingCapacity: true)
     }
 
     private mutating func addGap(upTo end: Int, isLast: Bool) {
         guard offset < end else { return }
         let lines = bytes[offset..<end].split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-        let hasFence = closedBlock == .preformatted || elements[entered...].contains { $0.kind == .preformatted }
+        // The address and title of a link may have lines of their own.
+        var isInLink = lines.count > 1 && closed.contains(.link) && lines[0].contains(UInt8(ascii: "("))
         for (number, line) in lines.enumerated() {
             if number > 0 { builder.append("\n") }
             guard !line.isEmpty else { continue }
             let hasText = number == 0 && offset > 0 || number == lines.count - 1 && !isLast
-            let signs = line.drop { $0 <= 0x20 || $0 == UInt8(ascii: ">") }
-            let isFence = hasFence && signs.contains { "`~".utf8.contains($0) }
-            let isUnderline = closedBlock == .heading && number == 1 && signs.allSatisfy { "=- ".utf8.contains($0) }
-            if hasText || signs.isEmpty || isFence || isUnderline {
+            if hasText || isInLink || isMarkup(line: number, of: lines) {
                 builder.append(line.string, as: .fallback)
             } else {
                 builder.append(line.string)
             }
+            isInLink = isInLink && !line.contains(UInt8(ascii: ")"))
         }
+    }
+
+    /// Whether a line without text belongs to the text before or after its gap.
+    private func isMarkup(line number: Int, of lines: [ArraySlice<UInt8>]) -> Bool {
+        func signs(_ line: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+            line.drop { $0 <= 0x20 || $0 == UInt8(ascii: ">") }
+        }
+        func opens(_ kind: FormattedText.Kind) -> Bool {
+            elements[entered...].prefix(FormattedText.depthLimit).contains { $0.kind == kind }
+        }
+        let own = signs(lines[number])
+        if own.isEmpty { return true }
+        if own.contains(where: { "`~".utf8.contains($0) }) {
+            return [.preformatted, .code].contains { closed.contains($0) || opens($0) }
+        }
+        if closed.contains(.heading), number == 1, own.allSatisfy({ "=- ".utf8.contains($0) }) { return true }
+        // The content of an item may begin on the line after its bullet.
+        guard opens(.item), number + 1 < lines.count, lines[number + 1].first == UInt8(ascii: " ") else { return false }
+        return signs(lines[number + 1]).first.map { "`~".utf8.contains($0) } ?? (number + 2 == lines.count)
     }
 }
 

@@ -1,11 +1,12 @@
 extension FormattedText {
-    /// The text as Markdown. Nil if it has no formatting, or if that Markdown would be read as other words.
+    /// The text as Markdown. Nil if it has no formatting, or if that Markdown would be read as other words or addresses.
     package var markdown: String? {
         let writer = MarkdownWriter(text: self)
         guard spans.contains(where: writer.isFormatting) else { return nil }
         let source = writer.source
         func words(_ text: FormattedText) -> String { text.visibleText.filter { !$0.isWhitespace } }
-        return words(FormattedText(markdown: source)) == words(self) ? source : nil
+        let read = FormattedText(markdown: source)
+        return words(read) == words(self) && Set(read.links).isSubset(of: links) ? source : nil
     }
 }
 
@@ -60,7 +61,9 @@ private struct MarkdownWriter {
             guard offset < bytes.count, !skipped.contains(offset) else { continue }
             // An underscore within a word, as in the code of an emoji, has no meaning.
             let isInWord = bytes[offset] == UInt8(ascii: "_") && offset > 0 && bytes[offset - 1] > UInt8(ascii: "/")
-            if Self.specials.contains(bytes[offset]), !isInWord, !verbatim.contains(offset) {
+            let isEntity =
+                bytes[offset] == UInt8(ascii: "&") && UnescapedText.entity(atStartOf: bytes[offset...]) != nil
+            if isEntity || Self.specials.contains(bytes[offset]), !isInWord, !verbatim.contains(offset) {
                 source.append(UInt8(ascii: "\\"))
             }
             source.append(bytes[offset])

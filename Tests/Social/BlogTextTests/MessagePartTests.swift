@@ -79,6 +79,29 @@ struct MessagePartTests {
         ] as [(String, [String])])
     func elsewhere(_ message: String, _ expected: [String]) { #expect(words(message) == expected) }
 
+    @Test(
+        "a part of a name names nobody",
+        arguments: [
+            (#"@bob\_lee@b.example @bob\_ @bob&#95;lee @bob**by** \@bob #board\_only #board&#95;only"#, []),
+            ("@bob-lee @bob-@b.example @bob+x@b.example @bob.Lée@b.example @bob東@b.example", []),
+            ("@bob\u{AD}by @bob\u{200B}@b.example @bob＿lee", []), ("[@bob](https://c.example)", ["https://c.example"]),
+            (#"@a@b.example_x @a@b.co\.uk @a@b.example@c.example"#, []), ("@a@b.co日本.jpさん", ["@a@b.co日本.jp"]),
+            (
+                "@a-@b _**@c**_ @d,e@b.example @f--so @gと@h.i@b.example",
+                ["@a", "@b", "@c", "@d", "@f", "@g", "@h.i@b.example"]
+            ),
+            ("#board\u{AD}room #a＿b #tea🏽", ["#board\u{AD}room", "#a＿b", "#tea"]),
+        ] as [(String, [String])])
+    func fragments(_ message: String, _ expected: [String]) { #expect(words(message) == expected) }
+
+    @Test(
+        "a handle has one spelling of its host",
+        arguments: [
+            "@amt@Bücher.example", "acct:amt@bu\u{308}cher.example.", "＠amt＠ｂüｃｈｅｒ。example",
+            "amt@XN--bcher-kva.example",
+        ])
+    func handles(_ text: String) { #expect(Handle(written: text[...])?.description == "amt@xn--bcher-kva.example") }
+
     @Test("a megabyte of pathological text is parsed in bounded time", .timeLimit(.minutes(5)))
     func long() {
         for (start, repeated) in [

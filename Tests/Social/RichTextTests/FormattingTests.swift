@@ -39,11 +39,19 @@ struct FormattingTests {
             ("2024.", "<p>2024.</p>"), ("a\n\n---\n\n[b]: c", "<p>a</p><p>---</p><p>[b]: c</p>"),
             ("```\n  a\n\tb\n```", "<pre><code>  a\n\tb</code></pre>"),
             ("- a\n  1. b\n- c", "<ul><li>a<ol><li>b</li></ol></li><li>c</li></ul>"),
+            ("1. a\n2.\n3. c", "<ol><li>a</li><li></li><li>c</li></ol>"), ("-\n  a", "<ul><li>a</li></ul>"),
+            ("``\na\n``", "<p><code>a</code></p>"), ("[a](http://b\n'c')", "<p><a href=\"http://b\">a</a></p>"),
             ("```swift\n*a*\n\nb\n```", "<pre><code>*a*\n\nb</code></pre>"),
         ] as [(String, String)])
     func markup(_ source: String, _ rendered: String) {
         #expect(html(markdown(source)) == rendered)
         #expect(markdown(source).text == source)
+    }
+
+    @Test("Markdown knows all entities of HTML, except in code")
+    func entities() {
+        let text = markdown("&AElig;&rcaron;&ngE;&zwnj; &#42;a&#x2A; &#0; &no; \\&lt; `&lt;`")
+        #expect(text.visibleText == "Æř≧\u{338}\u{200C} *a* \u{FFFD} &no; &lt; &lt;")
     }
 
     @Test(

@@ -11,6 +11,7 @@ struct MarkdownWriterTests {
             ("<p><code>#define @x *</code></p>", "`#define @x *`"),
             (#"<p>see <a href="https://b.example/a">this</a>.</p>"#, "see [this](https://b.example/a)."),
             ("<ul><li>one</li><li>two</li></ul>", "- one\n- two"),
+            ("<b>a</b> &amp; &amp;lt;", #"**a** & \&lt;"#), (#"<a href="https://b.example/\_">a</a>"#, nil),
             ("<p>2*3*4</p>", nil), ("<p><code>a`b</code></p>", nil),
         ] as [(String, String?)])
     func written(html: String, markdown: String?) { #expect(FormattedText(html: html).markdown == markdown) }

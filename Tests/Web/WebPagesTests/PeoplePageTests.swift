@@ -391,6 +391,9 @@ struct PeoplePageTests {
                     feed.body.contains("&lt;p dir=&quot;auto&quot;&gt;Hello &amp;lt;there&amp;gt;&lt;/p&gt;"),
                     "\(feed.body)")
             }
+            _ = try await alice.send(
+                "/posts", [("message", "**Green** &amp; hot"), ("markdown", "yes"), ("token", try await alice.token())])
+            #expect(try await bob.get("/@alice.atom").body.contains("<title>Green &amp; hot</title>"))
             let rights = [
                 ("topic", "tea"), ("reading", "some"), ("readers", "bob"), ("token", try await alice.token()),
             ]

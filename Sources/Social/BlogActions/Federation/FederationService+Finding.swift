@@ -91,9 +91,9 @@ extension FederationService {
     func check(recipientsOf draft: Draft, by user: SignedInUser) async throws {
         guard draft.visibility.isClosed, memory.finder != nil else { return }
         var mayWait = draft.visibility == .direct
-        for case .handle(let name, let host) in draft.details.parts(of: draft.message) {
-            let handle = "\(name)@\(host)"
-            let known = index.read { $0.federation.account(handle: AccountName(handle))?.remote }
+        for name in draft.details.parts(of: draft.message).compactMap(\.accountName) where name.isRemote {
+            let handle = name.text
+            let known = index.read { $0.federation.account(handle: name)?.remote }
             let isFormer = known.map { $0.handle.lowercased() != handle.lowercased() } ?? false
             guard isFormer || mayWait && known.map(refuses) ?? true else { continue }
             do {

@@ -45,6 +45,7 @@ extension PostService {
         try check(details)
         if details.images.contains(where: { !old.images.map(\.id).contains($0.id) }) { try details.checkPlayers() }
         guard post.message != new.message || old != details else { return }
+        try UnclearNames.check(new, details, by: user, in: index)
         try await database.checkForSpam(new, details)
         if post.limited != nil {
             new.limited?.details = details

@@ -80,6 +80,7 @@ extension PostService {
             throw BlogError(
                 .invalid, "This post stays on this site, so the quoted author cannot be asked. Use a link instead.")
         }
+        try UnclearNames.check(post, draft.details, by: user, in: index)
         try await database.checkForSpam(post, draft.details)
         if post.limited != nil { try await checkRoom(of: user) }
         return (post, parent, draft)
@@ -213,8 +214,7 @@ extension PostService {
                     if state.federation.site?.owns(host) == true {
                         return state.accounts[AccountName(name).key]?.name
                     }
-                    let name = AccountName("\(name)@\(host)")
-                    return state.federation.account(handle: name)?.name ?? name
+                    return part.accountName.map { state.federation.account(handle: $0)?.name ?? $0 }
                 case .text, .hashtag, .link: return nil
                 }
             }

@@ -39,7 +39,7 @@ package struct Mentions {
             switch part {
             case .hashtag(let word): references.hashtags.append(String(word))
             case .mention(let name): references.add(user: AccountName(name))
-            case .handle(let name, let host): references.handles.append(AccountName("\(name)@\(host)"))
+            case .handle: if let name = part.accountName { references.handles.append(name) }
             case .link(let address): references.links.append(address)
             case .text: continue
             }
@@ -49,7 +49,8 @@ package struct Mentions {
 
     /// The accounts that a post mentions. A local post that is not public mentions its whole audience, so it shows all who may read it by name.
     ///
-    /// A handle may have passed to another account since the post was written. Then only the account in the audience counts.
+    /// A name may have passed to another account since the post was written, or an earlier release may have read it differently. So only the
+    /// accounts in the stored audience count.
     func accounts(in post: Post, _ details: PostDetails) -> [Account] {
         if let mentions = post.limited?.details.remote?.tags.mentions {
             return mentions.compactMap { mention in
@@ -70,12 +71,10 @@ package struct Mentions {
             if let account, keys.insert(account.name.key).inserted { found.append(account) }
         }
         for part in hasNames ? details.parts(of: post.message) : [] {
-            switch part {
-            case .mention(let name): add(state.account(AccountName(name)))
-            case .handle(let name, let host):
-                let account = state.federation.account(handle: AccountName("\(name)@\(host)"))
-                if audience?.contains(where: { $0.name == account?.name }) ?? true { add(account) }
-            case .text, .hashtag, .link: continue
+            guard let name = part.accountName else { continue }
+            let account = name.isRemote ? state.federation.account(handle: name) : state.account(name)
+            if account?.name == post.user || audience?.contains(where: { $0.name == account?.name }) ?? true {
+                add(account)
             }
         }
         for account in audience ?? [] where account.name != post.user { add(account) }

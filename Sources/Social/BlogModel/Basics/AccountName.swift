@@ -20,8 +20,11 @@ import TupleSpace
 
     package var isRemote: Bool { host != nil }
 
-    /// The name without a leading `@`, and without invisible characters around it.
-    package var plain: AccountName { AccountName(PostRules.plain(user: text)) }
+    /// A typed name without a leading `@` and invisible characters around it, and with its host in ASCII.
+    package var plain: AccountName {
+        let name = PostRules.plain(user: text)
+        return AccountName(name.utf8.allSatisfy { $0 < 0x80 } ? name : Handle(written: name[...])?.description ?? name)
+    }
 
     /// The key under which the name is taken and found. Names that differ only in spelling have the same key, and so do `@ann` and `ann`.
     package var key: String {
@@ -49,6 +52,18 @@ extension AccountName: ExpressibleByStringLiteral, CustomStringConvertible {
     @usableFromInline package init(stringLiteral text: String) { self.text = text }
 
     @usableFromInline package var description: String { text }
+}
+
+extension MessagePart {
+    /// The person whom a mention names; nil for other parts. A handle that no instance would give stays as it was written.
+    package var accountName: AccountName? {
+        switch self {
+        case .mention(let name): AccountName(name)
+        case .handle(let name, let host):
+            AccountName(Handle(user: name, writtenHost: host)?.description ?? "\(name)@\(host)")
+        case .text, .hashtag, .link: nil
+        }
+    }
 }
 
 extension Value {

@@ -5,17 +5,7 @@ import RichText
 extension FormattedText {
     /// Reads plain text, with its links, mentions and hashtags.
     package init(plain text: String) {
-        var (spans, start) = ([Span](), 0)
-        for part in MessagePart.parts(of: text) {
-            let end = text.utf8.distance(from: text.startIndex, to: part.endIndex)
-            switch part {
-            case .link: spans.append(Span(.link, start..<end))
-            case .hashtag: spans.append(Span(.hashtag, start..<end))
-            case .mention, .handle: spans.append(Span(.mention, start..<end))
-            case .text: break
-            }
-            start = end
-        }
+        let spans = MessagePart.references(in: text).compactMap { part, range in Kind(part).map { Span($0, range) } }
         self.init(text, spans: spans)
     }
 
@@ -40,16 +30,46 @@ extension PostDetails {
     /// The mentions, hashtags and links that a local post shows, and perhaps its other text. Readers, topics and notifications all follow from these.
     package func parts(of message: String) -> [MessagePart] {
         guard readsAsMarkdown(message) else { return MessagePart.parts(of: message) }
-        let body = FormattedText(markdownSource: message)
-        return body.spans.flatMap { span -> [MessagePart] in
-            switch span.kind {
-            case .mention, .hashtag: MessagePart.parts(of: body[span.range])
-            case .link:
-                body.address(of: span).lowercased().hasPrefix("http") ? [.link(body.address(of: span)[...])] : []
-            default: []
-            }
+        return MarkdownReference.all(in: message).map(\.part).filter {
+            if case .link(let address) = $0 { address.prefix(4).lowercased() == "http" } else { true }
         }
     }
+
+    /// The names that a message may mean, if its author read its signs differently.
+    package func otherReadings(of message: String) -> [MessagePart] {
+        if readsAsMarkdown(message) { return MarkdownReference.otherReadings(of: message) }
+        // Editors write `#board\_only`, and an app may send that as plain text.
+        guard MessagePart.mayHaveMore(message),
+            message.utf8.contains(UInt8(ascii: "#")),
+            message.utf8.contains(where: { $0 == UInt8(ascii: "\\") || $0 == UInt8(ascii: ";") })
+        else { return [] }
+        return MarkdownReference.all(in: message).filter { !$0.part.isMention && $0.hasMarkup }.map(\.part)
+    }
+
+    /// The message with other names in its mentions.
+    /// - Parameter name: returns the new name without its sign, or nil to keep the mention.
+    package func replacingMentions(
+        in message: String, upTo limit: Int = PostRules.messageBytes, by name: (MessagePart) -> String?
+    ) -> String {
+        let isSource = readsAsMarkdown(message)
+        let references: [(part: MessagePart, range: Range<Int>)] =
+            isSource
+            ? MarkdownReference.all(in: message).map { ($0.part, $0.range) }
+            : MessagePart.references(in: message, upTo: limit)
+        var (text, rest) = ("", message.startIndex)
+        for (part, range) in references where part.isMention {
+            guard let new = name(part) else { continue }
+            let sign = message.utf8.index(message.startIndex, offsetBy: range.lowerBound)
+            text.unicodeScalars += message.unicodeScalars[rest...sign]
+            // An underscore at the end could close an emphasis.
+            text += isSource && new.hasSuffix("_") ? new.replacing("_", with: "\\_") : new
+            rest = message.utf8.index(sign, offsetBy: range.count)
+        }
+        return text.isEmpty ? message : text + String(message.unicodeScalars[rest...])
+    }
+
+    /// The words without the signs of Markdown, for titles and excerpts.
+    package func withoutMarkup(_ words: String) -> String { isMarkdown ? body(of: words).visibleText.trimmed : words }
 
     package func hashtags(in message: String) -> [String] {
         parts(of: message).compactMap { if case .hashtag(let word) = $0 { String(word) } else { nil } }

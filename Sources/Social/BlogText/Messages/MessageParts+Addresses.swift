@@ -39,7 +39,17 @@ extension MessagePart {
 
     /// The host of `@name@host`, with its port.
     static func host(_ text: Substring) -> Substring? {
-        var host = run(text) { $0.isWord || $0.isMark || $0 == "-" || $0 == "." }.unicodeScalars
+        func belongs(_ scalar: Unicode.Scalar) -> Bool {
+            scalar.isWord || scalar.isMark || scalar == "-" || scalar == "."
+        }
+        var host = text.unicodeScalars.prefix(while: belongs)
+        if Substring(host).utf8.contains(where: { $0 >= 0x80 }) {
+            // The sentence can go on only after the last label: `shop.abc日本.jpさん` is not `shop.abc`.
+            let dot = host.indices.last {
+                host[$0] == "." && ("a"..."z").contains(host[$0...].dropFirst().first ?? " ")
+            }
+            host = host[..<run(Substring(host[(dot ?? host.startIndex)...]), belongs).endIndex]
+        }
         while host.last == "." || host.last == "-" { host.removeLast() }
         guard host.first?.isWord ?? false, host.contains(".") else { return nil }
         let rest = text[host.endIndex...].utf8

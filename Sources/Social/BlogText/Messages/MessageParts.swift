@@ -18,7 +18,10 @@ package enum MessagePart: Equatable, Sendable {
 extension MessagePart {
     /// The parts in order. Joined, with their signs, they are the message.
     /// - Parameter limit: the number of bytes that are searched. The rest becomes text: any program may write a megabyte, and every server reads it.
-    package static func parts(of message: String, upTo limit: Int = PostRules.messageBytes) -> [MessagePart] {
+    /// - Parameter skipsCode: whether names between backticks are text.
+    package static func parts(of message: String, upTo limit: Int = PostRules.messageBytes, skipsCode: Bool = true)
+        -> [MessagePart]
+    {
         guard mayHaveMore(message) else { return message.isEmpty ? [] : [.text(message[...])] }
         let scalars = message.unicodeScalars
         let end = message.utf8.index(message.startIndex, offsetBy: limit, limitedBy: message.endIndex)
@@ -30,7 +33,9 @@ extension MessagePart {
         var codeEnd = message.startIndex
         while index < end ?? message.endIndex {
             let scalar = scalars[index]
-            if scalar == "`", index >= codeEnd, !before.isWord { codeEnd = endOfCode(Substring(scalars[index...])) }
+            if scalar == "`", skipsCode, index >= codeEnd, !before.isWord {
+                codeEnd = endOfCode(Substring(scalars[index...]))
+            }
             // Between backticks, `@media` is no mention, and `#include` no hashtag.
             if index >= codeEnd || scalar.isASCIIWord, let part = part(in: message, at: index, scalar, after: before) {
                 if textStart < index { parts.append(.text(message[textStart..<index])) }
@@ -45,6 +50,19 @@ extension MessagePart {
         }
         if textStart < message.endIndex { parts.append(.text(message[textStart...])) }
         return parts
+    }
+
+    /// The parts that are more than text, with their offsets in UTF-8. A range includes the sign.
+    package static func references(in message: String, upTo limit: Int = PostRules.messageBytes, skipsCode: Bool = true)
+        -> [(part: MessagePart, range: Range<Int>)]
+    {
+        var start = 0
+        return parts(of: message, upTo: limit, skipsCode: skipsCode).compactMap { part in
+            let end = message.utf8.distance(from: message.startIndex, to: part.endIndex)
+            defer { start = end }
+            if case .text = part { return nil }
+            return (part, start..<end)
+        }
     }
 
     /// The start of the first word that may be more than text. Bytes are much faster to skip than characters.
@@ -126,9 +144,11 @@ extension MessagePart {
             guard !before.isWord, before != "&", before != "/" else { return nil }
             return hashtag(message[message.unicodeScalars.index(after: index)...]).map { .hashtag($0) }
         case "@", "\u{FF20}":
-            guard !before.isWord || before.isOfScriptWithoutSpaces, before != "&", before != "/" else { return nil }
+            guard !before.isWord || before.isOfScriptWithoutSpaces, before != "&", before != "/", before != "\\" else {
+                return nil
+            }
             return name(message[message.unicodeScalars.index(after: index)...])
-        case "h", "H", "g", "i", "m", "x":
+        case "h", "H", "g", "G", "i", "I", "m", "M", "x", "X":
             guard !(before.isASCII && before.isWord), before != "/" else { return nil }
             let isEmphasized = message[..<index].utf8.last == UInt8(ascii: "_")
             return address(message[index...], isEmphasized: isEmphasized).map { .link($0) }
@@ -141,11 +161,17 @@ extension MessagePart {
     /// The word of a hashtag: letters, digits and `_`, and characters that join words within it. It must not have only digits.
     private static func hashtag(_ text: Substring) -> Substring? {
         var word = text.prefix(while: isOfHashtag)
+        // A skin tone joins the letter before it to one character.
+        if let tone = word.unicodeScalars.firstIndex(where: { !$0.isASCII && $0.properties.isEmojiModifier }) {
+            word = Substring(word.unicodeScalars[..<tone])
+        }
         while let last = word.last, joiners.contains(last) { word.removeLast() }
         guard let first = word.first, !joiners.contains(first), word.contains(where: { $0.isLetter || $0 == "_" }),
             !text[word.endIndex...].hasPrefix("://"), PostRules.problem(topic: String(word)) == nil
         else { return nil }
-        return word
+        // In plain text, `#board\_only` is not `#board`.
+        let rest = text.unicodeScalars[word.endIndex...]
+        return (rest.first == "\\" || rest.first == "&") && continuesName(rest) ? nil : word
     }
 
     private static func isOfHashtag(_ character: Character) -> Bool {
@@ -156,39 +182,73 @@ extension MessagePart {
             || marks.contains(character)
     }
 
-    /// Characters that join words, as in `dist-sys`, `il·lusió` and `レオナルド・ダ・ヴィンチ`.
-    private static let joiners: Set<Character> = ["-", "·", "・", "〜", "～"]
-    /// Signs within words: those of Hebrew and Tibetan, and Japanese signs of repetition and voice.
+    /// Characters that join words, as in `dist-sys`, `il·lusió` and `レオナルド・ダ・ヴィンチ`, and invisible ones in pasted words.
+    private static let joiners: Set<Character> = ["-", "·", "・", "〜", "～", "\u{AD}", "\u{2060}"]
+    /// Signs within words: those of Hebrew and Tibetan, Japanese signs of repetition and voice, and the wide `_`.
     private static let marks: Set<Character> = [
-        "\u{5BE}", "\u{5F3}", "\u{5F4}", "\u{F0B}", "\u{F0C}", "\u{3003}", "\u{309B}", "\u{309C}",
+        "\u{5BE}", "\u{5F3}", "\u{5F4}", "\u{F0B}", "\u{F0C}", "\u{3003}", "\u{309B}", "\u{309C}", "\u{FF3F}",
     ]
 
     // MARK: - Names
 
+    /// A name counts only if it is whole, because its beginning may be the name of somebody else.
     private static func name(_ text: Substring) -> MessagePart? {
-        func isOfName(_ byte: UInt8) -> Bool { byte == UInt8(ascii: "_") || Unicode.Scalar(byte).isASCIIWord }
-        // Names at other instances can have dots and hyphens, too.
-        let long = Substring(
-            text.utf8.prefix { isOfName($0) || $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: "-") })
-        let following = text[long.endIndex...].unicodeScalars
-        if let last = long.utf8.last, isOfName(last), let sign = following.first, sign == "@" || sign == "\u{FF20}" {
-            return host(Substring(following.dropFirst())).map { .handle(name: long, host: $0) }
+        let long = Substring(text.utf8.prefix(while: \.isOfRemoteName))
+        let following = text.unicodeScalars[long.endIndex...]
+        if long.utf8.last?.isOfName == true, following.first?.isAtSign == true {
+            guard let host = host(Substring(following.dropFirst())) else { return nil }
+            // Underscores after a host may close an emphasis.
+            let rest = text.unicodeScalars[host.endIndex...].drop { $0 == "_" }
+            return continuesName(rest) ? nil : .handle(name: long, host: host)
         }
-        let name = Substring(text.utf8.prefix(while: isOfName))
-        let rest = text[name.endIndex...].unicodeScalars
-        guard PostRules.userLength.contains(name.utf8.count), !rest.starts(with: "://".unicodeScalars) else {
+        let name = Substring(text.utf8.prefix(while: \.isOfName))
+        guard PostRules.userLength.contains(name.utf8.count) else { return nil }
+        let rest = text.unicodeScalars[name.endIndex...]
+        guard let next = rest.first, next != " " else { return .mention(name) }
+        // `@bob:a.example` is a user of Matrix.
+        if next == ":", rest.starts(with: "://".unicodeScalars) || host(Substring(rest.dropFirst())) != nil {
             return nil
         }
-        guard let next = rest.first else { return .mention(name) }
-        // `@aliceìnheiro` does not name alice, `@bob.example` is a host, and `@bob:a.example` is a user of Matrix.
-        if next.isMark || next.isWord && !next.isOfScriptWithoutSpaces { return nil }
-        if next == ".", let letter = rest.dropFirst().first, letter.isASCIIWord, !letter.properties.isUppercase {
-            return nil
+        // Apps may post a copy of Markdown as plain text. The label in `[@bob](address)` must not become a mention then.
+        if rest.starts(with: "](".unicodeScalars) { return nil }
+        return continuesName(rest) || endsWithHost(rest) ? nil : .mention(name)
+    }
+
+    /// Whether people read this text as more of the name before it, as in `@aliceìnheiro`, `@bob-lee`, `@bob\_lee` and `@bob.example`.
+    private static func continuesName(_ text: Substring.UnicodeScalarView) -> Bool {
+        func isLetter(_ scalar: Unicode.Scalar) -> Bool {
+            scalar.isMark || scalar.isWord && !scalar.isOfScriptWithoutSpaces || scalar == "_" || scalar == "\u{FF3F}"
         }
-        return next == ":" && host(Substring(rest.dropFirst())) != nil ? nil : .mention(name)
+        var rest = text.drop { $0.isInvisible || $0 == "*" || $0 == "~" }
+        if rest.first == "\\", rest.dropFirst().first?.isWord == false { rest = rest.dropFirst() }
+        guard let next = rest.first else { return false }
+        let second = rest.dropFirst().first { !$0.isInvisible } ?? " "
+        switch next {
+        case "-", "\u{2010}", "\u{2011}", "@", "\u{FF20}": return isLetter(second)
+        // A capital begins the next sentence.
+        case ".": return second.isWord && isLetter(second) && !second.properties.isUppercase
+        // An entity, as in `@bob&#95;lee`.
+        case "&": return second == "#"
+        // This may only close an emphasis, as in `_**@bob**_`.
+        case "_" where text.first == "*" || text.first == "~": return second.isWord
+        default: return isLetter(next)
+        }
+    }
+
+    /// Whether the first word of a text ends like a handle. `@bob+lee@b.example` is no valid handle, but does not mean the local bob.
+    private static func endsWithHost(_ text: Substring.UnicodeScalarView) -> Bool {
+        let word = text.prefix(Handle.userBytes).prefix {
+            !$0.isAtSign && !$0.properties.isWhitespace && !",:/(<\"、。，：（".unicodeScalars.contains($0)
+        }
+        let rest = text[word.endIndex...]
+        guard rest.first?.isAtSign == true, let host = host(Substring(rest.dropFirst())) else { return false }
+        // In `@bob+@jo.doe@b.example`, the second sign begins a handle.
+        return text[host.endIndex...].first?.isAtSign != true
     }
 }
 
 extension Unicode.Scalar {
     var isASCIIWord: Bool { isASCII && isWord }
+    fileprivate var isAtSign: Bool { self == "@" || self == "\u{FF20}" }
+    fileprivate var isInvisible: Bool { !isASCII && properties.isDefaultIgnorableCodePoint }
 }

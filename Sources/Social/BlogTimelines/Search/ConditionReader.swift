@@ -95,7 +95,7 @@ struct ConditionReader {
     }
 
     /// A remote user keeps the full name, which no local user has.
-    private func person(_ value: String) -> AccountName { localName(value) ?? AccountName(value) }
+    private func person(_ value: String) -> AccountName { localName(value) ?? AccountName(value).plain }
 
     // MARK: - Times
 

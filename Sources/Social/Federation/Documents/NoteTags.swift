@@ -1,3 +1,4 @@
+import BlogText
 import RichText
 import TupleJSON
 
@@ -52,6 +53,6 @@ package struct NoteTags: Hashable, Sendable {
     private static func handle(_ name: String, of id: String) -> String {
         let host = RemotePerson.host(of: id)
         let candidates = [name, "\(name)@\(host)", "\(id.split(separator: "/").last ?? "")@\(host)"]
-        return candidates.lazy.compactMap { FullName($0)?.description }.first ?? "?@\(host)"
+        return candidates.lazy.compactMap { Handle($0)?.description }.first ?? "?@\(host)"
     }
 }

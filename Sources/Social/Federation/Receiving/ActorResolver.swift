@@ -1,3 +1,4 @@
+import BlogText
 import TupleJSON
 
 /// Finds an actor by full name or id, and checks that the two belong together.
@@ -16,14 +17,14 @@ package struct ActorResolver: Sendable {
 
     private enum Question {
         /// Looks up the id that belongs to this name.
-        case webFinger(FullName)
+        case webFinger(Handle)
         /// Fetches the actor document with this id.
         case document(String)
     }
 
     /// A WebFinger response.
     private struct Answer {
-        var name: FullName
+        var name: Handle
         var id: String
     }
 
@@ -50,7 +51,7 @@ package struct ActorResolver: Sendable {
     package init(name: String, now: UInt64) {
         self.now = now
         keyID = nil
-        question = FullName(name).map { .webFinger($0) }
+        question = Handle(name).map { .webFinger($0) }
     }
 
     /// - Parameter id: the URL of a person's document, or of their key.
@@ -99,14 +100,14 @@ package struct ActorResolver: Sendable {
 
     // MARK: - Responses
 
-    private mutating func read(answer: JSON, about name: FullName) -> Step {
+    private mutating func read(answer: JSON, about name: Handle) -> Step {
         let link = (answer["links"]?.values ?? []).first { link in
             let type = link["type"]?.string?.prefix { $0 != ";" } ?? ""
             return link["rel"]?.string == "self" && Documents.mediaTypes.contains(String(type))
         }
         guard let id = link?["href"]?.string, RemoteURL.isValid(id) else { return .nobody }
         // The subject may name another host than the one that was asked.
-        let subject = answer["subject"]?.string.flatMap { $0.hasPrefix("acct:") ? FullName($0) : nil } ?? name
+        let subject = answer["subject"]?.string.flatMap { $0.hasPrefix("acct:") ? Handle($0) : nil } ?? name
         answers[name.host] = Answer(name: subject, id: id)
         if candidate == nil {
             question = .document(id)
@@ -135,7 +136,7 @@ package struct ActorResolver: Sendable {
         else { return .nobody }
         preferredName = user
         candidate = person
-        if let known, known.id == person.id, let name = FullName(known.handle),
+        if let known, known.id == person.id, let name = Handle(known.handle),
             name.user.lowercased() == user.lowercased()
         {
             return finish(name)
@@ -146,7 +147,7 @@ package struct ActorResolver: Sendable {
     private mutating func checkName() -> Step {
         guard let candidate else { return .nobody }
         guard let own = answers[candidate.host] else {
-            question = FullName(user: preferredName, host: candidate.host).map { .webFinger($0) }
+            question = Handle(user: preferredName, host: candidate.host).map { .webFinger($0) }
             return ask()
         }
         guard own.id == candidate.id, own.name.user.lowercased() == preferredName.lowercased() else { return .nobody }
@@ -157,7 +158,7 @@ package struct ActorResolver: Sendable {
         return other.id == candidate.id && other.name.isSame(as: own.name) ? finish(own.name) : .nobody
     }
 
-    private mutating func finish(_ name: FullName) -> Step {
+    private mutating func finish(_ name: Handle) -> Step {
         guard var person = candidate else { return .nobody }
         person.name = name.description
         return .found(person)

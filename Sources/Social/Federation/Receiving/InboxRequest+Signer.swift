@@ -1,3 +1,4 @@
+import BlogText
 import TupleJSON
 
 /// Fetches the key and the profile of the signer.
@@ -63,7 +64,7 @@ extension InboxRequest {
         of person: RemotePerson, to document: JSON, _ known: some KnownState
     ) -> Step {
         let user = document["preferredUsername"]?.string?.lowercased()
-        guard let user, FullName(person.handle)?.user.lowercased() == user,
+        guard let user, Handle(person.handle)?.user.lowercased() == user,
             var changed = RemotePerson(document, name: person.handle, fetched: now), changed.id == person.id
         else {
             return search(ActorResolver(refreshing: person, now: now), known) {

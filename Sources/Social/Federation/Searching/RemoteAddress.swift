@@ -1,4 +1,4 @@
-import Foundation
+import BlogText
 import WebBasics
 
 /// The name or URL of a remote actor or post, as people copy or type it.
@@ -25,7 +25,7 @@ package enum RemoteAddress: Hashable, Sendable {
         if let name = parts.lazy.compactMap({ Self.fullName($0) }).first { return name }
         let name = parts.count == 2 && parts.first == "users" ? parts.last : parts.count == 1 ? parts.first : nil
         guard let name, parts.count == 2 || name.hasPrefix("@") else { return nil }
-        return FullName(user: String(name.drop { $0 == "@" }), host: host)?.description
+        return Handle(user: String(name.drop { $0 == "@" }), host: host)?.description
     }
 
     private static let maximumBytes = 2_048
@@ -35,7 +35,8 @@ package enum RemoteAddress: Hashable, Sendable {
         guard text.utf8.count <= Self.maximumBytes else { return nil }
         let text = Self.withoutSigns(text)
         guard !text.isEmpty, !text.contains(where: \.isWhitespace) else { return nil }
-        let address = Self.writtenName(text).map { RemoteAddress.name($0) } ?? Self.writtenURL(text, at: site)
+        let address =
+            Handle(written: text).map { RemoteAddress.name($0.description) } ?? Self.writtenURL(text, at: site)
         guard let address, !site.owns(address.host) else { return nil }
         self = address
     }
@@ -67,22 +68,10 @@ package enum RemoteAddress: Hashable, Sendable {
 
     // MARK: - Names
 
-    private static func isAt(_ character: Character) -> Bool { character == "@" || character == "\u{FF20}" }
-
-    /// Reads `@bea@b.example`, `bea@b.example` and `acct:bea@b.example`.
-    private static func writtenName(_ text: Substring) -> String? {
-        let scheme = "acct:"
-        var name = text.lowercased().hasPrefix(scheme) ? text.dropFirst(scheme.count) : text
-        while name.last == "/" { name.removeLast() }
-        let parts = name.drop(while: isAt).split(omittingEmptySubsequences: false, whereSeparator: isAt)
-        guard parts.count == 2, let host = RemoteURL.host(written: parts[1]) else { return nil }
-        return FullName(user: String(parts[0]), host: host)?.description
-    }
-
     /// The full name in a part of a path, such as `@bea@b.example`.
     private static func fullName(_ part: Substring) -> String? {
         let plain = part.replacing("%40", with: "@")
-        return plain.dropFirst().contains("@") ? writtenName(plain) : nil
+        return plain.dropFirst().contains("@") ? Handle(written: plain)?.description : nil
     }
 
     // MARK: - URLs
@@ -104,7 +93,7 @@ package enum RemoteAddress: Hashable, Sendable {
         var written = rest.prefix { !"/?#".contains($0) }
         let target = rest[written.endIndex...].prefix { $0 != "#" }
         if written.hasSuffix(":443") { written = written.dropLast(4) }
-        guard let host = RemoteURL.host(written: written), host != site.host else { return nil }
+        guard let host = Handle.host(written: written), host != site.host else { return nil }
         var parts = target.prefix { $0 != "?" }.split(separator: "/")
         guard scheme != nil || parts.first?.hasPrefix("@") == true || parts.count > 1 && folders.contains(parts[0])
         else { return nil }
@@ -123,24 +112,6 @@ package enum RemoteAddress: Hashable, Sendable {
 }
 
 extension RemoteURL {
-    /// The host that somebody wrote, as other instances know it: `xn--bcher-kva.example` for `Bücher.example`.
-    /// - Returns: nil for names without a dot, addresses such as `127.0.0.1`, and other text.
-    static func host(written text: some StringProtocol) -> String? {
-        var host = text.lowercased()
-        guard host.utf8.count <= 1_024, !host.contains(where: { "/?#@:%[]\\".contains($0) || $0.isWhitespace }) else {
-            return nil
-        }
-        if host.utf8.contains(where: { $0 >= 0x80 }) {
-            // `URL` encodes the letters of other scripts.
-            guard let url = URL(string: "https://\(host)/")?.absoluteString else { return nil }
-            host = RemotePerson.host(of: url)
-            // Some letters become several characters, such as `a/c`.
-            guard url == "https://\(host)/" else { return nil }
-        }
-        while host.hasSuffix(".") { host.removeLast() }
-        return host.contains(".") && isHost(host) ? host : nil
-    }
-
     /// Percent-encodes the bytes that no URL may contain, such as letters of other scripts.
     static func encoded(_ path: String) -> String {
         PercentCoding.encode(path, keeping: isAllowed)

@@ -24,7 +24,9 @@ final class DraftReader: Sendable {
         let parameters = call.parameters
         let preferences = accounts.preferences(of: user.name)
         var draft = Draft(
-            message: call.context.origin.withLocalNames(parameters.text("status") ?? ""), topic: parameters["topic"],
+            message: call.context.origin.withLocalNames(
+                parameters.text("status") ?? "", isMarkdown: try Self.isMarkdown(parameters)),
+            topic: parameters["topic"],
             answers: try parameters.id("in_reply_to_id"))
         draft.addressesParent = false
         if let name = parameters["visibility"], !name.isEmpty {

@@ -124,16 +124,17 @@ final class StatusRoutes: APIArea {
     /// Apps send again what they have read, and that must not count as a change.
     private func edit(_ id: TupleID, _ call: Call, _ user: SignedInUser) async throws -> Status {
         let parameters = call.parameters
-        let message = call.context.origin.withLocalNames(parameters.text("status") ?? "")
         let old = try await timelines.status(id, for: user.reader).original.post.details
         guard old.isMembersOnly || DraftReader.isLocalOnly(parameters) != true else {
             throw APIError.invalid("an edit cannot make a post 'local_only'. Delete it, and post it again")
         }
         var details = try await drafts.details(call, user, replacing: old)
-        let shownLanguage = old.language ?? PostDetails.language(of: message) ?? PostLanguages.fallback
-        // Many clients send neither a language nor a format, so keep the old ones.
-        if details.language == nil || parameters["language"] == shownLanguage { details.language = old.language }
+        // Many clients send neither a format nor a language, so keep the old ones.
         if parameters["content_type"] == nil { details.isMarkdown = old.isMarkdown }
+        let message = call.context.origin.withLocalNames(
+            parameters.text("status") ?? "", isMarkdown: details.isMarkdown)
+        let shownLanguage = old.language ?? PostDetails.language(of: message) ?? PostLanguages.fallback
+        if details.language == nil || parameters["language"] == shownLanguage { details.language = old.language }
         // Every post with a warning is shown as sensitive.
         if details.isSensitive, !details.warning.isEmpty, !old.warning.isEmpty { details.isSensitive = old.isSensitive }
         let policy = try parameters.quotePolicy()

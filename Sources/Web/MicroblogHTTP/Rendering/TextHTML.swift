@@ -79,7 +79,7 @@ package struct TextHTML {
 
     /// Names ignore case, so `@Bob` leads to bob.
     private func person(_ handle: String, id: String) -> Account? {
-        let wanted = handle.lowercased()
+        let wanted = AccountName(handle).plain.text.lowercased()
         return people.first { account in
             guard let remote = account.remoteID else { return account.name.key == AccountName(handle).key }
             return id.isEmpty

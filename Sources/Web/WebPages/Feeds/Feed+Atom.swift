@@ -20,7 +20,7 @@ extension Feed {
     private func entry(_ status: Status) -> HTML {
         let (id, account, post) = status.original
         // If a post has only pictures, they give it its title.
-        let words = post.message.isEmpty ? post.excerpt(Languages.english) : post.message
+        let words = post.message.isEmpty ? post.excerpt(Languages.english) : post.details.withoutMarkup(post.message)
         let title = Self.warning(of: status) ?? PostRules.plain(title: String(words.prefix(80)))
         let text: HTML =
             Self.warning(of: status).map { "<summary>\($0)</summary>" }

@@ -64,7 +64,7 @@ final class EditingPages: Sendable {
             {
                 details.isSensitive = true
             }
-            let message = context.origin.withLocalNames(sent["message"] ?? "")
+            let message = context.origin.withLocalNames(sent["message"] ?? "", isMarkdown: details.isMarkdown)
             try await posts.edit(status.id, message, details, as: user)
             if let policy = sent["quotable"].flatMap(QuotePolicy.init) {
                 try await posts.setQuotePolicy(policy, of: status.id, as: user)

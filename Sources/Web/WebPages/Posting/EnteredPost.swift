@@ -99,13 +99,7 @@ struct EnteredPost: Sendable {
     var isProcessing: Bool { pictures.contains(where: \.isProcessing) }
 
     static func names(in text: String) -> [AccountName] {
-        MessagePart.parts(of: text).compactMap { part in
-            switch part {
-            case .mention(let name): AccountName(name)
-            case .handle(let name, let host): AccountName("\(name)@\(host)")
-            default: nil
-            }
-        }
+        MessagePart.parts(of: text).compactMap(\.accountName)
     }
 
     /// Puts the names that a text lacks before it.

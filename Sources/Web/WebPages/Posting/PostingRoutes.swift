@@ -215,7 +215,8 @@ final class PostingRoutes: Sendable {
 
     private func draft(_ entered: EnteredPost, _ origin: RequestOrigin, by user: SignedInUser) throws -> Draft {
         var draft = Draft(
-            message: origin.withLocalNames(entered.text), topic: entered.topic.isEmpty ? nil : entered.topic,
+            message: origin.withLocalNames(entered.text, isMarkdown: entered.isMarkdown),
+            topic: entered.topic.isEmpty ? nil : entered.topic,
             answers: entered.answers)
         draft.visibility = entered.visibility
         draft.details.isMembersOnly = entered.audience.isMembersOnly

@@ -350,7 +350,7 @@ extension PostContent {
     /// Describes a post in a line of text. It contains nothing that a content warning hides, because the reader could not open it there.
     package func excerpt(_ say: Language) -> String {
         guard details.warning.isEmpty else { return say("Content warning: \(details.warning)") }
-        let text = ownText.prefix(200)
+        let text = details.withoutMarkup(ownText).prefix(200)
         if text.isEmpty, pictures.isEmpty, let quoted = quote?.status?.original.post {
             return "“\(quoted.excerpt(say))”"
         }

@@ -246,7 +246,7 @@ final class TimelinePages: Sendable {
     /// The person in the path. As in Mastodon, `/@ann@this.host` is ann.
     private static func user(_ context: RequestContext) -> AccountName {
         let name = context.parameter("user")
-        return name.contains("@") ? context.origin.localName(name) ?? AccountName(name) : AccountName(name)
+        return name.contains("@") ? context.origin.localName(name) ?? AccountName(name).plain : AccountName(name)
     }
 }
 

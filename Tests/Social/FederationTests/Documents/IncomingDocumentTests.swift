@@ -1,3 +1,4 @@
+import BlogText
 import Testing
 import TupleJSON
 
@@ -196,12 +197,12 @@ struct IncomingDocumentTests {
 
     @Test("full names are recognized, and nothing else is")
     func names() {
-        #expect(FullName("acct:Bea@B.example")?.description == "Bea@b.example")
-        #expect(FullName("@bea.smith-2@b.example")?.user == "bea.smith-2")
+        #expect(Handle("acct:Bea@B.example")?.description == "Bea@b.example")
+        #expect(Handle("@bea.smith-2@b.example")?.user == "bea.smith-2")
         for text in [
             "bea", "bea@", "@b.example", "bea@b@c.example", "b a@b.example", ".bea@b.example", "bea@127.0.0.1",
         ] {
-            #expect(FullName(text) == nil, "\(text)")
+            #expect(Handle(text) == nil, "\(text)")
         }
     }
 }

@@ -1,4 +1,5 @@
 import Base64Coding
+import BlogText
 import ByteCoding
 import RichText
 import TupleSpace
@@ -157,7 +158,7 @@ extension FuzzTarget {
         let written: String
         switch address {
         case .name(let name):
-            try require(FullName(name)?.description == name, "the name \(name)")
+            try require(Handle(name)?.description == name, "the name \(name)")
             written = "@\(name)"
         case .url(let url):
             try require(RemoteURL.isValid(url), "the URL \(url)")

@@ -21,7 +21,7 @@ extension FuzzTarget {
         """.split(separator: "|").map { String($0) }
     static let markdownParts: [String] = """
         # |*|**|a|***|\n|\n> |> |- |\n  1. |_|~~|`|\n```\n|[|é|](https://b.example/"x)|](javascript:x)| |@bea|#tea|\
-        https://b.example/a_b|\\|<b>|:fern:
+        https://b.example/a_b|\\|<b>|:fern:|&amp;|&#95;|@b.example|<https://b.example>|\n2.
         """.split(separator: "|").map { String($0) }
 
     /// The spans may overlap, exceed the text and split its characters.

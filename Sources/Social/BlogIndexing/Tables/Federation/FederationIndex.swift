@@ -51,6 +51,7 @@ package final class FederationIndex: IndexTable {
     /// The account with this handle, or else the one that had it first. Use it for names that people wrote.
     package func account(handle: AccountName) -> Account? {
         guard setting != nil, !actors.isEmpty else { return nil }
+        let handle = handle.plain
         return shown((actors.entry(handle: handle) ?? actors.entry(key: handle))?.account)
     }
 
