@@ -91,6 +91,19 @@ struct WordTests {
         }
     }
 
+    @Test("Markup does not divide a word")
+    func markup() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, bob) = (test.microblog, try await test.signIn("bob"))
+            for (message, word) in [("un**believ**able", "unbelievable"), ("caf&eacute;", "café")] {
+                var draft = Draft(message: message)
+                draft.details.isMarkdown = true
+                let id = try await blog.posts.post(draft, as: bob)
+                try await eventually("'\(word)' is found") { (try? await found("\"\(word)\"", in: blog)) == [id] }
+            }
+        }
+    }
+
     @Test("An emoji is a word")
     func emoji() async throws {
         try await TestMicroblog.use { test in

@@ -46,17 +46,21 @@ struct SearchConditions {
             if case .from = part.condition { return part.isExcluded }
             return !part.condition.isExact && part.condition != .anywhere
         }
-        return { id in
+        var topicKeys: [String: [String]] = [:]
+        for case .topic(let name) in rest.map(\.condition) {
+            topicKeys[name] = state.hashtags.spellings(of: TopicTable.key(name))
+        }
+        return { [topicKeys] id in
             guard authors.isEmpty || state.author(ofPost: id).map(authors.contains) ?? false else { return false }
             return rest.allSatisfy { part in
-                meets(part.condition, id, reader.name, person, access) != part.isExcluded
+                meets(part.condition, id, reader.name, person, access, topicKeys) != part.isExcluded
             }
         }
     }
 
     private func meets(
         _ condition: PostQuery.Condition, _ id: TupleID, _ reader: AccountName?, _ person: PersonID?,
-        _ access: ReadAccess
+        _ access: ReadAccess, _ topicKeys: [String: [String]]
     ) -> Bool {
         switch condition {
         case .words, .phrase, .language, .anywhere: return true
@@ -65,12 +69,10 @@ struct SearchConditions {
         case .trait: return state.parent(of: id).map { state.posts[$0.post] != nil && access.allows($0.post) } ?? false
         case .time(let above, let below): return id > above && id < below
         case .topic(let name):
-            func isUnder(_ key: String) -> Bool {
+            return topicKeys[name, default: []].contains { key in
                 state.topicLists.hasTopic(id, key) && state.topicRules.shows(id, under: key)
                     || state.limited[id]?.topic == key
             }
-            let key = TopicTable.key(name)
-            return isUnder(key) || state.hashtags.spellings(of: key).contains { $0 != key && isUnder($0) }
         case .library:
             guard let reader, let person else { return false }
             return state.author(ofPost: id) == reader || state.reactions.isMarked(id, .favourite, by: reader)

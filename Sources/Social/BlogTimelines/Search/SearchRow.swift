@@ -47,7 +47,7 @@ extension SearchRow {
         self.init(
             message: message.joined(separator: " "),
             topic: SearchWords.indexed(post.topic == Post.noTopic ? "" : post.topic),
-            beside: (post.limited?.details ?? facts.details)?.searchWords ?? "",
+            beside: (post.limited?.details ?? facts.details)?.searchWords(beside: words) ?? "",
             user: SearchWords.indexed(post.user.text),
             traits: traits.compactMap { $0 }.joined(separator: " "),
             claimed: claimed.compactMap { $0 }.joined(separator: " "))
@@ -66,9 +66,28 @@ extension SearchRow {
 
 extension PostDetails {
     /// The words that people wrote beside the message, as they are in the index. The message itself has the options of a poll.
-    fileprivate var searchWords: String {
-        let texts: [String] = [warning] + images.map(\.description) + (remote?.listedHashtags ?? []).map { "#\($0)" }
+    fileprivate func searchWords(beside message: String) -> String {
+        let texts: [String] =
+            [warning, wordsDividedByMarkup(in: message)] + images.map(\.description)
+            + (remote?.listedHashtags ?? []).map { "#\($0)" }
         return SearchWords.indexed(texts.filter { !$0.isEmpty }.joined(separator: "\n"))
+    }
+
+    /// The visible text if its words may differ from those of the source, as in `un**believ**able` and `caf&eacute;`. Otherwise empty.
+    private func wordsDividedByMarkup(in message: String) -> String {
+        guard isMarkdown else { return "" }
+        var (isInWord, isAfterMarkup) = (false, false)
+        for scalar in message.unicodeScalars {
+            switch scalar {
+            case "*", "~", "`", "[", ")": isAfterMarkup = isInWord
+            case "&": isAfterMarkup = true
+            default:
+                isInWord = scalar.isWord || scalar == "#"
+                if isInWord, isAfterMarkup { return withoutMarkup(message) }
+                isAfterMarkup = false
+            }
+        }
+        return ""
     }
 
     fileprivate var searchTraits: String {
