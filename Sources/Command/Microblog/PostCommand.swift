@@ -43,10 +43,13 @@ struct PostCommand: AsyncParsableCommand {
         for message in messages { try PostRules.check(user: author, topic: topic, message: message, limit: limit) }
         let token = try ClusterAddress.shownToken(settings)
         try await ClusterAddress(settings).withClient { client in
+            let blog = PostStore(store: client, postLength: limit)
+            if self.topic == nil, messages.count > 1, !token.isEmpty {
+                try await blog.checkDefaultTopic(of: text, user: author)
+            }
             if try await isForMembers(client, hasToken: !token.isEmpty) {
                 return try await postForMembers(messages, by: author, under: topic, token: token)
             }
-            let blog = PostStore(store: client, postLength: limit)
             for message in messages {
                 show(try await blog.post(user: author, topic: topic, message: message), author, topic)
             }

@@ -2,32 +2,59 @@ import BlogModel
 import BlogText
 import TupleSpace
 
-/// Programs such as `starling post` take the first hashtag for the topic, because they cannot read which topics are private. On pages and in apps,
-/// a private topic wins wherever it stands. A program's post is refused instead, so that the order of hashtags never decides who reads.
+/// Programs such as `starling post` take the first hashtag for the topic, or else `general`, because they cannot read which topics are private. A
+/// server cannot change their tuple. So it refuses the post if pages and apps would give the same text another audience.
 extension PostScreen {
-    /// The private topic that a post names after the hashtag that is its topic. Nil unless its author has a right there: nobody else may learn
-    /// that the topic exists.
-    static func missedTopic(of post: Post, in machine: StateMachine) -> String? {
-        func has(_ template: Template) -> Bool { machine.has(template, in: BlogSpaces.topics) }
-        func isPrivate(_ key: String) -> Bool { has(TopicRight.limits(TopicRight.isPrivate, of: key)) }
-        guard has(TopicRight.limits(TopicRight.isPrivate)) else { return nil }
-        let (hashtags, topic) = (PostDetails().hashtags(in: post.message), Spelling.key(post.topic))
-        guard hashtags.first.map(Spelling.key) == topic, !isPrivate(topic) else { return nil }
-        return hashtags.dropFirst().first { word in
-            let key = Spelling.key(word)
-            return isPrivate(key)
-                && [TopicRight.reader, TopicRight.poster].contains {
-                    has(TopicRight.grants($0, in: key, to: post.user))
-                }
+    static let privateTopics = TopicRight.limits(TopicRight.isPrivate)
+
+    /// Nil if the post has the right topic, or one that its program chose. Only the author may be told: nobody else may learn that a topic exists.
+    static func refusal(ofTopicOf post: Post, in machine: StateMachine) -> Failure? {
+        func isPrivate(_ key: String) -> Bool {
+            machine.has(TopicRight.limits(TopicRight.isPrivate, of: key), in: BlogSpaces.topics)
+        }
+        let (hashtags, key) = (PostDetails().hashtags(in: post.message), Spelling.key(post.topic))
+        guard key == hashtags.first.map(Spelling.key) ?? Post.noTopic else { return nil }
+        let names = PrivateTopicNames(keys: machine.topicKeys(grantedTo: post.user).filter(isPrivate))
+        var signs = AudienceSigns(by: post.user, .public)
+        signs.namedTopics = names.keys(in: post.message, PostDetails(), hashtags: hashtags).map {
+            .init($0, isPrivate: true)
+        }
+        do {
+            guard let topic = try Destination(signs).audience.privateTopic, topic != key else { return nil }
+            let name = hashtags.first { Spelling.key($0) == topic } ?? topic
+            return Failure(
+                .notAllowed,
+                "The post names the private topic #\(name), but its topic is \(post.topic), which more people read. Give it the topic \(name), or remove that hashtag."
+            )
+        } catch {
+            return Failure(.notAllowed, error.problem { $0 }.description)
+        }
+    }
+}
+
+extension StateMachine {
+    /// The topics in which a user is a reader or a poster.
+    fileprivate func topicKeys(grantedTo user: AccountName) -> [String] {
+        var (keys, page) = (Set<String>(), Page(limit: 1_000))
+        let template = TopicRight.grants(to: user)
+        while true {
+            switch answer(.readAll(space: BlogSpaces.topics, template: template, page: page), as: .server) {
+            case .tuples(let found, let more):
+                let rows = found.compactMap { TopicRight.Row($0.tuple.fields.compactMap(\.text)) }
+                keys.formUnion(rows.map { Spelling.key($0.topic) })
+                guard more, let last = found.last else { return keys.sorted() }
+                page.after = last.id
+            case .noneSoFar(let last): page.after = last
+            default: return keys.sorted()
+            }
         }
     }
 }
 
 extension WrittenPost {
-    /// The post, if it may have more than one hashtag.
+    /// The post, if its text may name a topic.
     var postWithHashtags: Post? {
-        guard case .post(let post) = self else { return nil }
-        // The second byte begins the wide sign `＃`.
-        return post.message.utf8.count { $0 == UInt8(ascii: "#") || $0 == 0xEF } > 1 ? post : nil
+        guard case .post(let post) = self, PrivateTopicNames.hasSign(post.message) else { return nil }
+        return post
     }
 }

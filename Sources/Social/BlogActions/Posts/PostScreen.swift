@@ -41,14 +41,16 @@ package final class PostScreen: Sendable {
         let filter = spamFilter(in: machine)
         // Operators may copy the posts of a site that had other limits.
         let isOperator = header.caller == Credential.operator.text
-        let needsChecks = !isOperator && posts.contains { !$0.isSurelyWithinLimits || $0.postWithHashtags != nil }
+        var tagged = isOperator ? [] : posts.compactMap(\.postWithHashtags)
+        if !tagged.isEmpty, !machine.has(Self.privateTopics, in: BlogSpaces.topics) { tagged = [] }
+        let needsChecks = !tagged.isEmpty || !isOperator && posts.contains { !$0.isSurelyWithinLimits }
         guard filter != nil || needsChecks, machine.isSetUp else { return nil }
         // The policies have not been checked yet, so a post may be in somebody else's name.
         func isOwn(_ post: Post) -> Bool { machine.sender(of: operation, under: header) == post.user }
         do throws(Failure) {
             if !isOperator { try checkLimits(of: posts, in: machine) }
-            for post in posts.compactMap(\.postWithHashtags) where !isOperator {
-                if let topic = Self.missedTopic(of: post, in: machine), isOwn(post) { return .missed(topic, in: post) }
+            for post in tagged {
+                if let refusal = Self.refusal(ofTopicOf: post, in: machine), isOwn(post) { return refusal }
             }
             guard let filter, let (post, reason) = try Self.firstSpam(among: posts, filter) else { return nil }
             if isOwn(post) { refused.continuation.yield((post, reason)) }
@@ -210,17 +212,10 @@ extension StateMachine {
 }
 
 extension Credential {
-    fileprivate static let server = Credential.user(BlogSpaces.server)
+    static let server = Credential.user(BlogSpaces.server)
 }
 
 extension Failure {
-    fileprivate static func missed(_ topic: String, in post: Post) -> Failure {
-        Failure(
-            .notAllowed,
-            "The post names the private topic #\(topic), but its topic is \(post.topic), which more people read. Give it the topic \(topic), or remove that hashtag."
-        )
-    }
-
     fileprivate static let unknownText = Failure(
         .notAllowed,
         "This site checks each post before it is stored, so a transaction cannot take the text from a variable. Read the text first, and write it as a value."

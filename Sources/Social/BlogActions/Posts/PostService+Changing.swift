@@ -16,8 +16,7 @@ extension PostService {
 
     private func editOnce(_ id: TupleID, _ message: String, _ details: PostDetails, as user: SignedInUser) async throws
     {
-        guard let post = try await timelines.posts([id], for: user.reader).first ?? nil else { throw BlogError.noPost }
-        guard post.user == user.name else { throw BlogError(.notAllowed, "Only the author can change a post.") }
+        let post = try await editable(id, by: user)
         let old = index.read { $0.details(of: id) } ?? PostDetails()
         var (new, details) = (post, details)
         // A stricter rule would hide the replies that people have written.
@@ -26,10 +25,6 @@ extension PostService {
         )
         details.replySeal = old.replySeal
         details.isMembersOnly = post.isMembersOnly
-        if post.isMembersOnly {
-            let known = mentioned(in: post.message, old)
-            try refuseRemote(among: mentioned(in: message, details).filter { !known.contains($0) })
-        }
         // The post may be from a time with a higher limit.
         let length = PostRules.length(
             of: old.ownText(of: post.message, quoting: index.read { $0.quoted(by: id) }))
@@ -45,13 +40,12 @@ extension PostService {
         try check(details)
         if details.images.contains(where: { !old.images.map(\.id).contains($0.id) }) { try details.checkPlayers() }
         guard post.message != new.message || old != details else { return }
+        let audience = try audience(of: post, saying: new.message, details, as: user)
         try UnclearNames.check(new, details, by: user, in: index)
         try await database.checkForSpam(new, details)
         if post.limited != nil {
             new.limited?.details = details
-            if post.visibility.isClosed, !post.isBackfilled {
-                new.limited?.audience = audience(of: post, saying: new.message, details)
-            }
+            new.limited?.audience = audience.people
         } else if !details.warning.isEmpty || details.changesNames(in: new.message), await database.canUseLimited() {
             // Clients that do not support content warnings must not receive the hidden text.
             new.limited = LimitedPost(tuple: .zero, details: details)
@@ -75,17 +69,10 @@ extension PostService {
         await pictures.leave(old.images.map(\.id).filter { !shown.contains($0) }, of: id, by: user.name)
     }
 
-    /// The people who may read a post that is not for everybody, after an edit. Everybody who could read it still can.
-    private func audience(of post: Post, saying message: String, _ details: PostDetails) -> [AccountName] {
-        let audience = post.limited?.audience ?? []
-        // Drop the remote names that were never resolved, so that a wrong name can be corrected.
-        let former = index.read { state in
-            audience.filter { !$0.isRemote || state.federation.account(named: $0) != nil }
-        }
-        // While federation was off, a full name in a text was only a name. Its owner must not get the post because something else has changed.
-        let onlyNamed = Set(mentioned(in: post.message, post.limited?.details ?? PostDetails()).filter(\.isRemote))
-            .subtracting(audience)
-        return Set(former + mentioned(in: message, details).filter { !onlyNamed.contains($0) }).sorted()
+    func editable(_ id: TupleID, by user: SignedInUser) async throws -> Post {
+        guard let post = try await timelines.posts([id], for: user.reader).first ?? nil else { throw BlogError.noPost }
+        guard post.user == user.name else { throw BlogError(.notAllowed, "Only the author can change a post.") }
+        return post
     }
 
     /// If the first `#word` of a post is its topic, a new first word moves the post. But no post moves into or out of a topic with limited access.

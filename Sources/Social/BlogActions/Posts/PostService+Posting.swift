@@ -26,7 +26,7 @@ extension PostService {
         if draft.written == nil, guarded == nil, !draft.details.isMembersOnly {
             try await federation.check(recipientsOf: draft, by: user)
         }
-        var (post, parent, draft) = try await prepare(draft, as: user)
+        var (post, parent, draft, _) = try await prepare(draft, as: user)
         if let quoted = draft.quoted { try await confirmQuote(of: quoted.post, by: user) }
         let images = draft.details.images.map(\.id)
         // The pictures of a scheduled post are permanent already, and other servers may be publishing the same post.
@@ -42,17 +42,14 @@ extension PostService {
         return try await timelines.withQuotes([status], for: user.reader).first ?? status
     }
 
-    /// Checks a draft, and makes a post without an id of it. The parent post and the checked draft are returned, too.
-    func prepare(_ draft: Draft, as user: SignedInUser) async throws -> (post: Post, parent: Post?, draft: Draft) {
-        guard index.isServing else { throw BlogError.reading }
-        var parent: Post?
-        if let answered = draft.answers { parent = try await self.answered(answered, by: user) }
+    /// Checks a draft, and makes a post without an id of it. The parent post, the checked draft and its audience are returned, too.
+    func prepare(_ draft: Draft, as user: SignedInUser) async throws -> (
+        post: Post, parent: Post?, draft: Draft, audience: Audience
+    ) {
         var draft = draft
+        let (destination, parent, words) = try await address(&draft, as: user)
+        let (topic, audience) = (destination.topic, destination.audience)
         if let parent { try await checkReply(in: &draft, to: parent.id, as: user) }
-        try await checkQuote(in: &draft, answering: parent, as: user)
-        try checkMembers(in: &draft, answering: parent)
-        let words = Self.ownText(draft.message, draft.details, quoting: draft.quoted?.post)
-        let topic = try topic(of: draft, words, answering: parent, by: user)
         try PostRules.check(
             user: user.name.text, topic: topic, message: words, limit: index.read { $0.settings.site.postLength })
         try check(draft.details)
@@ -60,7 +57,7 @@ extension PostService {
         if draft.written == nil { try draft.details.checkPlayers() }
         let message = draft.details.message(draft.quoted?.added(to: words) ?? words)
         var post = Post(id: .zero, user: user.name, topic: topic, message: message)
-        post.limited = try await limits(of: draft, message, answering: parent)
+        post.limited = try await limits(of: draft, message, at: destination)
         if post.limited == nil, index.read({ $0.topicRules.isOnlyForStaff(topic, user) }) {
             // The policies know posters by their names, and would refuse this admin. So the server writes the post, which still belongs to the admin.
             try await database.openLimited()
@@ -70,7 +67,7 @@ extension PostService {
             let isKnown = try await database.hasAnnouncedFollowersOnly()
             let addressees = index.read { state in
                 (isKnown || state.requests.approves(user.name))
-                    && !state.topicRules.isPrivate(topic: TopicTable.key(topic))
+                    && audience.privateTopic == nil
                     ? state.federatedPosts.remoteAddressees(ofPostBy: user.name) : nil
             }
             post.limited?.isShared = addressees != nil
@@ -83,7 +80,7 @@ extension PostService {
         try UnclearNames.check(post, draft.details, by: user, in: index)
         try await database.checkForSpam(post, draft.details)
         if post.limited != nil { try await checkRoom(of: user) }
-        return (post, parent, draft)
+        return (post, parent, draft, audience)
     }
 
     private func checkReply(in draft: inout Draft, to parent: TupleID, as user: SignedInUser) async throws {
@@ -98,7 +95,7 @@ extension PostService {
     }
 
     /// - Throws: `notFound` if the user may not see the post.
-    private func answered(_ id: TupleID, by user: SignedInUser) async throws -> Post {
+    func answered(_ id: TupleID, by user: SignedInUser) async throws -> Post {
         // Another server may have just written it.
         if !index.read({ $0.isPresent(id) }) { try await database.catchUp(.linearizable) }
         // Apps may reply to a boost by its own id. The reply belongs to the boosted post.
@@ -109,14 +106,11 @@ extension PostService {
         return parent
     }
 
-    /// The readers of a post whose app names none. Usually, the user has chosen them. But the reply to a private
-    /// message must not become public.
-    /// - Throws: `notFound` if this server does not know the parent post. It may be a private message that was written
-    ///   a moment ago.
-    package func defaultVisibility(answering id: TupleID?, as user: SignedInUser) async throws -> Visibility {
-        guard index.isServing else { throw BlogError.reading }
-        if let id, try await answered(id, by: user).visibility == .direct { return .direct }
-        return index.read { $0.preferences(of: user.name).visibility }
+    /// - Throws: `notAllowed` if this server already knows that the user may not post there.
+    func steps(toCheck user: SignedInUser, mayPostTo topic: String) throws -> [Transaction.Step] {
+        try index.read { state in
+            Result { () throws(Failure) in try state.topicRules.stepsToAsk(whether: user, mayPostTo: topic) }
+        }.get()
     }
 
     /// Checks the user's share of the room for posts, as long as the state machine cannot do that for a server's writes.
@@ -133,54 +127,10 @@ extension PostService {
         return !needsWords && words.allSatisfy(\.isWhitespace) ? PostRules.wordlessMessage : words
     }
 
-    private func topic(
-        of draft: Draft, _ message: String, answering parent: Post?, by user: SignedInUser
-    ) throws(BlogError) -> String {
-        let isPrivate =
-            parent.map { parent in index.read { !$0.topicRules.isVisible(TopicTable.key(parent.topic), to: nil) } }
-            ?? false
-        let word =
-            isPrivate || draft.topic != nil ? nil : try topic(among: draft.details.hashtags(in: message), by: user)
-        return index.read { state in
-            if draft.topic == nil, word == nil, !isPrivate, let parent,
-                state.topicRights[TopicTable.key(parent.topic)]?.mayPost(user) == false
-            {
-                // Everybody may reply to a post in a restricted topic, but the reply does not appear there.
-                return Post.noTopic
-            }
-            // The topic is often a word of the parent post. Do not reveal it if that post is not for everybody: the
-            // reply may have other readers.
-            let inherited = isPrivate || parent?.visibility.isClosed != true ? parent?.topic : nil
-            // Topic names ignore case, because phones capitalize words. `News` has the same access rights as `news`.
-            return state.topicRules.ownName(ofTopic: draft.topic ?? word ?? inherited ?? Post.noTopic)
-        }
-    }
-
-    /// The hashtag that chooses a post's topic. A private topic wins wherever it stands, so the order of hashtags never decides who reads. For
-    /// people who may not post there, its name is an ordinary word.
-    private func topic(among hashtags: [String], by user: SignedInUser) throws(BlogError) -> String? {
-        guard !hashtags.isEmpty else { return nil }
-        let (open, closed) = index.read { state -> (String?, [String]) in
-            func rights(_ word: String) -> TopicRights? {
-                state.topicRights[TopicTable.key(state.topicRules.ownName(ofTopic: word))]
-            }
-            guard !state.topicRights.isEmpty else { return (hashtags.first, []) }
-            let closed = hashtags.filter { rights($0).map { $0.isPrivate && $0.mayPost(user) } ?? false }
-            return (
-                hashtags.first { rights($0)?.isPrivate != true },
-                Set(closed.map(state.topicRules.ownName(ofTopic:))).sorted()
-            )
-        }
-        guard closed.count < 2 else {
-            throw BlogError(
-                .invalid, "A post can be in only one private topic. Remove #\(closed[0]) or #\(closed[1]).")
-        }
-        return closed.first ?? open
-    }
-
     /// Returns nil for a post that every client may receive.
-    private func limits(of draft: Draft, _ message: String, answering parent: Post?) async throws -> LimitedPost? {
-        let isForAll = draft.visibility == .public && draft.written == nil && !draft.details.isMembersOnly
+    private func limits(of draft: Draft, _ message: String, at destination: Destination) async throws -> LimitedPost? {
+        let audience = destination.audience
+        let isForAll = audience.visibility == .public && !audience.isMembersOnly && draft.written == nil
         guard !isForAll || !draft.details.warning.isEmpty || draft.details.changesNames(in: message) else { return nil }
         do {
             try await database.openLimited()
@@ -188,18 +138,9 @@ extension PostService {
             // Post it without limits: older servers cannot hide the text behind a warning, and never could.
             return nil
         }
-        var limited = LimitedPost(tuple: .zero, visibility: draft.visibility, details: draft.details)
-        limited.isBackfilled = draft.written != nil
-        // A name in an imported post may belong to somebody else here.
-        if draft.visibility.isClosed, !limited.isBackfilled {
-            // The post lists its whole audience as mentioned: see `Mentions.accounts`.
-            let quoted = draft.quoted.flatMap { quoted in index.read { $0.author(ofPost: quoted.post) } }
-            let names =
-                mentioned(in: message, draft.details)
-                + [draft.reachesParent ? parent?.user : nil, quoted].compactMap { $0 }
-            limited.audience = Array(Set(names)).sorted()
-        }
-        return limited
+        return LimitedPost(
+            tuple: .zero, visibility: audience.visibility, audience: audience.people, details: draft.details,
+            isBackfilled: draft.written != nil)
     }
 
     /// The local users whom a message mentions, and remote users by their full names. These need not be known yet.
@@ -239,9 +180,7 @@ extension PostService {
             return try await database.commit(transaction, key: key).id(of: written)
         }
         let key = key.map { IdempotencyKey(key: "\(user.name)/\($0.key)", digest: $0.digest) }
-        let rights = try index.read { state in
-            Result { () throws(Failure) in try state.topicRules.stepsToAsk(whether: user, mayPostTo: post.topic) }
-        }.get()
+        let rights = try steps(toCheck: user, mayPostTo: post.topic)
         if let time = draft.written {
             return try await write(post, of: draft, from: time, answering: parent, rights, showing, as: user)
         }

@@ -32,21 +32,15 @@ extension PostService {
     }
 
     /// Checks the post that a draft quotes, and adapts the draft to it.
-    /// - Parameter parent: the parent post.
-    func checkQuote(in draft: inout Draft, answering parent: Post?, as user: SignedInUser) async throws {
-        guard let address = draft.quoted else { return }
-        let (id, author, post) = try await quotable(address.post, by: user).original
+    /// - Returns: the quoted post.
+    func checkQuote(in draft: inout Draft, as user: SignedInUser) async throws -> Status? {
+        guard let address = draft.quoted else { return nil }
+        let quoted = try await quotable(address.post, by: user)
+        let (id, _, post) = quoted.original
         draft.quoted?.post = id
         draft.details.needsQuoteApproval = post.details.quoteRule != nil
         if draft.details.needsQuoteApproval { try database.require(.remoteConsent) }
-        // Everybody who can read the quote should be able to read the quoted post.
-        if post.visibility == .private, !draft.visibility.isClosed { draft.visibility = .private }
-        if post.details.isMembersOnly { draft.details.isMembersOnly = true }
-        guard draft.visibility == .direct, author.name != user.name,
-            parent?.user != author.name || !draft.reachesParent,
-            !mentioned(in: draft.message, draft.details).contains(author.name)
-        else { return }
-        throw BlogError(.invalid, "Mention @\(author.name) to quote them in a post for mentioned people only.")
+        return quoted
     }
 
     /// Asks the whole cluster whether the user may quote a post. This server may not have learnt yet that its author

@@ -16,12 +16,15 @@ extension PostService {
         var draft = draft
         // Fix the topic and the readers now. If the parent post is deleted before the time comes, more people could
         // read the post otherwise.
-        let post = try await prepare(draft, as: user).post
+        let (post, _, _, audience) = try await prepare(draft, as: user)
+        _ = try steps(toCheck: user, mayPostTo: post.topic)
         draft.topic = post.topic
-        draft.details.isMembersOnly = post.isMembersOnly
+        draft.visibility = audience.visibility
+        draft.details.isMembersOnly = audience.isMembersOnly
         // The change of `time` moves the end of the poll, so that it will be open as long as it would be now.
         var later = ScheduledPost(by: user.name, draft, at: clock.now)
         later.time = time
+        if database.offers(.storedAudiences) { later.audience = audience }
         try later.check(by: user.name, in: index)
         let images = draft.details.images.map(\.id)
         var transaction = BlogTransaction(as: user)
@@ -194,6 +197,8 @@ extension PostService {
         var now = later
         // The post is late if no server was running. The end of its poll moves, too.
         now.time = time
+        now.draft.originals = [later.audience].compactMap { $0 }
+        now.draft.isTopicFinal = true
         var lost = BlogError.noPost
         for draft in now.draft.remainders {
             do {

@@ -27,6 +27,23 @@ package struct PostStore: Sendable {
         return try await store.write(tuple, to: BlogSpaces.posts, key: key)
     }
 
+    /// Refuses a text that names a private topic besides its default one. The site sees each part of a split text alone, so ask before the first.
+    package func checkDefaultTopic(of text: String, user: String) async throws(Failure) {
+        let topic = Post.defaultTopic(of: text)
+        let words = Set(text.split(whereSeparator: \.isWhitespace).map { String($0.prefix(postLength / 2)) })
+        for word in words.filter(PrivateTopicNames.hasSign).sorted() {
+            let fields = Post.tuple(user: user, topic: topic, message: "#\(topic) \(word)").fields
+            // The first two steps contradict each other, so the site checks the post and never stores it.
+            let steps: [Transaction.Step] = [
+                .read(space: BlogSpaces.posts, .init(exactly: fields)),
+                .absent(space: BlogSpaces.posts, .init(exactly: fields)), .write(fields, to: BlogSpaces.posts),
+            ]
+            do { _ = try await store.run(Transaction([.init(.always, steps)]), key: nil) } catch {
+                guard error.code == .statementFailed else { throw error }
+            }
+        }
+    }
+
     /// At most `limit` posts, newest first.
     package func page(
         of timeline: Timeline, from cursor: TimelineCursor = .newest, limit: Int,

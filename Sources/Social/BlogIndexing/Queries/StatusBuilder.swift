@@ -100,7 +100,11 @@ package struct StatusBuilder {
         view.mentioned = state.mentions.accounts(in: post, view.details)
         view.isInPrivateTopic =
             !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: TopicTable.key(post.topic))
-        view.isNarrowerThanDefault = view.isInPrivateTopic || post.isMembersOnly && state.members.access == .open
+        if view.visibility.isClosed {
+            view.namedReaders = post.limited?.audience ?? []
+        } else if view.isInPrivateTopic || post.isMembersOnly {
+            view.standInVisibility = view.audience.visibilityForApps(on: state.members.access)
+        }
         view.emoji = state.emoji.all(in: post, view.details)
         if let origin = post.limited?.remote { addCounts(of: origin, post.id, to: &view) }
         return Status(id: post.id, account: state.author(post.user), content: .post(view))

@@ -5,9 +5,10 @@ import TupleSpace
 /// A post as its author sends it.
 package struct Draft: Equatable, Sendable {
     package var message: String
-    /// If nil, the topic is a private one that the message names, or else its first `#word`, or else that of the parent post, or else `general`.
-    /// Replies to posts in a private topic stay in that topic.
+    /// The topic that the author chose. `Destination` decides which one the post gets.
     package var topic: String?
+    /// Whether `topic` was decided earlier, as for a scheduled or imported post. The text then has no say in it.
+    package var isTopicFinal = false
     package var answers: TupleID?
     /// Whether a reply is for the parent's author even if it does not mention them. Apps write that mention themselves, and people delete it there.
     package var addressesParent = true
@@ -18,6 +19,10 @@ package struct Draft: Equatable, Sendable {
     package var quotePolicy = QuotePolicy.everybody
     /// The original time of an imported post. The post is sorted by this time, and nobody is notified of it.
     package var written: WallTime?
+    /// The audiences of the posts that this one copies. It gets no reader whom one of them lacks.
+    package var originals: [Audience] = []
+    /// The audience that the author was shown. The post is refused if it would get another one.
+    package var expected: Audience?
 
     package init(message: String, topic: String? = nil, answers: TupleID? = nil) {
         self.message = message

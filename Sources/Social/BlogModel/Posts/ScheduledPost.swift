@@ -13,6 +13,8 @@ package struct ScheduledPost: Equatable, Sendable, Identifiable {
         }
     }
     package var draft: Draft
+    /// The audience that was decided when the post was scheduled. Records of programs and of earlier releases have none.
+    package var audience: Audience?
     /// Whether an attachment is being converted. The index knows this; it is not stored.
     package var awaitsConversion = false
     /// Whether the post could not be published at its time. The post then waits until the author publishes or moves it.
@@ -59,6 +61,7 @@ extension ScheduledPost {
             draft.quoted = QuotedAddress(post, url: url)
         }
         draft.quotePolicy = entries["quote-policy"]?.text.flatMap(QuotePolicy.init) ?? .everybody
+        audience = entries["audience"].map(Audience.init(stored:))
         self.id = id
         by = record.by
         self.time = time
@@ -73,7 +76,7 @@ extension ScheduledPost {
             isForAllServers ? "message" : "text": .string(draft.message), "topic": draft.topic.map { .string($0) },
             "answers": draft.answers.map { .id($0) }, "visibility": .string(draft.visibility.rawValue),
             "only-named": draft.addressesParent ? nil : .bool(true), "details": draft.details.value,
-            "mark": .unsigned(mark),
+            "mark": .unsigned(mark), "audience": audience?.value,
             "held": isHeld ? .bool(true) : nil,
             "quoted": draft.quoted.map { .id($0.post) },
             "quoted-address": draft.quoted.map { .string($0.url) },

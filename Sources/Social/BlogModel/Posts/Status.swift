@@ -101,8 +101,10 @@ package struct PostContent: Equatable, Sendable {
     /// Whether this is a reply with the topic of its parent.
     package var inheritsTopic = false
     package var isInPrivateTopic = false
-    /// Whether a new post with the same `visibility` would have more readers.
-    package var isNarrowerThanDefault = false
+    /// See `Audience.people`.
+    package var namedReaders: [AccountName] = []
+    /// The visibility that apps are told in place of the real one.
+    package var standInVisibility: Visibility?
     // These depend on the reader.
     package var isFavourite = false
     package var isBoosted = false
@@ -165,15 +167,17 @@ package struct PostContent: Equatable, Sendable {
         return content
     }
 
-    /// The visibility for apps. They know neither members-only posts nor private topics, and copy this value when they post a text again.
-    package var visibilityForApps: Visibility { isNarrowerThanDefault && !visibility.isClosed ? .private : visibility }
+    package var audience: Audience {
+        Audience(
+            visibility, isMembersOnly: details.isMembersOnly, privateTopic: isInPrivateTopic ? topic : nil,
+            people: namedReaders)
+    }
 
-    /// The text that an app posts again. It names the post's private topic, so that the new post stays there.
+    package var visibilityForApps: Visibility { standInVisibility ?? visibility }
+
+    /// The text that an app posts again. A reply gets its private topic from its parent.
     package var sourceForApps: String {
-        guard isInPrivateTopic, parent == nil,
-            !details.hashtags(in: ownText).contains(where: { Spelling.key($0) == Spelling.key(topic) })
-        else { return ownText }
-        return "\(ownText)\n\n#\(topic)"
+        inheritsTopic && parent != nil ? ownText : audience.sourceForApps(ownText, details)
     }
 
     /// The author's text, without what the message has for clients that do not support pictures, polls or quotes.

@@ -70,8 +70,10 @@ package enum TopicRight {
     }
 
     /// Finds the tuples that give users a right.
-    package static func grants(_ tag: String, in topic: String, to user: AccountName? = nil) -> Template {
-        grant.template([.tag: .string(tag), .topic: .string(topic), .user: user.map { .name($0) }])
+    package static func grants(_ tag: String? = nil, in topic: String? = nil, to user: AccountName? = nil) -> Template {
+        grant.template([
+            .tag: tag.map { .string($0) }, .topic: topic.map { .string($0) }, .user: user.map { .name($0) },
+        ])
     }
 
     package static func topic(of stored: StoredTuple) -> String? { stored.tuple.fields[topicPosition].text }

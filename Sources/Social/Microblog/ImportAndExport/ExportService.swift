@@ -87,6 +87,12 @@ package final class ExportService: BlogService {
             export.votes = Self.votes(by: user.name, in: state)
             export.scheduled = state.ownRecords.scheduled(by: user.name).reversed().map { later in
                 var post = AccountExport.Post(later)
+                let isPrivate = later.draft.topic.map { state.topicRules.isPrivate(topic: TopicTable.key($0)) } ?? false
+                if isPrivate || later.audience?.privateTopic != nil {
+                    // Another instance may show the topic to everybody, and the text may name outsiders.
+                    post.visibility = .direct
+                    post.audience = [user.name]
+                }
                 if let answered = later.draft.answers {
                     // Apps may reply to a boost by the boost's own id.
                     let id = state.facts.original(of: answered)

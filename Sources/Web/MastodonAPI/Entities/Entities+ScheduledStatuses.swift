@@ -6,6 +6,7 @@ import WebBasics
 extension Entities {
     func scheduled(_ later: ScheduledPost, of owner: Account) -> JSON {
         let (draft, details) = (later.draft, later.draft.details)
+        let source = sources.posts.sourceForApps(of: later)
         let poll: JSON? = details.poll.map { poll in
             [
                 "options": .array(poll.options.map { .string($0) }), "expires_in": .count(later.pollSeconds),
@@ -15,11 +16,11 @@ extension Entities {
         return [
             "id": .string(later.id.description), "scheduled_at": .string(Timestamp.precise(later.time)),
             "params": [
-                "text": .string(draft.message), "poll": poll ?? .null,
+                "text": .string(source.text), "poll": poll ?? .null,
                 "media_ids": details.images.isEmpty ? nil : .array(details.images.map { .string($0.id.description) }),
                 "sensitive": .bool(details.isSensitive),
                 "spoiler_text": .text(details.warning.isEmpty ? nil : details.warning),
-                "visibility": .string(draft.visibility.rawValue), "language": .text(details.language),
+                "visibility": .string(source.visibility.rawValue), "language": .text(details.language),
                 "in_reply_to_id": .text(draft.answers?.description), "application_id": 0, "scheduled_at": nil,
                 "quoted_status_id": .text(draft.quoted?.post.description),
                 "quote_approval_policy": .string(draft.quotePolicy.rawValue),

@@ -5,6 +5,7 @@ import Microblog
 /// `Entities`, which copies only the reference to this.
 final class EntitySources: Sendable {
     let accounts: AccountService
+    let posts: PostService
     let timelines: TimelineService
     let relationships: RelationshipService
     let notifications: NotificationService
@@ -22,6 +23,7 @@ final class EntitySources: Sendable {
 
     init(microblog: Microblog, caches: CacheSizes = .full) {
         accounts = microblog.accounts
+        posts = microblog.posts
         timelines = microblog.timelines
         relationships = microblog.relationships
         notifications = microblog.notifications

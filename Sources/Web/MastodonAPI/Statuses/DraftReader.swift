@@ -29,6 +29,7 @@ final class DraftReader: Sendable {
             topic: parameters["topic"],
             answers: try parameters.id("in_reply_to_id"))
         draft.addressesParent = false
+        var isForMembers: Bool?
         if let name = parameters["visibility"], !name.isEmpty {
             guard let visibility = Visibility(rawValue: name) else {
                 let names = Visibility.allCases.map(\.rawValue).joined(separator: ", ")
@@ -38,15 +39,18 @@ final class DraftReader: Sendable {
             }
             draft.visibility = visibility
         } else {
-            draft.visibility = try await posts.defaultVisibility(answering: draft.answers, as: user)
+            let visibility = try await posts.defaultVisibility(answering: draft.answers, as: user)
+            if visibility == .private, !preferences.visibility.isClosed {
+                // Only the parent makes this a post for followers. It still reaches the parent's author, and keeps the site's default.
+                draft.addressesParent = true
+                isForMembers = posts.isForMembersByDefault(draft)
+            }
+            draft.visibility = visibility
         }
         draft.quotePolicy = try parameters.quotePolicy() ?? preferences.quotePolicy
         draft.quoted = try await quoted(call, by: user)
         draft.details = try await details(call, user)
-        draft.details.isMembersOnly = Self.isLocalOnly(parameters) ?? posts.isForMembersByDefault(draft)
-        if Self.isLocalOnly(parameters) == nil, try await posts.mayBeRedraft(draft, by: user) {
-            draft.details.isMembersOnly = true
-        }
+        draft.details.isMembersOnly = Self.isLocalOnly(parameters) ?? isForMembers ?? posts.isForMembersByDefault(draft)
         try checkMentions(of: draft, call)
         // If there is a warning but no message, the warning is the message.
         if draft.message.allSatisfy(\.isWhitespace), draft.details.images.isEmpty, draft.quoted == nil {

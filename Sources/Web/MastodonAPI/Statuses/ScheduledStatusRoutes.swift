@@ -38,6 +38,7 @@ final class ScheduledStatusRoutes: APIArea {
                     try await posts.reschedule(try call.id(), to: time, as: user), of: user.account))
         }
         routes.on(.delete, "\(path)/:id", needs: "write:statuses") { [self] call, user in
+            try await posts.expectRedraft(ofScheduled: try call.id(), by: user)
             try await posts.cancel(scheduled: try call.id(), as: user)
             return call.respond([:])
         }

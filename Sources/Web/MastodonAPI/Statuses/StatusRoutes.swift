@@ -26,11 +26,15 @@ final class StatusRoutes: APIArea {
     func add(to routes: inout APIRoutes) {
         routes.on(.post, "/api/v1/statuses", needs: "write:statuses") { [self] call, user in
             let (draft, key) = (try await drafts.draft(call, user), DraftReader.key(call, user))
-            if let time = try await call.parameters.scheduledTime(view) {
+            let time = try await call.parameters.scheduledTime(view)
+            let mayLeave = DraftReader.isLocalOnly(call.parameters) == false
+            return try await posts.redrafting(draft, at: time, mayLeave: mayLeave, as: user) { draft in
+                guard let time else {
+                    return call.respond(call.entities.status(try await posts.publish(draft, as: user, key: key)))
+                }
                 let later = try await posts.schedule(draft, at: time, as: user, key: key)
                 return call.respond(call.entities.scheduled(later, of: user.account))
             }
-            return call.respond(call.entities.status(try await posts.publish(draft, as: user, key: key)))
         }
         routes.onCached("/api/v1/statuses/:id") { [self] call in
             call.respond(call.entities.status(try await timelines.status(try call.id(), for: call.reader)))

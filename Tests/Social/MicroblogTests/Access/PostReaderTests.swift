@@ -58,7 +58,7 @@ struct PostReaderTests {
         }
     }
 
-    @Test("A private topic wins wherever its hashtag stands, and is an ordinary word for people who may not post there")
+    @Test("A private topic wins wherever its hashtag stands, and is an ordinary word for outsiders")
     func hashtags() async throws {
         try await TestMicroblog.use { test in
             let site = test.microblog.site
@@ -73,21 +73,6 @@ struct PostReaderTests {
             await #expect(throws: BlogError.self) { try await publish(Draft(message: "#staff #board"), test) }
             try await site.change("board", .restricted(true), by: "a test")
             #expect(try await publish(Draft(message: "a new #board for #surf"), test).post.topic == "surf")
-        }
-    }
-
-    @Test("A members-only post that an app posts again reaches no remote follower")
-    func redraft() async throws {
-        try await FederatedMicroblog.use { site in
-            try await site.blog.database.approveFollowers(true, as: site.bob)
-            var draft = Draft(message: "the door code")
-            draft.details.isMembersOnly = true
-            let post = try await site.blog.posts.publish(draft, as: site.bob).original.post
-            var copy = Draft(message: post.sourceForApps)
-            copy.visibility = post.visibilityForApps
-            #expect(try await !site.blog.posts.mayBeRedraft(copy, by: site.bob))
-            try await site.blog.posts.expectRedraft(of: post, by: site.bob)
-            #expect(try await site.blog.posts.mayBeRedraft(copy, by: site.bob))
         }
     }
 

@@ -168,6 +168,11 @@ struct PostScreenTests {
             try await blog.site.change("board", .reader("bob", true), by: "a test")
             #expect(try await site.refusal(post(text, topic: "budget"))?.message.contains("#Board") == true)
             for topic in ["board", "tea"] { #expect(try await site.refusal(post(text, topic: topic)) == nil) }
+            for change in [TopicChange.isPrivate(true), .reader("bob", true)] {
+                try await blog.site.change("2027", change, by: "a test")
+            }
+            #expect(try await site.refusal(post("for #2027", topic: "general"))?.message.contains("#2027") == true)
+            #expect(try await site.refusal(post("#board #2027", topic: "board"))?.message.contains("only one") == true)
         }
     }
 

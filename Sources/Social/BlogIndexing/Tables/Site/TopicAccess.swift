@@ -15,6 +15,10 @@ package final class TopicAccess: IndexTable {
     var keys: Dictionary<String, TopicRights>.Keys { rights.keys }
     package func name(ofKey key: String) -> String? { names[key] }
 
+    package func privateKeys(knownTo user: SignedInUser) -> [String] {
+        rights.compactMap { $1.isPrivate && ($1.mayPost(user) || $1.readers.contains(user.name)) ? $0 : nil }
+    }
+
     /// The id of the oldest tuple that makes a topic private.
     func privateSince(_ key: String) -> TupleID? {
         tuples.filter { $0.value.tag == TopicRight.isPrivate && TopicTable.key($0.value.topic) == key }.keys.min()

@@ -1,0 +1,195 @@
+import BlogIndexing
+import BlogModel
+import BlogStore
+import BlogText
+import BlogTimelines
+import TupleSpace
+
+/// Collects the signs of a post's audience from the index. The rules are in `Destination`.
+extension PostService {
+    /// The audience that a draft would get now. This writes nothing, and asks no other instance.
+    package func audience(of draft: Draft, as user: SignedInUser) async throws -> Audience {
+        var draft = draft
+        let destination = try await address(&draft, as: user).destination
+        _ = try steps(toCheck: user, mayPostTo: destination.topic)
+        return destination.audience
+    }
+
+    package func audience(of later: ScheduledPost) -> Audience {
+        if let audience = later.audience { return audience }
+        let draft = later.draft
+        let people = draft.visibility.isClosed ? mentioned(in: draft.message, draft.details) : []
+        return index.read { state in
+            let related = [draft.reachesParent ? draft.answers : nil, draft.quoted?.post].compactMap { $0 }
+                .filter { state.access(for: .member(later.by)).allows($0) }
+            return Audience(
+                draft.visibility, isMembersOnly: draft.details.isMembersOnly,
+                privateTopic: draft.topic.flatMap(state.privateName),
+                people: people + related.compactMap { state.author(ofPost: state.facts.original(of: $0)) })
+        }
+    }
+
+    package func audience(afterEditing id: TupleID, _ message: String, _ details: PostDetails, as user: SignedInUser)
+        async throws -> Audience
+    {
+        try audience(of: try await editable(id, by: user), saying: details.message(message), details, as: user)
+    }
+
+    /// A scheduled post's text and visibility, in the form in which an app can schedule it again.
+    package func sourceForApps(of later: ScheduledPost) -> (text: String, visibility: Visibility) {
+        let (audience, draft) = (audience(of: later), later.draft)
+        return (
+            audience.sourceForApps(draft.message, draft.details),
+            audience.visibilityForApps(on: index.read { $0.members.access })
+        )
+    }
+
+    // MARK: - Defaults
+
+    /// The visibility of a post whose app names none: the user's usual one, unless the parent post is for fewer people.
+    /// - Throws: `notFound` if this server does not know the parent post. It may be a private message that was written
+    ///   a moment ago.
+    package func defaultVisibility(answering id: TupleID?, as user: SignedInUser) async throws -> Visibility {
+        guard index.isServing else { throw BlogError.reading }
+        let usual = index.read { $0.preferences(of: user.name).visibility }
+        guard let id else { return usual }
+        let parent = try await answered(id, by: user).visibility
+        return parent.isClosed ? usual.narrowed(to: parent) : usual
+    }
+
+    /// Whether a draft is for members only if its author does not say. Replies to remote posts are not, because nobody there would get them.
+    package func isForMembersByDefault(_ draft: Draft) -> Bool {
+        guard !draft.visibility.isClosed else { return false }
+        return index.read { state in
+            guard state.members.access != .open else { return false }
+            let parent = draft.answers.map { state.facts.original(of: $0) }
+            return !state.federation.isOn || parent.flatMap(state.author(ofPost:))?.isRemote != true
+        }
+    }
+
+    // MARK: - Deciding
+
+    /// Decides where a draft goes, and replaces the author's choices in it with the result.
+    /// - Returns: also the parent post, and the draft's `ownText`.
+    func address(_ draft: inout Draft, as user: SignedInUser) async throws -> (
+        destination: Destination, parent: Post?, words: String
+    ) {
+        guard index.isServing else { throw BlogError.reading }
+        var parent: Post?
+        if let answered = draft.answers { parent = try await self.answered(answered, by: user) }
+        let quoted = try await checkQuote(in: &draft, as: user)
+        let words = Self.ownText(draft.message, draft.details, quoting: draft.quoted?.post)
+        let signs = signs(of: draft, words, answering: parent, quoting: quoted, by: user)
+        let destination = try explaining { () throws(AudienceRefusal) in try Destination(signs) }
+        if let expected = draft.expected, resolved(expected) != resolved(destination.audience) {
+            throw BlogError.otherReaders
+        }
+        if destination.audience.isMembersOnly { try database.require(.membersOnlyPosts) }
+        draft.topic = destination.topic
+        draft.visibility = destination.audience.visibility
+        draft.details.isMembersOnly = destination.audience.isMembersOnly
+        return (destination, parent, words)
+    }
+
+    private func signs(
+        of draft: Draft, _ words: String, answering parent: Post?, quoting quoted: Status?, by user: SignedInUser
+    ) -> AudienceSigns {
+        var signs = AudienceSigns(by: user.name, draft.visibility)
+        signs.isMembersOnly = draft.details.isMembersOnly
+        signs.isImported = draft.written != nil
+        signs.reachesParent = parent != nil && draft.reachesParent
+        signs.originals = draft.originals.map(resolved)
+        let readsTopics = draft.topic == nil || !draft.isTopicFinal && index.read { !$0.topicRights.isEmpty }
+        let hashtags = readsTopics ? draft.details.hashtags(in: words) : []
+        if readsTopics { signs.namedTopics = privateTopics(in: words, draft.details, hashtags, of: user) }
+        index.read { state in
+            func topic(_ name: String) -> AudienceSigns.Topic { state.topic(name, for: user) }
+            signs.isSiteClosed = state.members.access == .closed
+            signs.federates = state.federation.isOn
+            signs.chosenTopic = draft.topic.map(topic)
+            signs.hashtag = hashtags.lazy.map(topic).first { !$0.isPrivate }
+            signs.defaultTopic = topic(Post.noTopic)
+            signs.originalTopics = draft.originals.compactMap(\.privateTopic).map(topic)
+            signs.parent = parent.map {
+                .init(by: $0.user, $0.visibility, isMembersOnly: $0.isMembersOnly, in: topic($0.topic))
+            }
+            if let (_, author, post) = quoted?.original {
+                signs.quoted = .init(
+                    by: author.name, post.visibility, isMembersOnly: post.details.isMembersOnly, in: topic(post.topic))
+            }
+        }
+        if signs.needsMentions { signs.mentioned = mentioned(in: draft.details.message(words), draft.details) }
+        return signs
+    }
+
+    /// The audience of a post after an edit.
+    func audience(of post: Post, saying message: String, _ details: PostDetails, as user: SignedInUser)
+        throws(BlogError) -> Audience
+    {
+        let old = index.read { $0.details(of: post.id) } ?? PostDetails()
+        let people = post.limited?.audience ?? []
+        let (former, named) = (mentioned(in: post.message, old), mentioned(in: message, details))
+        let formerTopics = privateTopics(in: post.message, old, old.hashtags(in: post.message), of: user)
+        var added = AudienceSigns(by: user.name, post.visibility)
+        // A name may have had no owner when it was written. Its owner must not get the post because something else has changed.
+        added.mentioned = named.filter { !former.contains($0) }
+        added.namedTopics = privateTopics(in: message, details, details.hashtags(in: message), of: user)
+            .filter { !formerTopics.contains($0) }
+        added.isImported = post.isBackfilled
+        added.federates = index.read(\.federation.isOn)
+        let audience = index.read { state in
+            // Drop the remote names that were never resolved, so that a wrong name can be corrected.
+            let kept = people.filter {
+                !$0.isRemote || named.contains($0) || state.federation.account(named: $0) != nil
+            }
+            return Audience(
+                post.visibility, isMembersOnly: post.isMembersOnly,
+                privateTopic: state.privateName(ofTopic: post.topic),
+                people: kept)
+        }
+        return try explaining { () throws(AudienceRefusal) in try audience.edited(added) }
+    }
+
+    /// The private topics that a text names. For outsiders, such a name is an ordinary word: they must not learn that the topic exists.
+    private func privateTopics(in text: String, _ details: PostDetails, _ hashtags: [String], of user: SignedInUser)
+        -> [AudienceSigns.Topic]
+    {
+        guard !hashtags.isEmpty || PrivateTopicNames.hasSign(text) else { return [] }
+        let names = PrivateTopicNames(keys: index.read { $0.topicRights.privateKeys(knownTo: user) })
+        return names.keys(in: text, details, hashtags: hashtags).map { key in
+            index.read { $0.topic($0.topicRights.name(ofKey: key) ?? key, for: user) }
+        }
+    }
+
+    /// Replaces the handles that were unknown when an audience was decided with the names of their accounts.
+    private func resolved(_ audience: Audience) -> Audience {
+        guard audience.people.contains(where: \.isRemote) else { return audience }
+        return index.read { state in
+            audience.naming(
+                audience.people.map {
+                    (state.federation.account(named: $0) ?? state.federation.account(handle: $0))?.name ?? $0
+                })
+        }
+    }
+
+    private func explaining<Decided>(_ decide: () throws(AudienceRefusal) -> Decided) throws(BlogError) -> Decided {
+        do { return try decide() } catch {
+            throw error.problem { name in index.read { $0.federation.account(named: name)?.handle } ?? name }
+        }
+    }
+}
+
+extension BlogIndex.State {
+    fileprivate func topic(_ spelling: String, for user: SignedInUser) -> AudienceSigns.Topic {
+        guard !topicRights.isEmpty else { return .init(PostRules.plain(topic: spelling)) }
+        // Topic names ignore case, because phones capitalize words. `News` has the same access rights as `news`.
+        let name = topicRules.ownName(ofTopic: spelling)
+        let rights = topicRights[TopicTable.key(name)] ?? TopicRights()
+        return .init(name, isPrivate: rights.isPrivate, mayPost: rights.mayPost(user))
+    }
+
+    /// Nil unless the topic is private.
+    fileprivate func privateName(ofTopic spelling: String) -> String? {
+        topicRules.isPrivate(topic: TopicTable.key(spelling)) ? topicRules.ownName(ofTopic: spelling) : nil
+    }
+}

@@ -1,0 +1,73 @@
+import BlogText
+import TupleSpace
+
+/// The readers of a post, besides its author. A reader must pass all of these limits. `Destination.init` decides them.
+package struct Audience: Hashable, Sendable {
+    package let visibility: Visibility
+    /// Whether only signed-in local users may read the post.
+    package let isMembersOnly: Bool
+    /// The topic whose readers alone may read the post.
+    package let privateTopic: String?
+    /// The people who may read a followers-only or direct post by name, sorted. Empty for other posts.
+    package let people: [AccountName]
+
+    package init(
+        _ visibility: Visibility, isMembersOnly: Bool = false, privateTopic: String? = nil, people: [AccountName] = []
+    ) {
+        self.visibility = visibility
+        self.isMembersOnly = isMembersOnly
+        self.privateTopic = privateTopic
+        self.people = visibility.isClosed ? Set(people).sorted() : []
+    }
+
+    /// The same audience with other named people.
+    package func naming(_ people: [AccountName]) -> Audience {
+        Audience(visibility, isMembersOnly: isMembersOnly, privateTopic: privateTopic, people: people)
+    }
+
+    /// Whether the post has a limit that Mastodon's apps do not know, and so cannot copy.
+    package var isUnknownToApps: Bool { isMembersOnly || privateTopic != nil }
+
+    /// The visibility that apps are told. They copy this value when they post a text again.
+    package func visibilityForApps(on site: SiteAccess) -> Visibility {
+        privateTopic != nil || isMembersOnly && site == .open ? visibility.narrowed(to: .private) : visibility
+    }
+
+    /// The text that an app posts again. It names the private topic, so that the copy stays there.
+    package func sourceForApps(_ text: String, _ details: PostDetails) -> String {
+        guard let privateTopic else { return text }
+        let names = PrivateTopicNames(keys: [Spelling.key(privateTopic)])
+        // The end of a text can be within a block of code, and most apps send Markdown back as plain text.
+        return [text, "\(text)\n\n#\(privateTopic)"].first { source in
+            [details, PostDetails()].allSatisfy { !names.keys(in: source, $0).isEmpty }
+        }
+            ?? "#\(privateTopic)\n\n\(text)"
+    }
+}
+
+extension Audience {
+    /// Reads a stored audience. One that cannot be read is for the author alone.
+    init(stored: Value) {
+        let entries = stored.entries ?? []
+        var people: [AccountName] = []
+        if case .list(let names)? = entries["people"] { people = names.compactMap(\.name) }
+        self.init(
+            entries["visibility"]?.text.flatMap(Visibility.init) ?? .direct,
+            isMembersOnly: entries["local"] == .bool(true), privateTopic: entries["topic"]?.text, people: people)
+    }
+
+    var value: Value {
+        .map([
+            "visibility": .string(visibility.rawValue), "local": isMembersOnly ? .bool(true) : nil,
+            "topic": privateTopic.map { .string($0) }, "people": people.isEmpty ? nil : .list(people.map { .name($0) }),
+        ])
+    }
+}
+
+extension Visibility {
+    /// The narrower of two visibilities.
+    package func narrowed(to other: Visibility) -> Visibility {
+        // The cases are sorted from the widest to the narrowest.
+        Self.allCases.last { $0 == self || $0 == other } ?? self
+    }
+}

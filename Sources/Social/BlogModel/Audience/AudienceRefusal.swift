@@ -1,0 +1,44 @@
+import Localization
+
+/// A reason why a post gets no audience.
+package enum AudienceRefusal: Error, Equatable, Sendable {
+    case twoTopics(String, String)
+    case mayNotPost(String)
+    case topicWasOpened(String)
+    case editMoves(String)
+    case remotePerson(AccountName)
+    case quotedIsNotNamed(AccountName)
+
+    /// - Parameter handle: the name by which people know an account.
+    package func problem(handle: (AccountName) -> AccountName) -> BlogError {
+        switch self {
+        case .twoTopics(let one, let other):
+            BlogError(.invalid, "A post can be in only one private topic. Remove #\(one) or #\(other).")
+        case .mayNotPost(let topic):
+            BlogError(
+                .notAllowed,
+                "This post belongs in the private topic #\(topic), where you may not post. Leave the topic out, or ask an admin."
+            )
+        case .topicWasOpened(let topic):
+            BlogError(.invalid, "The topic #\(topic) is no longer private. Write a new post, and choose its readers.")
+        case .editMoves(let topic):
+            BlogError(
+                .invalid,
+                "An edit cannot move a post into the private topic #\(topic). Remove that hashtag, or write a new post."
+            )
+        case .remotePerson(let name):
+            BlogError(
+                .invalid,
+                "This post is for members only, so @\(handle(name)) would not get it. Leave them out, or write a post that is not for members only."
+            )
+        case .quotedIsNotNamed(let name):
+            BlogError(.invalid, "Mention @\(handle(name)) to quote them in a post for mentioned people only.")
+        }
+    }
+}
+
+extension BlogError {
+    /// See `Draft.expected`.
+    package static let otherReaders = BlogError(
+        .conflict, "This post would have other readers than you were shown. Check them, and send it again.")
+}

@@ -1,0 +1,66 @@
+/// Everything that has a say in who reads a post. `Destination.init` weighs these signs.
+package struct AudienceSigns: Sendable {
+    /// A topic, with the author's rights there.
+    package struct Topic: Equatable, Sendable {
+        /// A private topic has the same spelling in all signs.
+        package var name: String
+        package var isPrivate: Bool
+        package var mayPost: Bool
+
+        package init(_ name: String, isPrivate: Bool = false, mayPost: Bool = true) {
+            self.name = name
+            self.isPrivate = isPrivate
+            self.mayPost = mayPost
+        }
+    }
+
+    /// A post that the new one replies to or quotes.
+    package struct Related: Sendable {
+        package var author: AccountName
+        package var visibility: Visibility
+        package var isMembersOnly: Bool
+        package var topic: Topic
+
+        package init(by author: AccountName, _ visibility: Visibility, isMembersOnly: Bool = false, in topic: Topic) {
+            self.author = author
+            self.visibility = visibility
+            self.isMembersOnly = isMembersOnly
+            self.topic = topic
+        }
+    }
+
+    // The author's choices.
+    package var author: AccountName
+    package var visibility: Visibility
+    package var isMembersOnly = false
+    package var chosenTopic: Topic?
+
+    // The text.
+    /// The private topics that the text names, among those that the author may know.
+    package var namedTopics: [Topic] = []
+    /// The first hashtag that is no private topic.
+    package var hashtag: Topic?
+    package var mentioned: [AccountName] = []
+
+    // Other posts.
+    package var parent: Related?
+    /// See `Draft.reachesParent`.
+    package var reachesParent = true
+    package var quoted: Related?
+    /// See `Draft.originals`.
+    package var originals: [Audience] = []
+    /// The private topics of the originals, as they are now.
+    package var originalTopics: [Topic] = []
+    /// An imported post is sent to nobody, and a name in it may belong to somebody else here.
+    package var isImported = false
+
+    // The site.
+    package var defaultTopic = Topic(Post.noTopic)
+    package var isSiteClosed = false
+    package var federates = false
+
+    package init(by author: AccountName, _ visibility: Visibility) {
+        self.author = author
+        self.visibility = visibility
+    }
+}

@@ -1,0 +1,126 @@
+@testable import BlogActions
+import BlogModel
+import Federation
+@testable import IndexFixtures
+@testable import Microblog
+@testable import MicroblogFixtures
+import Testing
+import TupleSpace
+
+@Suite("Copies, edits and scheduled posts keep their audience")
+struct CarriedAudienceTests {
+    /// bob may post in the private topic 2027, and carol may read it.
+    private func use(_ body: (TestMicroblog, PostService, SignedInUser) async throws -> Void) async throws {
+        try await TestMicroblog.use { test in
+            let changes: [TopicChange] = [
+                .restricted(true), .isPrivate(true), .poster("bob", true), .reader("bob", true), .reader("carol", true),
+            ]
+            for change in changes { try await test.microblog.site.change("2027", change, by: "a test") }
+            try await body(test, test.microblog.posts, try await test.signIn("bob"))
+        }
+    }
+
+    private func draft(_ text: String, _ visibility: Visibility) -> Draft {
+        var draft = Draft(message: text)
+        draft.visibility = visibility
+        return draft
+    }
+
+    private func send(_ draft: Draft, _ posts: PostService, _ user: SignedInUser) async throws -> Audience {
+        try await posts.redrafting(draft, as: user) { try await posts.publish($0, as: user) }.original.post.audience
+    }
+
+    @Test("A topic's name takes a poster's post there, is refused to a reader, and is a word for outsiders")
+    func naming() async throws {
+        try await use { test, posts, bob in
+            var draft = Draft(message: "plans for #2027", topic: "tea")
+            #expect(try await send(draft, posts, bob) == Audience(.public, privateTopic: "2027"))
+            await expectProblem(.notAllowed) { _ = try await send(draft, posts, try await test.signIn("carol")) }
+            draft.expected = Audience(.public)
+            #expect(try await send(draft, posts, try await test.signIn("mallory")) == Audience(.public))
+            await expectProblem(.conflict) { _ = try await send(draft, posts, bob) }
+        }
+    }
+
+    @Test("After a deletion, the same text stays in its topic, and a possible copy is refused once")
+    func redraft() async throws {
+        try await use { test, posts, bob in
+            let post = try await posts.publish(Draft(message: "the budget", topic: "2027"), as: bob).original.post
+            try await posts.expectRedraft(of: post, by: bob)
+            #expect(try await send(draft("lunch", .public), posts, bob) == Audience(.public))
+            await expectProblem(.invalid) { _ = try await send(draft("dinner", .private), posts, bob) }
+            #expect(try await send(draft("dinner", .private), posts, bob) == Audience(.private))
+            #expect(try await send(draft("the budget", .public), posts, bob) == post.audience)
+            #expect(try await send(draft("supper", .private), posts, bob) == Audience(.private))
+            for change in [TopicChange.poster("bob", false), .reader("bob", false)] {
+                try await test.microblog.site.change("2027", change, by: "a test")
+            }
+            await expectProblem(.notAllowed) { _ = try await send(draft(post.sourceForApps, .private), posts, bob) }
+        }
+    }
+
+    @Test("Markdown that comes back as plain text mentions nobody else")
+    func markdown() async throws {
+        try await use { _, posts, bob in
+            var original = draft("@carol see [@alice](https://a.example)", .direct)
+            original.details.isMarkdown = true
+            try await posts.expectRedraft(of: try await posts.publish(original, as: bob).original.post, by: bob)
+            #expect(try await send(draft("Sorry: \(original.message)", .direct), posts, bob).people == ["carol"])
+        }
+    }
+
+    @Test("The copy of a scheduled members-only post stays on the site, whether it comes before or after the deletion")
+    func rescheduling() async throws {
+        try await FederatedMicroblog.use { site in
+            let (posts, bob) = (site.blog.posts, site.bob)
+            var original = Draft(message: "the door code")
+            original.details.isMembersOnly = true
+            let later = try await posts.schedule(original, at: site.blog.clock.now + 600_000, as: bob)
+            let (text, visibility) = posts.sourceForApps(of: later)
+            #expect(try await send(draft(text, visibility), posts, bob).isMembersOnly)
+            #expect(try await !send(draft("another code", visibility), posts, bob).isMembersOnly)
+            try await posts.expectRedraft(ofScheduled: later.id, by: bob)
+            try await posts.cancel(scheduled: later.id, as: bob)
+            #expect(try await send(draft("another code", visibility), posts, bob).isMembersOnly)
+        }
+    }
+
+    @Test(
+        "A scheduled quote stays for followers when the quoted post is gone, and an app's reply is for followers, too")
+    func related() async throws {
+        try await use { test, posts, bob in
+            let id = try await posts.post(draft("between us", .private), as: bob)
+            #expect(try await posts.defaultVisibility(answering: id, as: bob) == .private)
+            var quote = Draft(message: "as I said")
+            quote.quoted = QuotedAddress(id, url: "https://blog.example/posts/\(id)")
+            let later = try await posts.schedule(quote, at: test.microblog.clock.now + 600_000, as: bob)
+            try await posts.delete(id, as: bob)
+            #expect(try await posts.publish(scheduled: later.id, as: bob).original.post.visibility == .private)
+        }
+    }
+
+    @Test("A scheduled post of a private topic is published neither by an import nor by opening the topic")
+    func opened() async throws {
+        try await use { test, posts, bob in
+            let (blog, carol) = (test.microblog, try await test.signIn("carol"))
+            let later = try await posts.schedule(
+                Draft(message: "#2027 without @mallory"), at: blog.clock.now + 600_000, as: bob)
+            for change in [TopicChange.isPrivate(false), .restricted(false)] {
+                try await blog.site.change("2027", change, by: "a test")
+            }
+            await expectProblem(.invalid) { _ = try await posts.publish(scheduled: later.id, as: bob) }
+            _ = try await blog.imports.importData(try await blog.exports.export(of: bob), as: carol)
+            #expect(posts.scheduledPosts(StatusPage(limit: 5), of: carol).map(\.audience) == [Audience(.direct)])
+        }
+    }
+
+    @Test("An edit adds the people whom it newly names, and cannot add a private topic")
+    func editing() async throws {
+        try await use { _, posts, bob in
+            let id = try await posts.post(draft("@carol hello", .direct), as: bob)
+            let audience = try await posts.audience(afterEditing: id, "@alice hello", PostDetails(), as: bob)
+            #expect(audience == Audience(.direct, people: ["alice", "carol"]))
+            await expectProblem(.invalid) { try await posts.edit(id, "@carol #2027", PostDetails(), as: bob) }
+        }
+    }
+}

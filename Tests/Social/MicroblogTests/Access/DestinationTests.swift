@@ -1,0 +1,51 @@
+import BlogModel
+import Testing
+
+@Suite("The rules that decide a post's audience")
+struct DestinationTests {
+    private typealias Sign = @Sendable (inout AudienceSigns, AudienceSigns.Topic) -> Void
+    private static let topicSigns: [Sign] = [
+        { $0.chosenTopic = $1 }, { $0.namedTopics = [$1] }, { $0.originalTopics = [$1] },
+        { $0.parent = .init(by: "bob", .public, in: $1) }, { $0.quoted = .init(by: "ada", .public, in: $1) },
+    ]
+
+    @Test("Each sign of a private topic wins over open topics, and any two that differ are refused")
+    func topics() throws {
+        for (place, sign) in Self.topicSigns.enumerated() {
+            var signs = AudienceSigns(by: "ada", .public)
+            signs.chosenTopic = .init("tea")
+            signs.hashtag = .init("cake")
+            sign(&signs, .init("board", isPrivate: true))
+            #expect(try Destination(signs).audience == Audience(.public, privateTopic: "board"))
+            for other in Self.topicSigns[..<place] {
+                var both = signs
+                other(&both, .init("staff", isPrivate: true))
+                #expect(throws: AudienceRefusal.self) { try Destination(both) }
+            }
+        }
+    }
+
+    @Test("A copy keeps each limit of its original", arguments: Visibility.allCases)
+    func copies(_ visibility: Visibility) throws {
+        var signs = AudienceSigns(by: "ada", visibility)
+        signs.mentioned = ["bob", "carol"]
+        signs.originals = [Audience(.direct, isMembersOnly: true, people: ["carol"])]
+        #expect(try [Destination(signs).audience] == signs.originals)
+        signs.originalTopics = [.init("board")]
+        #expect(throws: AudienceRefusal.topicWasOpened("board")) { try Destination(signs) }
+    }
+
+    @Test(
+        "A private topic is found by its whole name, outside code and links",
+        arguments: [
+            ("plans (#2027).", ["2027"]), ("＃２０２７", ["2027"]), ("#R&D, today", ["r&d"]), ("#r #r&d", ["r", "r&d"]),
+            ("#c++ #c#!", ["c++", "c#"]), ("#🎉", ["🎉"]), ("#a*b*c", ["a*b*c"]), ("**#2027**", ["2027"]),
+            ("#20270 #2027_b #rd 2027 a#2027", []), ("`#2027` https://a.example/#2027", []),
+        ] as [(String, Set<String>)], [false, true])
+    func names(_ example: (text: String, keys: Set<String>), isMarkdown: Bool) {
+        var details = PostDetails()
+        details.isMarkdown = isMarkdown
+        let names = PrivateTopicNames(keys: ["2027", "r", "r&d", "c++", "c#", "🎉", "a*b*c"])
+        #expect(Set(names.keys(in: example.text, details)) == example.keys)
+    }
+}
