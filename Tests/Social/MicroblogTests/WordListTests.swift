@@ -63,10 +63,12 @@ struct WordListTests {
 
     @Test(
         "ask about wildcards and patterns",
-        arguments: ["casino*", "*coin", "/casino/i", #"\bpill\b"#, "(a|b)", "v[i1]p", "c?sino"])
+        arguments: ["casino*", "*coin", "/casino/i", #"\bpill\b"#, "(a|b)", "v[i1]p", "c?sino", "-casino", "a) casino"])
     func patterns(_ entry: String) throws {
+        #expect(try WordList(entry).doubts.count == 1)
+        #expect(try WordList("", and: [entry]).doubts.isEmpty)
         for list in [try WordList(entry), try WordList("", and: [entry])] {
-            #expect(list.words == [entry] && list.doubts.first?.description.contains("Wildcards") == true)
+            #expect(list.words == [entry] && list.warnings.first?.description.contains("Wildcards") == true)
         }
     }
 

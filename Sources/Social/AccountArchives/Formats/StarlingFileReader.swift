@@ -118,7 +118,7 @@ enum StarlingFileReader {
 
     /// Whether an unknown key is one like `local_only` or `private`.
     private static func mayLimitReaders(_ key: String) -> Bool {
-        ["visib", "priva", "only", "member", "direct"].contains { key.contains($0) }
+        ["visib", "priva", "only", "member", "direct", "topi"].contains { key.contains($0) }
     }
 
     private static func visibility(_ written: JSON?, ofPost number: Int) throws(BlogError) -> Visibility? {

@@ -17,7 +17,7 @@ package struct WordList: Sendable {
     /// The doubts, then what was left out and what will refuse more than it seems to.
     package var warnings: [Phrase] { doubts + remarks }
 
-    private static let headers: Set = [
+    static let headers: Set = [
         "word", "words", "keyword", "keywords", "phrase", "phrases", "text", "term", "terms", "wort", "wörter",
         "begriff", "mot", "mots", "palabra", "palabras", "単語", "キーワード", "كلمة",
     ]
@@ -29,7 +29,10 @@ package struct WordList: Sendable {
     ///   - known: the words that are refused already. A line with one of them stays as it is, so saving the list again changes nothing.
     package init(_ text: String, and literal: [String] = [], known: [String] = []) throws(BlogError) {
         let known = Set(known)
-        var (entries, lines) = (literal, [WordListLine]())
+        add(literal, known)
+        // Nothing is guessed about these entries, so they need no confirmation.
+        (remarks, doubts) = (warnings, [])
+        var (entries, lines) = ([String](), [WordListLine]())
         for bytes in PostRules.plain(message: text).utf8.split(separator: 0x0A, omittingEmptySubsequences: false) {
             let line = WordListLine(String(Substring(bytes)))
             if known.contains(line.written.trimmed) {
@@ -49,6 +52,10 @@ package struct WordList: Sendable {
             try Self.checkCount(of: lines.map(\.text))
             entries += self.entries(inLines: withoutTitles(lines))
         }
+        add(entries, known)
+    }
+
+    private mutating func add(_ entries: [String], _ known: Set<String>) {
         // A line end within a cell would make two rules of one phrase.
         for entry in entries.map({ SpamFilter.singleSpaced($0).trimmed }) where !entry.isEmpty {
             if known.contains(entry) { words.append(entry) } else { add(entry) }
@@ -70,7 +77,7 @@ package struct WordList: Sendable {
         else {
             return remarks.append(Phrase("“\(entry.clipped(to: 60))” is left out: it has no letter, digit or emoji."))
         }
-        if Self.isPattern(entry) {
+        if Self.isPattern(entry) || Self.mayHaveBullet(entry) {
             doubts.append(
                 Phrase(
                     "“\(entry.clipped(to: 60))” matches only these exact characters. Wildcards and patterns do not work, so list each word."
@@ -91,6 +98,13 @@ package struct WordList: Sendable {
             first == "?" && second.isLetter || first == ")" && "?+".contains(second)
                 || first.isLetter && "$%".contains(second) || first == "+" && second.isLetter
         }
+    }
+
+    /// Whether the entry begins like `-casino`, `→ casino`, `1.casino` or `a) casino`.
+    private static func mayHaveBullet(_ entry: String) -> Bool {
+        guard let first = entry.first, !"#@$¿¡".contains(first), entry.contains(where: \.isLetter) else { return false }
+        let next = entry.dropFirst().drop(while: \.isNumber).first
+        return first.isLetter ? next == ")" : !first.isNumber || next == ")" || next == "."
     }
 
     // MARK: - JSON and tables

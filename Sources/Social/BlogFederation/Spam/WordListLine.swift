@@ -55,10 +55,9 @@ struct WordListLine {
 
     /// Whether the text is one like `Banned words (May)` or `Our blocklist`.
     var namesList: Bool {
-        let nouns: Set<Substring> = [
-            "words", "keywords", "phrases", "wordlist", "blocklist", "blacklist", "list", "export",
-        ]
-        return text.lowercased().split { !$0.isLetter }.contains(where: nouns.contains)
+        let nouns: Set = ["list", "liste", "lista", "wordlist", "blocklist", "blacklist", "export"]
+        let words = text.lowercased().split { !$0.isLetter }.map(String.init)
+        return words.contains { nouns.contains($0) || $0 != "text" && WordList.headers.contains($0) }
     }
 
     /// The text between quotation marks; nil unless one pair encloses all of it.
