@@ -19,6 +19,10 @@ extension PostScreen {
         signs.namedTopics = names.keys(in: post.message, PostDetails(), hashtags: hashtags).map {
             .init($0, isPrivate: true)
         }
+        // `#board\_only` is no hashtag in plain text, but its author means one.
+        for case .hashtag(let word) in PostDetails().otherReadings(of: post.message) {
+            signs.namedTopics += names.keys(in: "#\(word)", PostDetails()).map { .init($0, isPrivate: true) }
+        }
         do {
             guard let topic = try Destination(signs).audience.privateTopic, topic != key else { return nil }
             let name = hashtags.first { Spelling.key($0) == topic } ?? topic

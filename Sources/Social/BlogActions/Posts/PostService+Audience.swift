@@ -150,13 +150,16 @@ extension PostService {
         return try explaining { () throws(AudienceRefusal) in try audience.edited(added) }
     }
 
-    /// The private topics that a text names. For outsiders, such a name is an ordinary word: they must not learn that the topic exists.
+    /// The private topics that a text or its warning names. For outsiders, such a name is an ordinary word: they must not learn that the topic exists.
     private func privateTopics(in text: String, _ details: PostDetails, _ hashtags: [String], of user: SignedInUser)
         -> [AudienceSigns.Topic]
     {
-        guard !hashtags.isEmpty || PrivateTopicNames.hasSign(text) else { return [] }
+        guard !hashtags.isEmpty || PrivateTopicNames.hasSign(text) || PrivateTopicNames.hasSign(details.warning) else {
+            return []
+        }
         let names = PrivateTopicNames(keys: index.read { $0.topicRights.privateKeys(knownTo: user) })
-        return names.keys(in: text, details, hashtags: hashtags).map { key in
+        let keys = names.keys(in: text, details, hashtags: hashtags) + names.keys(in: details.warning, PostDetails())
+        return keys.map { key in
             index.read { $0.topic($0.topicRights.name(ofKey: key) ?? key, for: user) }
         }
     }

@@ -39,8 +39,8 @@ extension PostService {
         let possible = marks.filter { $0.mayBeOriginal(of: draft) }
         copy.originals += certain.map(\.audience).filter { !(mayLeave && $0.isMembersOnly && $0.privateTopic == nil) }
         // Most apps do not say that the text was Markdown.
-        let bystanders = Set(marks.flatMap(\.bystanders))
-        if draft.visibility.isClosed, !bystanders.isDisjoint(with: mentioned(in: draft.message, draft.details)) {
+        let unclearNames = Set(marks.flatMap(\.unclearNames))
+        if draft.visibility.isClosed, !unclearNames.isDisjoint(with: namesThatMarkdownChanges(in: draft.message)) {
             copy.details.isMarkdown = true
         }
         // Local followers are members, so only remote ones must be left out.
@@ -71,6 +71,7 @@ extension PostService {
 
     private func marks(for draft: Draft, by user: SignedInUser) async throws -> [RedraftMark] {
         // The deletion may have gone to another server. Apps send copies with a closed visibility, so no other post waits for the leader.
+        // A copy can differ in its remote followers, its topic, or the meaning of its markup.
         let mayBeCopy =
             draft.visibility.isClosed
             && (index.read { draft.visibility == .private && $0.federation.isOn || !$0.topicRights.isEmpty }
@@ -96,14 +97,20 @@ extension PostService {
 
     /// Nil if an app can copy the audience by itself.
     private func mark(of original: Draft, for audience: Audience, by user: AccountName) -> RedraftMark? {
-        var bystanders: Set<AccountName> = []
+        var unclearNames: Set<AccountName> = []
         if audience.visibility.isClosed, original.details.isMarkdown, database.offers(.storedAudiences) {
-            bystanders = Set(mentioned(in: original.message, PostDetails())).subtracting(audience.people)
+            unclearNames = namesThatMarkdownChanges(in: original.message)
         }
-        guard audience.isUnknownToApps || !bystanders.isEmpty else { return nil }
+        guard audience.isUnknownToApps || !unclearNames.isEmpty else { return nil }
         var mark = RedraftMark(of: original, for: audience, by: user)
-        mark.bystanders = bystanders.sorted()
+        mark.unclearNames = unclearNames.sorted()
         return mark
+    }
+
+    private func namesThatMarkdownChanges(in text: String) -> Set<AccountName> {
+        var markdown = PostDetails()
+        markdown.isMarkdown = true
+        return Set(mentioned(in: text, markdown)).symmetricDifference(mentioned(in: text, PostDetails()))
     }
 
     private func keep(_ mark: RedraftMark, inPlaceOf former: RedraftMark? = nil, as user: SignedInUser) async throws {

@@ -14,18 +14,25 @@ package struct PrivateTopicNames {
     /// - Parameter hashtags: those of the text, if the caller has them.
     package func keys(in text: String, _ details: PostDetails, hashtags: [String]? = nil) -> [String] {
         guard !keys.isEmpty else { return [] }
-        let tagged = (hashtags ?? details.hashtags(in: text)).map(Spelling.key).filter(keys.contains)
-        guard Self.hasSign(text), !keys.allSatisfy(Self.isPlainWord) else { return tagged }
-        let marked = Self.marked(text)
-        var found = keys(in: details.body(of: marked))
-        // Markdown would take the signs in a name such as `a*b*` for formatting.
-        if details.isMarkdown { found += keys(in: FormattedText(plain: marked)).filter { !Self.isPlainWord($0) } }
+        // Editors escape a `#` at the beginning of a line by themselves.
+        let hasEscapes = text.utf8.contains(UInt8(ascii: "\\"))
+        let text = hasEscapes ? text.replacing("\\#", with: "#") : text
+        let tagged = ((hasEscapes ? nil : hashtags) ?? details.hashtags(in: text)).map(Spelling.key).filter(
+            keys.contains)
+        guard Self.hasSign(text), !keys.allSatisfy(Self.isHashtag) else { return tagged }
+        var found = keys(in: details.body(of: Self.marked(text)))
+        if details.isMarkdown || hasEscapes || text.utf8.contains(UInt8(ascii: "&")) {
+            // Markdown would take the signs in `#a*b*` for formatting, and editors write `#r\&d` or `#r&amp;d`.
+            let literal = HTMLText.unescaped(text.filter { $0 != "\\" })
+            found += keys(in: FormattedText(plain: Self.marked(literal))).filter { !Self.isHashtag($0) }
+        }
         // The hashtag in `#r&d` is only a part of the name.
         return found + tagged.filter { tag in !found.contains { $0.hasPrefix(tag) } }
     }
 
-    private static func isPlainWord(_ key: String) -> Bool {
+    private static func isHashtag(_ key: String) -> Bool {
         key.utf8.allSatisfy((UInt8(ascii: "a")...UInt8(ascii: "z")).contains)
+            || MessagePart.parts(of: "#\(key)") == [.hashtag(key[...])]
     }
 
     private static let marker: Unicode.Scalar = "x"

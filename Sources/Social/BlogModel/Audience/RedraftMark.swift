@@ -5,7 +5,7 @@ import TupleSpace
 
 /// The audience of a post that an app has deleted. Apps edit by deleting a post and sending a copy, and nothing in that request says that it is one.
 package struct RedraftMark: Equatable, Sendable {
-    package enum Column: Int, CaseIterable { case user, audience, digests, bystanders, awaitsCopy }
+    package enum Column: Int, CaseIterable { case user, audience, digests, unclearNames, awaitsCopy }
     package static let layout = RecordLayout<Column>(
         "redraft audience", in: BlogSpaces.settings, limits: .servers(.large, .passing),
         onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .fromBackup)
@@ -21,8 +21,8 @@ package struct RedraftMark: Equatable, Sendable {
     package let audience: Audience
     /// The digests of the text as its author wrote it, and as apps get it.
     private let digests: [UInt64]
-    /// The people whom a Markdown text mentions only if it is read as plain text, as in `[@bob](address)`.
-    package var bystanders: [AccountName] = []
+    /// The people whom a Markdown text would gain or lose as plain text, as in `@bob\_lee`.
+    package var unclearNames: [AccountName] = []
     /// False once a copy has arrived in the private topic.
     package var awaitsCopy = true
 
@@ -63,7 +63,7 @@ package struct RedraftMark: Equatable, Sendable {
         self.user = user
         audience = Audience(stored: row[.audience])
         self.digests = digests.compactMap(\.unsigned)
-        if case .list(let names) = row[.bystanders] { bystanders = names.compactMap(\.name) }
+        if case .list(let names) = row[.unclearNames] { unclearNames = names.compactMap(\.name) }
         awaitsCopy = row[.awaitsCopy] == .bool(true)
     }
 
@@ -73,7 +73,7 @@ package struct RedraftMark: Equatable, Sendable {
             case .user: .name(user)
             case .audience: audience.value
             case .digests: .list(digests.map { .unsigned($0) })
-            case .bystanders: .list(bystanders.map { .name($0) })
+            case .unclearNames: .list(unclearNames.map { .name($0) })
             case .awaitsCopy: .bool(awaitsCopy)
             }
         }

@@ -59,10 +59,10 @@ struct CarriedAudienceTests {
         }
     }
 
-    @Test("Markdown that comes back as plain text mentions nobody else")
+    @Test("Markdown that comes back as plain text mentions the same people")
     func markdown() async throws {
         try await use { _, posts, bob in
-            var original = draft("@carol see [@alice](https://a.example)", .direct)
+            var original = draft("@**carol** see [what @alice wrote](https://a.example)", .direct)
             original.details.isMarkdown = true
             try await posts.expectRedraft(of: try await posts.publish(original, as: bob).original.post, by: bob)
             #expect(try await send(draft("Sorry: \(original.message)", .direct), posts, bob).people == ["carol"])

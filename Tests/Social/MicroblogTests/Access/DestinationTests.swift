@@ -39,6 +39,7 @@ struct DestinationTests {
         "A private topic is found by its whole name, outside code and links",
         arguments: [
             ("plans (#2027).", ["2027"]), ("＃２０２７", ["2027"]), ("#R&D, today", ["r&d"]), ("#r #r&d", ["r", "r&d"]),
+            ("\\#r", ["r"]), ("\\#c\\+\\+", ["c++"]),
             ("#c++ #c#!", ["c++", "c#"]), ("#🎉", ["🎉"]), ("#a*b*c", ["a*b*c"]), ("**#2027**", ["2027"]),
             ("#20270 #2027_b #rd 2027 a#2027", []), ("`#2027` https://a.example/#2027", []),
         ] as [(String, Set<String>)], [false, true])
