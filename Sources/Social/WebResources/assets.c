@@ -145,6 +145,9 @@ static const unsigned char attachments_js[] = {
 static const unsigned char tools_js[] = {
 #embed "Assets/Script/tools.js"
 };
+static const unsigned char readers_js[] = {
+#embed "Assets/Script/readers.js"
+};
 static const unsigned char form_js[] = {
 #embed "Assets/Script/form.js"
 };
@@ -237,6 +240,7 @@ const struct web_resource web_assets[] = {
     {"uploads.js", uploads_js, sizeof uploads_js},
     {"attachments.js", attachments_js, sizeof attachments_js},
     {"tools.js", tools_js, sizeof tools_js},
+    {"readers.js", readers_js, sizeof readers_js},
     {"form.js", form_js, sizeof form_js},
     {"passkeys.js", passkeys_js, sizeof passkeys_js},
     {"push.js", push_js, sizeof push_js},

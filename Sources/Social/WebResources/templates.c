@@ -259,6 +259,9 @@ static const unsigned char thread_mustache[] = {
 static const unsigned char timeline_mustache[] = {
 #embed "Templates/timeline.mustache"
 };
+static const unsigned char readers_mustache[] = {
+#embed "Templates/readers.mustache"
+};
 static const unsigned char topicitem_mustache[] = {
 #embed "Templates/topicitem.mustache"
 };
@@ -356,6 +359,7 @@ const struct web_resource web_templates[] = {
     {"suggestions.mustache", suggestions_mustache, sizeof suggestions_mustache},
     {"thread.mustache", thread_mustache, sizeof thread_mustache},
     {"timeline.mustache", timeline_mustache, sizeof timeline_mustache},
+    {"readers.mustache", readers_mustache, sizeof readers_mustache},
     {"topicitem.mustache", topicitem_mustache, sizeof topicitem_mustache},
     {"topicrights.mustache", topicrights_mustache, sizeof topicrights_mustache},
     {"offline.mustache", offline_mustache, sizeof offline_mustache},

@@ -40,6 +40,7 @@ package struct WebPages {
         TimelinePages(
             accounts: microblog.accounts, blogView: microblog.view, clock: microblog.clock, site: microblog.site,
             timelines: microblog.timelines, cluster: parts.cluster, positions: parts.positions, viewers: parts.viewers,
+            formReaders: parts.postForms.readers,
             frames: parts.frames, feeds: feeds, peopleLists: parts.peopleLists, personViews: parts.personViews,
             postLists: parts.postLists, remoteUsers: parts.remoteUsers, siteSummary: parts.siteSummary,
             timelineViews: parts.timelineViews, cacheBytes: parts.caches.responses
@@ -51,7 +52,8 @@ package struct WebPages {
         newcomerSteps.addRoutes(to: &routes)
         HomePages(
             accounts: microblog.accounts, notifications: microblog.notifications, cluster: parts.cluster,
-            webSessions: parts.webSessions, viewers: parts.viewers, forms: parts.forms, newcomerSteps: newcomerSteps,
+            webSessions: parts.webSessions, viewers: parts.viewers, formReaders: parts.postForms.readers,
+            forms: parts.forms, newcomerSteps: newcomerSteps,
             timelineViews: parts.timelineViews, cacheBytes: parts.caches.responses
         ).addRoutes(to: &routes)
         FederatedTimelinePages(
@@ -157,10 +159,12 @@ package struct WebPages {
             accounts: microblog.accounts, clock: microblog.clock, pictures: microblog.pictures, posts: microblog.posts,
             viewers: parts.viewers, frames: parts.frames, forms: parts.forms
         ).addRoutes(to: &routes)
+        ReadersRoutes(forms: parts.forms, formReaders: parts.postForms.readers).addRoutes(to: &routes)
         SharingRoutes().addRoutes(to: &routes)
         EditingPages(
             accounts: microblog.accounts, clock: microblog.clock, pictures: microblog.pictures, posts: microblog.posts,
             timelines: microblog.timelines, webSessions: parts.webSessions, viewers: parts.viewers,
+            formReaders: parts.postForms.readers,
             frames: parts.frames, forms: parts.forms, attachments: attachments
         ).addRoutes(to: &routes)
         DeletionPages(
@@ -178,7 +182,8 @@ package struct WebPages {
         ).addRoutes(to: &routes)
         MessagePages(
             accounts: microblog.accounts, clock: microblog.clock, relationships: microblog.relationships,
-            timelines: microblog.timelines, viewers: parts.viewers, frames: parts.frames, forms: parts.forms,
+            timelines: microblog.timelines, viewers: parts.viewers, formReaders: parts.postForms.readers,
+            frames: parts.frames, forms: parts.forms,
             flash: parts.flash, messageRecipients: parts.messageRecipients, remoteUsers: parts.remoteUsers
         ).addRoutes(to: &routes)
         LiveRoutes(

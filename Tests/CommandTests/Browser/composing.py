@@ -82,7 +82,7 @@ def post_photos(page):
 
 
 def post_thread(page):
-    """Its draft comes along to another page, which shows the draft's topic."""
+    """Its draft waits on the page of its topic."""
     page.goto(f"{HERE}/tags/tea")
     page.locator("#message").fill("Part 1")
     expect(page.locator("#topic")).to_be_hidden()
@@ -99,13 +99,50 @@ def post_thread(page):
     check_access(page, "a thread with pictures", within="#compose")
     page.locator("[name=part3]").focus()
     page.keyboard.type("Part 3")
-    page.goto(f"{HERE}/")
-    expect(page.locator("#topic")).to_be_visible()
+    page.reload()
     expect(page.locator(".files .attached:visible")).to_have_count(2)
     press(page, "Post all")
     expect(page.locator("article", has_text="Part 3")).to_have_count(1)
     expect(page.locator("article", has_text="Part 2").get_by_alt_text("Cup")).to_have_count(2)
     expect(page.locator("[name=part2]")).to_have_value("")
+
+
+def write_at(page, path):
+    """Opens a form, and waits until the script has restored its draft."""
+    page.goto(f"{HERE}{path}")
+    page.locator("#message").focus()
+    expect(page.locator(".limit")).to_contain_text("characters left")
+    return page.locator("#message")
+
+
+def see_readers(page):
+    """A draft stays at its destination, and the form names the real readers."""
+    line = page.locator(".readers p:visible")
+    write_at(page, "/tags/regatta").fill("Who has")
+    rights = {"topic": "committee", "reading": "some", "readers": "alice", "posting": "some", "posters": "alice"}
+    token = page.locator("#compose [name=token]").input_value()
+    assert page.request.post(f"{HERE}/admin/topics", form=rights | {"token": token}).ok
+    expect(write_at(page, "/tags/committee")).to_have_value("")
+    expect(line).to_have_text("Only the readers of #committee can read this: @alice")
+    write_at(page, "/messages/new?to=alice").fill("A note")
+    expect(write_at(page, "/messages/new?to=bob")).to_have_value("")
+
+    box = write_at(page, "/tags/regatta")
+    expect(box).to_have_value("Who has")
+    box.fill("Ask the #committee first")
+    expect(page.locator("#visibility :checked")).to_have_text("Readers of #committee")
+    box.fill("Unpaid fees")
+    expect(line).to_have_text("Everybody can read this.")
+    # The line is out of date if its request fails. Then the server refuses once.
+    page.route("**/readers", lambda route: route.abort())
+    say(page, "The #committee has unpaid fees")
+    expect(page.locator(".problems")).to_be_focused()
+    expect(line).to_contain_text("#committee")
+    page.unroute("**/readers")
+    press(page, "Post")
+    expect(box).to_have_value("")
+    page.goto(f"{HERE}/tags/committee")
+    expect(page.locator("article .audience")).to_have_text("Readers of #committee")
 
 
 def schedule(page):
@@ -144,6 +181,9 @@ def post_video(browser, page):
 
     plain = browser.new_context(**PHONE, java_script_enabled=False, storage_state=page.context.storage_state()).new_page()
     plain.goto(f"{HERE}/compose")
+    for option, words in (("private", "Only your followers"), ("public", "Everybody")):
+        plain.locator("#visibility").select_option(option)
+        expect(plain.locator(".readers p:visible")).to_contain_text(words)
     plain.get_by_label("Attach a file").click()
     plain.locator("#picture1").set_input_files(video)
     say(plain, "Without the script")
@@ -198,7 +238,7 @@ with sync_playwright() as playwright:
     author, errors = browser.new_context(**PHONE).new_page(), []
     author.on("pageerror", lambda error: errors.append(error))
     set_up(author, HERE, SECRET, "alice")
-    for step in (type_text, post_photos, post_thread, schedule, add_form_later, get_notified):
+    for step in (type_text, post_photos, post_thread, see_readers, schedule, add_form_later, get_notified):
         step(author)
     post_video(browser, author)
     assert not errors, errors

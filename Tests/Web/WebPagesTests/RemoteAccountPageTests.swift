@@ -51,6 +51,27 @@ struct RemoteAccountPageTests {
         }
     }
 
+    @Test("the sender of a message appears with their handle")
+    func sender() async throws {
+        let peer = try await TestPeer.start()
+        try await FederatedSite.use(peer) { site in
+            let follow = [("set", "yes"), ("token", try await site.ada.token())]
+            _ = try await site.ada.get(search("@bea@b.example"))
+            _ = try await site.ada.send("\(Self.person)/follow", follow)
+            let note: JSON = [
+                "id": "https://b.example/notes/1", "type": "Note", "attributedTo": .string(TestPeer.id(of: "bea")),
+                "content": "<p>Send me the key</p>", "published": "2026-12-20T08:00:00Z",
+                "to": ["https://blog.example/users/ada"],
+                "tag": [["type": "Mention", "href": "https://blog.example/users/ada"]],
+            ]
+            #expect(try await peer.send("Create", note, to: site.client).status == 202)
+            let list = try await site.ada.wait(for: "Send me the key", at: "/messages")
+            #expect(list.contains("<bdi>BEA (@bea@b.example)</bdi>"))
+            let page = try await site.ada.get(String(try #require(list.firstMatch(of: #/\/messages/\d+/#)).0)).body
+            #expect(page.contains("<h1><bdi>BEA (@bea@b.example)") && page.contains("Only you and @bea@b.example can"))
+        }
+    }
+
     @Test("visitors must sign in before another instance is asked, and a search that fails says why")
     func refusals() async throws {
         let peer = try await TestPeer.start { request, _ in

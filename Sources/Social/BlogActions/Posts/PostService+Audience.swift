@@ -15,6 +15,24 @@ extension PostService {
         return destination.audience
     }
 
+    /// The same for each visibility that a form offers, with or without the limit to members.
+    package func audiences(of draft: Draft, choosing choices: [Audience], as user: SignedInUser) async throws
+        -> [Result<Audience, BlogError>]
+    {
+        var draft = draft
+        // This visibility needs all signs.
+        draft.visibility = .private
+        var signs = try await collectSigns(of: &draft, as: user).signs
+        // Outsiders must not learn from a form that its topic is private. They cannot post there.
+        if signs.chosenTopic?.mayPost == false { signs.chosenTopic?.isPrivate = false }
+        return choices.map { choice in
+            (signs.visibility, signs.isMembersOnly) = (choice.visibility, choice.isMembersOnly)
+            return Result { () throws(BlogError) in
+                try explaining { () throws(AudienceRefusal) in try Destination(signs).audience }
+            }
+        }
+    }
+
     package func audience(of later: ScheduledPost) -> Audience {
         if let audience = later.audience { return audience }
         let draft = later.draft
@@ -74,12 +92,7 @@ extension PostService {
     func address(_ draft: inout Draft, as user: SignedInUser) async throws -> (
         destination: Destination, parent: Post?, words: String
     ) {
-        guard index.isServing else { throw BlogError.reading }
-        var parent: Post?
-        if let answered = draft.answers { parent = try await self.answered(answered, by: user) }
-        let quoted = try await checkQuote(in: &draft, as: user)
-        let words = Self.ownText(draft.message, draft.details, quoting: draft.quoted?.post)
-        let signs = signs(of: draft, words, answering: parent, quoting: quoted, by: user)
+        let (signs, parent, words) = try await collectSigns(of: &draft, as: user)
         let destination = try explaining { () throws(AudienceRefusal) in try Destination(signs) }
         if let expected = draft.expected, resolved(expected) != resolved(destination.audience) {
             throw BlogError.otherReaders
@@ -89,6 +102,17 @@ extension PostService {
         draft.visibility = destination.audience.visibility
         draft.details.isMembersOnly = destination.audience.isMembersOnly
         return (destination, parent, words)
+    }
+
+    private func collectSigns(of draft: inout Draft, as user: SignedInUser) async throws -> (
+        signs: AudienceSigns, parent: Post?, words: String
+    ) {
+        guard index.isServing else { throw BlogError.reading }
+        var parent: Post?
+        if let answered = draft.answers { parent = try await self.answered(answered, by: user) }
+        let quoted = try await checkQuote(in: &draft, as: user)
+        let words = Self.ownText(draft.message, draft.details, quoting: draft.quoted?.post)
+        return (signs(of: draft, words, answering: parent, quoting: quoted, by: user), parent, words)
     }
 
     private func signs(

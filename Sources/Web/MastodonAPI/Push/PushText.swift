@@ -18,7 +18,7 @@ struct PushText {
     init(_ notice: ShownNotification, number: UInt64, token: String, _ entities: Entities, in language: Language) {
         kind = notice.notification.kind.apiName
         let icon = entities.avatar(of: notice.account)
-        let name = Self.cut(notice.account.displayName ?? notice.account.handle.text, to: 40)
+        let name = notice.account.withHandle(Self.cut(notice.account.displayName ?? notice.account.handle.text, to: 40))
         let post = notice.status?.original.post
         let words = post.map { $0.details.body(of: $0.quote == nil ? $0.message : $0.ownText).visibleText }
         let siteMessage =

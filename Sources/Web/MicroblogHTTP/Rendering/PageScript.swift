@@ -11,7 +11,9 @@ package enum PageScript {
     ]
 
     /// The modules of the post form. They may import those of the page, too.
-    package static let composerModules = ["counter", "uploads", "attachments", "tools", "names", "form", "send"]
+    package static let composerModules = [
+        "counter", "uploads", "attachments", "tools", "names", "readers", "form", "send",
+    ]
 
     static let bytes = file(of: modules, after: "window.starling={\(shared)};")
     /// Each form on a page names this script, but it must run only once.

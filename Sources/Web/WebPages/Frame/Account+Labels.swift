@@ -1,5 +1,6 @@
 import Localization
 import Microblog
+import MicroblogHTTP
 import RichText
 
 extension Account {
@@ -9,6 +10,9 @@ extension Account {
         let words = remoteEmoji.isEmpty ? name : name.split(separator: " ").joined(separator: " ")
         return words.isEmpty ? handle.text.clipped(to: 64) : words
     }
+
+    /// The name for places that do not show the handle otherwise.
+    var distinctName: String { withHandle(plainName) }
 }
 
 extension Account.Role {

@@ -28,7 +28,14 @@ struct ConversationsView: FramedView {
             let time = clock.time(of: last.id)
             id = String(conversation.id)
             url = "/messages/\(conversation.id)#post-\(last.id)"
-            names = ConversationsView.names(of: conversation.people, say)
+            // A long list is cut, so the sender comes first in it.
+            var people = conversation.people
+            if let place = people.firstIndex(where: { $0.name == last.account.name }),
+                people.count > ConversationsView.shownNames
+            {
+                people.insert(people.remove(at: place), at: 0)
+            }
+            names = ConversationsView.names(of: people, say)
             faces = conversation.people.prefix(Self.shownFaces).map { Avatar.url(of: $0) }
             isUnread = conversation.isUnread
             isOwn = last.account.name == user.name
@@ -59,7 +66,7 @@ struct ConversationsView: FramedView {
     private static let shownNames = 4
 
     static func names(of people: [Account], _ say: Language) -> String {
-        let names = people.map { $0.plainName }
+        let names = people.map(\.distinctName)
         guard names.count > shownNames else { return names.joined(separator: ", ") }
         let (shown, rest) = (names.prefix(shownNames - 1).joined(separator: ", "), names.count - shownNames + 1)
         return say("\(shown) and \(rest) others")

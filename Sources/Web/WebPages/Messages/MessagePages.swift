@@ -12,6 +12,7 @@ final class MessagePages: Sendable {
     private let relationships: RelationshipService
     private let timelines: TimelineService
     private let viewers: Viewers
+    private let formReaders: FormReaders
     private let frames: Frames
     private let forms: Forms
     private let flash: FlashCookies
@@ -20,7 +21,8 @@ final class MessagePages: Sendable {
 
     init(
         accounts: AccountService, clock: BlogClock, relationships: RelationshipService, timelines: TimelineService,
-        viewers: Viewers, frames: Frames, forms: Forms, flash: FlashCookies, messageRecipients: MessageRecipients,
+        viewers: Viewers, formReaders: FormReaders, frames: Frames, forms: Forms, flash: FlashCookies,
+        messageRecipients: MessageRecipients,
         remoteUsers: RemoteUsers
     ) {
         self.accounts = accounts
@@ -28,6 +30,7 @@ final class MessagePages: Sendable {
         self.relationships = relationships
         self.timelines = timelines
         self.viewers = viewers
+        self.formReaders = formReaders
         self.frames = frames
         self.forms = forms
         self.flash = flash
@@ -150,13 +153,14 @@ final class MessagePages: Sendable {
         var view = ConversationView(
             frame: await frames.frame(say("Conversation with \(names)"), at: path, viewer, place: .messages),
             token: viewer.formToken, id: String(id), names: names,
-            people: people.map { .init(name: $0.plainName, url: PagePath.person($0.name) ?? "/") })
+            people: people.map { .init(name: $0.distinctName, url: PagePath.person($0.name) ?? "/") })
         view.posts = found.posts.map { status in
             let shown = status.withoutNames(of: conversation.people + [user.account])
             var post = PostView(shown, clock, back: path, viewer: viewer, in: .thread, as: .thread)
-            // The page says whom these reply to. Nobody can boost a private post.
+            // The page says whom these reply to, and who reads them. Nobody can boost a private post.
             post.parent = nil
             post.topic = nil
+            if status.original.post.audience.privateTopic == nil { post.audience = nil }
             post.marks.removeAll { $0.action == "boost" }
             post.notice = remoteUsers.noticeOfUnknownPeople(in: status, viewer)
             return post.html
@@ -169,8 +173,9 @@ final class MessagePages: Sendable {
                 $0.remote == nil || viewer.isFederated && accounts.holdsHandle($0)
             }
             if people.isEmpty || !reachable.isEmpty {
-                view.form = messageForm(to: reachable, back: path, viewer)
-                view.form?.inReplyTo = found.first.description
+                var form = messageForm(to: reachable, back: path, viewer)
+                form.inReplyTo = found.first.description
+                view.form = await formReaders.added(to: form, viewer)
             }
         } else {
             view.newestURL = path
@@ -191,6 +196,7 @@ final class MessagePages: Sendable {
             viewer.isFederated
             ? viewer.say("The admins of this site, and of each recipient’s instance, can read messages, too.")
             : viewer.say("The people who run this site can read messages, too.")
+        form = await formReaders.added(to: form, viewer)
         let heading = viewer.say("New message")
         let frame = await frames.frame(heading, at: "/messages/new", viewer, place: .messages)
         return .page(ComposeView(frame: frame, heading: heading, form: form), template: "compose")

@@ -172,7 +172,7 @@ final class NotificationPages: Sendable {
         else { return }
         let (reader, back) = (viewer.user?.reader, Self.adding("replied=\(id)", to: back))
         guard query["reply"] == nil else {
-            rows[place].form = postForms.replyForm(to: status, back: back, viewer)
+            rows[place].form = await postForms.replyForm(to: status, back: back, viewer)
             rows[place].form?.isOpen = true
             return
         }

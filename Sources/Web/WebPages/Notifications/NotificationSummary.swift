@@ -68,7 +68,8 @@ struct NotificationSummary: Encodable, Sendable {
         guard group.hasProfiles, let reader = viewer.user?.reader else { return }
         people = group.accounts.prefix(Self.shownFaces).map {
             let link = PostView.link(to: $0)
-            return Person(name: $0.plainName, url: link.url ?? PagePath.id(ofPerson: $0.name), face: Avatar.url(of: $0))
+            return Person(
+                name: $0.distinctName, url: link.url ?? PagePath.id(ofPerson: $0.name), face: Avatar.url(of: $0))
         }
         if group.peopleCount > people.count {
             let list = postURL.map { $0 + (kind == .boost ? "/reblogs" : "/favourites") }
@@ -95,7 +96,7 @@ extension ShownNotificationGroup {
     /// The line above a whole post. A reply needs none, because it names its parent.
     func cause(_ say: Language) -> (icon: String, html: HTML)? {
         if latest.kind == .mention, isReply, !isMessage { return nil }
-        let sentence: HTML = "\(PostView.name(account.plainName)) \(action(say))"
+        let sentence: HTML = "\(PostView.name(account.distinctName)) \(action(say))"
         return isMessage ? ("message", PostView.anchor(url, "", sentence)) : (latest.kind.icon, sentence)
     }
 

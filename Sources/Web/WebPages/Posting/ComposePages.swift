@@ -50,7 +50,7 @@ final class ComposePages: Sendable {
                     let status = try await timelines.status(id, for: viewer.user?.reader)
                     let answered = status.original
                     form.inReplyTo = id.description
-                    heading = viewer.say("Reply to \(answered.account.plainName)")
+                    heading = viewer.say("Reply to \(answered.account.distinctName)")
                     audience = audience ?? PostAudience(answering: answered.post, by: viewer)
                     isPrivate = answered.post.visibility == .direct
                     staysHere = answered.post.details.isMembersOnly
@@ -60,6 +60,7 @@ final class ComposePages: Sendable {
             let quotes = query["quote"].flatMap(TupleID.init)
             if let user = viewer.user, let quoted = try await postForms.quoted(quotes, by: user) {
                 form.quoted = postForms.quotedView(quoted, viewer)
+                form.topic = quoted.original.post.audience.privateTopic ?? form.topic
                 heading = viewer.say("Quote this post")
                 if quoted.original.post.visibility == .private { audience = audience ?? PostAudience(.private) }
                 staysHere = staysHere || quoted.original.post.details.isMembersOnly
@@ -68,6 +69,7 @@ final class ComposePages: Sendable {
                 isPrivate: isPrivate, staysHere: staysHere, viewer)
             // With this key, the form makes only one post, even if both servers receive it.
             if let key = query["key"], FormKey.isValid(key) { form.key = key }
+            form = await postForms.readers.added(to: form, viewer)
             let frame = await frames.frame(heading, at: "/compose", viewer, place: .compose)
             return .page(ComposeView(frame: frame, heading: heading, form: form), template: "compose")
         }

@@ -17,13 +17,15 @@ final class EditingPages: Sendable {
     private let timelines: TimelineService
     private let webSessions: WebSessions
     private let viewers: Viewers
+    private let formReaders: FormReaders
     private let frames: Frames
     private let forms: Forms
     private let attachments: FormAttachments
 
     init(
         accounts: AccountService, clock: BlogClock, pictures: PictureService, posts: PostService,
-        timelines: TimelineService, webSessions: WebSessions, viewers: Viewers, frames: Frames, forms: Forms,
+        timelines: TimelineService, webSessions: WebSessions, viewers: Viewers, formReaders: FormReaders,
+        frames: Frames, forms: Forms,
         attachments: FormAttachments
     ) {
         self.accounts = accounts
@@ -33,6 +35,7 @@ final class EditingPages: Sendable {
         self.timelines = timelines
         self.webSessions = webSessions
         self.viewers = viewers
+        self.formReaders = formReaders
         self.frames = frames
         self.forms = forms
         self.attachments = attachments
@@ -41,7 +44,7 @@ final class EditingPages: Sendable {
     func addRoutes(to routes: inout Routes) {
         viewers.onPage(&routes, "/posts/:id/edit", needs: .user) { [self] context, viewer, user in
             let status = try await timelines.ownPost(context, user)
-            return await editPage(editForm(status, viewer, back: WayBack.formerPage(context)), status, viewer)
+            return await editPage(editForm(status, viewer, back: WayBack.formerPage(context)), status, context, viewer)
         }
         routes.on(.post, "/posts/:id/edit") { [self] in try await edit($0) }
         routes.on(.get, "/posts/:id/history") { [self] context in
@@ -58,13 +61,19 @@ final class EditingPages: Sendable {
         do {
             var details = Self.details(sent, of: status)
             details.images = try await attachments(sent, of: status, shownIn: &form, as: user, viewer.say)
-            guard form.problems.isEmpty else { return await editPage(form, status, viewer, .unprocessableContent) }
+            guard form.problems.isEmpty else {
+                return await editPage(form, status, context, viewer, .unprocessableContent)
+            }
             if status.original.post.pictures.isEmpty, !details.images.isEmpty,
                 accounts.preferences(of: user.name).isSensitive
             {
                 details.isSensitive = true
             }
             let message = context.origin.withLocalNames(sent["message"] ?? "", isMarkdown: details.isMarkdown)
+            if let shown = sent["readers"] {
+                let audience = try await posts.audience(afterEditing: status.id, message, details, as: user)
+                try formReaders.confirm(audience, ofEditShowing: ShownReaders(shown), by: user)
+            }
             try await posts.edit(status.id, message, details, as: user)
             if let policy = sent["quotable"].flatMap(QuotePolicy.init) {
                 try await posts.setQuotePolicy(policy, of: status.id, as: user)
@@ -72,7 +81,7 @@ final class EditingPages: Sendable {
         } catch {
             guard let (problem, code) = Forms.problem(error, viewer.say) else { throw error }
             form.problems = [problem]
-            return await editPage(form, status, viewer, code)
+            return await editPage(form, status, context, viewer, code)
         }
         return Response.forScript(.redirect(WayBack.target(sent, at: status.id) ?? PagePath.status(status)), context)
     }
@@ -139,10 +148,13 @@ final class EditingPages: Sendable {
         return form
     }
 
-    private func editPage(_ form: PostFormView, _ status: Status, _ viewer: Viewer, _ code: HTTPStatus = .ok)
+    private func editPage(
+        _ form: PostFormView, _ status: Status, _ context: RequestContext, _ viewer: Viewer, _ code: HTTPStatus = .ok
+    )
         async -> Response
     {
         let heading = viewer.say("Edit post")
+        let form = await formReaders.added(to: form, viewer, sentTo: context.origin)
         var view = ComposeView(
             frame: await frames.frame(heading, at: "/posts/\(status.id)/edit", viewer), heading: heading, form: form,
             cancel: form.back.isEmpty ? PagePath.status(status) : nil)
@@ -150,6 +162,7 @@ final class EditingPages: Sendable {
         view.frame.sent = nil
         view.form.hasProblems = !form.problems.isEmpty
         view.form.problemsTitle = viewer.say("There are \(form.problems.count) problems:")
+        view.form.explainOtherReaders(viewer.say)
         return .page(view, template: "compose", status: code)
     }
 

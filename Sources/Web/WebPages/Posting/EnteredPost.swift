@@ -1,3 +1,4 @@
+import HTTPServer
 import Microblog
 import MicroblogHTTP
 import Sodium
@@ -29,6 +30,7 @@ struct EnteredPost: Sendable {
         }
     }
 
+    let origin: RequestOrigin
     var key: String
     var back: String
     var user: String
@@ -42,6 +44,10 @@ struct EnteredPost: Sendable {
     var warning: String
     var visibility: Visibility
     var isMembersOnly: Bool
+    /// The option that the author chose for the audience.
+    let option: String
+    /// Nil for the forms of earlier releases.
+    let shownReaders: ShownReaders?
     /// Nil if the form does not say it, as in earlier versions.
     var language: String?
     /// The id of the post that it quotes, if any.
@@ -62,7 +68,8 @@ struct EnteredPost: Sendable {
     var schedule: EnteredTime
 
     /// If the form does not say who can read the post, as in earlier versions, the author's default applies.
-    init(_ form: Parameters, _ viewer: Viewer) {
+    init(_ form: Parameters, _ viewer: Viewer, sentTo origin: RequestOrigin) {
+        self.origin = origin
         func value(_ name: String) -> String { form[name] ?? "" }
         (key, back, to) = (value("key"), value("back"), form["to"])
         (user, topic, warning) = (
@@ -72,6 +79,8 @@ struct EnteredPost: Sendable {
         parts = (2...Self.threadLength).compactMap { Part($0, form) }
         answers = TupleID(value("answers"))
         let audience = PostAudience(value: value("visibility")) ?? PostAudience(of: viewer)
+        option = audience.value
+        shownReaders = form["readers"].map(ShownReaders.init)
         visibility = audience.visibility
         isMembersOnly = audience.isMembersOnly
         language = value("language").isEmpty ? nil : value("language")
@@ -93,18 +102,17 @@ struct EnteredPost: Sendable {
     var usedTopic: String { topic.isEmpty ? Post.defaultTopic(of: message) : topic }
 
     /// The message with the names of the recipients, as apps write them, too.
-    var text: String { Self.mentioning(recipients, in: message) }
+    var text: String { Self.mentioning(recipients, in: message, isMarkdown: isMarkdown) }
 
     /// Whether a video or sound is still being converted.
     var isProcessing: Bool { pictures.contains(where: \.isProcessing) }
 
-    static func names(in text: String) -> [AccountName] {
-        MessagePart.parts(of: text).compactMap(\.accountName)
-    }
-
     /// Puts the names that a text lacks before it.
-    static func mentioning(_ people: [AccountName], in text: String) -> String {
-        var named = Set(names(in: text).map(\.key))
+    static func mentioning(_ people: [AccountName], in text: String, isMarkdown: Bool) -> String {
+        guard !people.isEmpty else { return text }
+        var details = PostDetails()
+        details.isMarkdown = isMarkdown
+        var named = Set(details.parts(of: text).compactMap(\.accountName).map(\.key))
         return people.filter { named.insert($0.key).inserted }.map { "@\($0) " }.joined() + text
     }
 

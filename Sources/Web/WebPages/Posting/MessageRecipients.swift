@@ -31,14 +31,19 @@ final class MessageRecipients: Sendable {
         return try? await timelines.conversation(id, before: nil, upTo: 1, of: user).first
     }
 
+    /// The names in the field of recipients, without their `@`.
+    static func words(in text: String) -> [String] {
+        text.split { $0.isWhitespace || ",;，、；".contains($0) }.map { String($0.drop { $0 == "@" || $0 == "＠" }) }
+    }
+
     /// The people in the field of recipients, and what is wrong with the other names.
     func recipients(
         _ text: String, _ origin: RequestOrigin, _ viewer: Viewer
     ) async throws -> (people: [AccountName], problems: [String]) {
         var (people, problems): ([AccountName], [String]) = ([], [])
-        for word in text.split(whereSeparator: { $0.isWhitespace || ",;，、；".contains($0) }) {
+        for word in Self.words(in: text) {
             do {
-                let name = try await recipient(String(word.drop { $0 == "@" || $0 == "＠" }), origin, viewer)
+                let name = try await recipient(word, origin, viewer)
                 if !people.contains(name) { people.append(name) }
             } catch let problem as BlogError where problem.kind != .signedOut { problems.append(viewer.say(problem)) }
         }

@@ -4,6 +4,7 @@ import Localization
 import Microblog
 import MicroblogHTTP
 import Pictures
+import TupleSpace
 
 struct PostFormView: Encodable, Sendable {
     /// The people to whom a private message goes.
@@ -68,7 +69,9 @@ struct PostFormView: Encodable, Sendable {
     var topicProblem = false
     var messageProblem = false
     var warning = ""
-    var audiences: [Choice]
+    var audiences: [PostAudience.Option]
+    /// See `FormReaders`. Nil if the site has no accounts.
+    private(set) var readers: ReadersView?
     /// The options of the post's language.
     var languages: HTML = ""
     /// The post that this one quotes.
@@ -142,6 +145,56 @@ struct PostFormView: Encodable, Sendable {
         languages = PostLanguage.options(chosen: viewer.writtenLanguage ?? viewer.say.code)
         quotePolicies = QuotePolicy.choices(chosen: viewer.quotePolicy, viewer.say)
     }
+
+    /// The form with everything that its author has entered.
+    init(_ entered: EnteredPost, _ viewer: Viewer) {
+        self.init(back: WayBack.own(entered.back), viewer: viewer)
+        user = entered.user
+        topic = entered.topic
+        message = entered.message
+        inReplyTo = entered.answers?.description
+        warning = entered.warning
+        audiences = entered.audience.choices(viewer)
+        // An author who was signed out gets no new readers. The earlier ones still hold.
+        readers = entered.shownReaders.map { ReadersView(shown: $0.text) }
+        if let to = entered.to {
+            recipients = .init(names: to, isFixed: entered.answers != nil)
+            question = viewer.say("Write a message")
+        }
+        if let language = entered.language { languages = PostLanguage.options(chosen: language) }
+        quoted = entered.quotes.map { QuotedView(id: $0.description, html: "") }
+        replyPolicies = entered.replyPolicy.replyChoices(viewer.say)
+        isMarkdown = entered.isMarkdown
+        quotePolicies = QuotePolicy.choices(chosen: entered.quotePolicy, viewer.say)
+        poll = PollFormView(entered.poll, viewer.say)
+        pictures = entered.pictures.map(\.view)
+        parts = Part.all(entered.parts)
+        hasParts = !entered.parts.isEmpty
+        (time, zones, hasTime) = (entered.schedule.time, entered.schedule.zoneOptions, entered.schedule.isSet)
+        isRest = entered.place > 0
+        pictureFields = PictureField.all(describedBy: entered.descriptions, besides: entered.pictures.count)
+        hasWarning = !warning.isEmpty
+        hasPictures = !entered.descriptions.isEmpty
+    }
+
+    /// Adds the readers, and names each option after them. Of the options that then mean the same, one stays visible.
+    mutating func show(_ readers: ReadersView) {
+        self.readers = readers
+        for (index, option) in audiences.enumerated() {
+            audiences[index].label = readers.lines.first { $0.option == option.value }?.label ?? option.label
+        }
+        for (index, option) in audiences.enumerated() {
+            let equal = audiences.filter { $0.label == option.label }
+            audiences[index].isHidden = (equal.first(where: \.isChosen) ?? equal.last)?.value != option.value
+        }
+    }
+
+    /// If the form was refused for its readers, this names the real ones in the refusal, which has the focus.
+    mutating func explainOtherReaders(_ say: Language) {
+        guard let readers, problems == [say(BlogError.otherReaders)] else { return }
+        problemsTitle = problems[0]
+        problems = readers.lines.filter { !$0.isOther }.map(\.text)
+    }
 }
 
 extension QuotePolicy {
@@ -164,8 +217,7 @@ extension Visibility {
     /// The default visibility of a reply: the visibility of the parent post or the author's own default, whichever is
     /// narrower.
     static func ofAnswer(to post: PostContent, by viewer: Viewer) -> Visibility {
-        // The cases are sorted from the widest to the narrowest.
-        return allCases.last { $0 == post.visibility || $0 == viewer.visibility } ?? post.visibility
+        post.visibility.narrowed(to: viewer.visibility)
     }
 
     func label(_ say: Language) -> String {

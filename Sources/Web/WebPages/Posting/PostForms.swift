@@ -5,6 +5,7 @@ import TupleSpace
 
 /// The values with which the post form begins.
 final class PostForms: Sendable {
+    let readers: FormReaders
     private let accounts: AccountService
     private let clock: BlogClock
     private let posts: PostService
@@ -15,10 +16,11 @@ final class PostForms: Sendable {
         self.clock = clock
         self.posts = posts
         self.site = site
+        readers = FormReaders(accounts: accounts, posts: posts, site: site)
     }
 
     /// The form for a reply, or nil if the viewer is not signed in or may not reply.
-    func replyForm(to status: Status, back: String, _ viewer: Viewer) -> PostFormView? {
+    func replyForm(to status: Status, back: String, _ viewer: Viewer) async -> PostFormView? {
         let (id, author, post) = status.original
         guard post.mayReply, let user = viewer.user else { return nil }
         let mayPost = site.rights(of: post.topic, for: user.name)?.mayPost(user) ?? true
@@ -28,18 +30,20 @@ final class PostForms: Sendable {
         form.topic = mayPost && !post.visibility.isClosed ? post.topic : ""
         form.audiences = PostAudience(answering: post, by: viewer).choices(
             isPrivate: post.visibility == .direct, staysHere: post.details.isMembersOnly, viewer)
-        form.question = viewer.say("Reply to \(author.plainName)")
+        form.question = viewer.say("Reply to \(author.distinctName)")
         continueConversation(of: status, in: &form, viewer)
         if post.visibility == .direct {
             form.sendsDirectPosts = false
             form.notice = RemoteUsers.noticeOfOtherAdmins(for: [author] + post.mentioned, viewer.say)
         }
-        return form
+        return await readers.added(to: form, viewer)
     }
 
     /// Copies a post's warning and mentions into the empty fields of a reply. The post's author is notified without a mention.
     func continueConversation(of status: Status, in form: inout PostFormView, _ viewer: Viewer) {
         let (_, author, post) = status.original
+        // The reply stays in a private topic even if its parent is deleted meanwhile.
+        form.topic = post.audience.privateTopic ?? form.topic
         if form.warning.isEmpty { form.warning = post.details.warning.clipped(to: BlogLimits.warningLength) }
         form.hasWarning = !form.warning.isEmpty
         guard form.message.isEmpty else { return }

@@ -50,7 +50,7 @@ final class PostingRoutes: Sendable {
     private func post(_ context: RequestContext) async throws -> Response {
         _ = try context.query()
         let (form, viewer) = try await readPostForm(context)
-        var entered = EnteredPost(form, viewer)
+        var entered = EnteredPost(form, viewer, sentTo: context.origin)
         // Whatever the form says, nobody replies to a private message in public by accident.
         let isPrivate = entered.to != nil || entered.answers.map(timelines.isDirect) ?? false
         if isPrivate { entered.visibility = .direct }
@@ -101,16 +101,14 @@ final class PostingRoutes: Sendable {
     /// The people who can read the first post of a closed thread can read the later ones only if those mention them.
     private func addressParts(of entered: inout EnteredPost, _ viewer: Viewer) async {
         guard entered.visibility.isClosed, !entered.parts.isEmpty, let user = viewer.user else { return }
-        var names = EnteredPost.names(in: entered.text)
-        // If the parent post cannot be read, posting reports that.
-        if let id = entered.answers,
-            let author = try? await timelines.status(id, for: user.reader).original.account,
-            author.name != user.name, accounts.holdsHandle(author)
-        {
-            names.insert(author.handle, at: 0)
+        // If the first post has no audience, posting reports that.
+        let people = (try? await posts.audience(of: draft(entered, by: user), as: user).people) ?? []
+        let names = people.filter { $0 != user.name }.compactMap { name -> AccountName? in
+            guard let account = accounts.account(named: name), account.remote != nil else { return name }
+            return accounts.holdsHandle(account) ? account.handle : nil
         }
         for (index, part) in entered.parts.enumerated() {
-            entered.parts[index].text = EnteredPost.mentioning(names, in: part.text)
+            entered.parts[index].text = EnteredPost.mentioning(names, in: part.text, isMarkdown: entered.isMarkdown)
         }
     }
 
@@ -139,13 +137,13 @@ final class PostingRoutes: Sendable {
             if let user = viewer.user, first.schedule.isSet || first.isProcessing {
                 return try await schedule(first, context, as: user, viewer.say)
             }
-            let id = try await post(first, context.origin, viewer)
+            let (id, visibility) = try await post(first, viewer)
             // The microblog may have given the first post fewer readers than the form asked for.
-            if timelines.isDirect(id) { entered.visibility = .direct }
+            entered.visibility = visibility
             var last = id
             while let rest = entered.rest(after: last) {
                 entered = rest
-                last = try await post(rest, context.origin, viewer)
+                last = try await post(rest, viewer).id
             }
             return try await posted(id, first, context, viewer)
         } catch let problem as PostError {
@@ -213,7 +211,8 @@ final class PostingRoutes: Sendable {
         return user
     }
 
-    private func draft(_ entered: EnteredPost, _ origin: RequestOrigin, by user: SignedInUser) throws -> Draft {
+    private func draft(_ entered: EnteredPost, by user: SignedInUser) throws -> Draft {
+        let origin = entered.origin
         var draft = Draft(
             message: origin.withLocalNames(entered.text, isMarkdown: entered.isMarkdown),
             topic: entered.topic.isEmpty ? nil : entered.topic,
@@ -233,22 +232,30 @@ final class PostingRoutes: Sendable {
         return draft
     }
 
-    private func post(_ entered: EnteredPost, _ origin: RequestOrigin, _ viewer: Viewer) async throws -> TupleID {
+    /// The draft, which can now be posted only for the readers that the form showed.
+    private func confirmedDraft(_ entered: EnteredPost, by user: SignedInUser) async throws -> Draft {
+        var draft = try draft(entered, by: user)
+        draft.expected = try await postForms.readers.confirmedAudience(of: draft, entered, by: user)
+        return draft
+    }
+
+    private func post(_ entered: EnteredPost, _ viewer: Viewer) async throws -> (id: TupleID, visibility: Visibility) {
         let key = entered.idempotencyKey
         if let user = viewer.user {
-            return try await posts.post(try draft(entered, origin, by: user), as: user, key: key)
+            let status = try await posts.publish(try await confirmedDraft(entered, by: user), as: user, key: key)
+            return (status.id, status.original.post.visibility)
         }
         let result = try await PostStore(store: store).post(
             user: entered.user, topic: entered.usedTopic, message: entered.message, key: key)
         positions.advance(to: result.position)
-        return result.id
+        return (result.id, entered.visibility)
     }
 
     /// Stores a post for its time, or for the end of its video's conversion, and leads to the list of such posts.
     private func schedule(_ entered: EnteredPost, _ context: RequestContext, as user: SignedInUser, _ say: Language)
         async throws -> Response
     {
-        let (draft, key) = (try draft(entered, context.origin, by: user), entered.idempotencyKey)
+        let (draft, key) = (try await confirmedDraft(entered, by: user), entered.idempotencyKey)
         let notice: String
         if let time = try entered.schedule.moment(after: clock.now) {
             _ = try await posts.schedule(draft, at: time, as: user, key: key)

@@ -31,7 +31,7 @@ final class RefusedPosts: Sendable {
         form.userProblem = problems.contains { $0.field == .user }
         form.topicProblem = problems.contains { $0.field == .topic }
         form.messageProblem = problems.contains { $0.field == .message }
-        return await page(form, status: status, viewer)
+        return await page(form, entered, status: status, viewer)
     }
 
     func refused(
@@ -45,7 +45,7 @@ final class RefusedPosts: Sendable {
             form.hasPictures = true
         }
         if viewer.user == nil { form.signIn = "/login" }
-        return await page(form, status: .forbidden, viewer)
+        return await page(form, entered, status: .forbidden, viewer)
     }
 
     /// The parent post was deleted while the user wrote.
@@ -55,7 +55,7 @@ final class RefusedPosts: Sendable {
         var form = form(entered, key: entered.key, viewer)
         form.problemsTitle = viewer.say("The post that you replied to is gone")
         form.problems = [viewer.say("Your text is still here. Press Post to publish it as a new post.")]
-        return await page(form, status: .notFound, viewer)
+        return await page(form, entered, status: .notFound, viewer)
     }
 
     func failed(_ entered: EnteredPost, _ failure: Failure, _ viewer: Viewer) async -> Response {
@@ -93,50 +93,24 @@ final class RefusedPosts: Sendable {
             form.problemsTitle = say("Not posted")
             form.problems = [failure.message.sentence, say("Your text is still here. Press Post to try again.")]
         }
-        var response = await page(form, status: error.status, viewer)
+        var response = await page(form, entered, status: error.status, viewer)
         for field in error.headers { response.headers[field.name] = field.value }
         return response
     }
 
     private func form(_ entered: EnteredPost, key: String, _ viewer: Viewer) -> PostFormView {
-        var form = PostFormView(back: WayBack.own(entered.back), viewer: viewer)
+        var form = PostFormView(entered, viewer)
         form.key = key.isEmpty ? form.key : key
-        form.user = entered.user
-        form.topic = entered.topic
-        form.message = entered.message
-        form.inReplyTo = entered.answers?.description
-        form.warning = entered.warning
-        form.audiences = entered.audience.choices(
-            isPrivate: entered.answers.map(timelines.isDirect) ?? false, viewer)
-        if let to = entered.to {
-            form.recipients = .init(names: to, isFixed: entered.answers != nil)
-            form.question = viewer.say("Write a message")
-        }
-        if let language = entered.language { form.languages = PostLanguage.options(chosen: language) }
-        form.quoted =
-            entered.quoted.map { postForms.quotedView($0, viewer) }
-            ?? entered.quotes.map { QuotedView(id: $0.description, html: "") }
-        form.replyPolicies = entered.replyPolicy.replyChoices(viewer.say)
-        form.isMarkdown = entered.isMarkdown
-        form.quotePolicies = QuotePolicy.choices(chosen: entered.quotePolicy, viewer.say)
-        form.poll = PollFormView(entered.poll, viewer.say)
-        form.pictures = entered.pictures.map(\.view)
-        form.parts = PostFormView.Part.all(entered.parts)
-        form.hasParts = !entered.parts.isEmpty
-        (form.time, form.zones, form.hasTime) = (
-            entered.schedule.time, entered.schedule.zoneOptions, entered.schedule.isSet
-        )
-        form.isRest = entered.place > 0
-        form.pictureFields = PictureField.all(describedBy: entered.descriptions, besides: entered.pictures.count)
-        form.hasWarning = !form.warning.isEmpty
-        form.hasPictures = !entered.descriptions.isEmpty
+        form.audiences = entered.audience.choices(isPrivate: entered.answers.map(timelines.isDirect) ?? false, viewer)
+        if let quoted = entered.quoted { form.quoted = postForms.quotedView(quoted, viewer) }
         return form
     }
 
     private func page(
-        _ form: PostFormView, status: HTTPStatus, _ viewer: Viewer
+        _ form: PostFormView, _ entered: EnteredPost, status: HTTPStatus, _ viewer: Viewer
     ) async -> Response {
-        var form = form
+        var form = await postForms.readers.added(to: form, viewer, sentTo: entered.origin)
+        form.explainOtherReaders(viewer.say)
         form.hasProblems = true
         form.isOpen = true
         let heading = viewer.say("Not posted yet")

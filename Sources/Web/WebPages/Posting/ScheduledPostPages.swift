@@ -64,13 +64,15 @@ final class ScheduledPostPages: Sendable {
             let (draft, details) = (later.draft, later.draft.details)
             let failure = records[later.id]?.problem
             let isProcessing = records[later.id]?.isProcessing == true && failure == nil
+            let readers = NamedAudience(self.posts.audience(of: later), by: user.name) {
+                accounts.account(named: $0)?.handle
+            }
             return ScheduledView.Post(
                 id: later.id.description, iso: Timestamp.iso8601(later.time),
                 readable: Timestamp.readable(later.time),
                 isMissed: later.isMissed(at: now) && !isProcessing && failure == nil,
                 isProcessing: isProcessing, failure: failure.map { say($0) },
-                audience: PostAudience(draft.visibility, isMembersOnly: draft.details.isMembersOnly).label(say),
-                isPrivate: draft.visibility.isClosed || draft.details.isMembersOnly,
+                audience: readers.label(say), isPrivate: readers.isLimited,
                 warning: PostView.warning(of: details, say),
                 html: accounts.withLinks(draft.quoted?.added(to: draft.message) ?? draft.message),
                 beginning: draft.message.clipped(to: 40),

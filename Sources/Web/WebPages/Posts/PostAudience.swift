@@ -3,6 +3,17 @@ import Microblog
 
 /// An answer to the post form's question who can read the post.
 struct PostAudience: Equatable, Sendable {
+    struct Option: Encodable, Sendable {
+        var value: String
+        var label: String
+        var isChosen: Bool
+        var isHidden = false
+    }
+
+    static let all =
+        Visibility.allCases.map { PostAudience($0) }
+        + [PostAudience(.public, isMembersOnly: true), PostAudience(.unlisted, isMembersOnly: true)]
+
     var visibility: Visibility
     var isMembersOnly: Bool
 
@@ -40,7 +51,7 @@ struct PostAudience: Equatable, Sendable {
     /// - Parameters:
     ///   - isPrivate: whether the post replies to a direct post. Then it cannot be for more people by accident.
     ///   - staysHere: whether it replies to or quotes a members-only post.
-    func choices(isPrivate: Bool = false, staysHere: Bool = false, _ viewer: Viewer) -> [Choice] {
+    func choices(isPrivate: Bool = false, staysHere: Bool = false, _ viewer: Viewer) -> [Option] {
         let staysHere = staysHere || viewer.access == .closed
         let chosen = PostAudience(visibility, isMembersOnly: isMembersOnly || staysHere)
         var all: [PostAudience] = staysHere ? [] : [.init(.public), .init(.unlisted)]
@@ -49,6 +60,6 @@ struct PostAudience: Equatable, Sendable {
         }
         if chosen.isMembersOnly { all.append(.init(.unlisted, isMembersOnly: true)) }
         all = isPrivate ? [.init(.direct)] : all + [.init(.private), .init(.direct)]
-        return all.map { Choice(value: $0.value, label: $0.label(viewer.say), isChosen: $0 == chosen) }
+        return all.map { Option(value: $0.value, label: $0.label(viewer.say), isChosen: $0 == chosen) }
     }
 }

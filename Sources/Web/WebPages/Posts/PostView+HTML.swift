@@ -105,7 +105,7 @@ extension PostView {
         if let cause { html += line(cause.icon, cause.html) }
         if isPinned { html += line("bookmark", HTML(text: say("Pinned"))) }
         if let first = boosters.first {
-            let name = Self.anchor(first.url, "", first.nameHTML)
+            let name = first.html
             let others = boosters.count - 1
             html += line(
                 "boost",
@@ -114,7 +114,7 @@ extension PostView {
                     name))
         }
         if let parent {
-            let name = Self.anchor(parent.url, "", parent.nameHTML)
+            let name = parent.html
             let language: HTML = parentLanguage.map { " lang=\"\($0)\"" } ?? ""
             let said: HTML = parentExcerpt.map { ": <q dir=\"auto\"\(language)>\($0)</q>" } ?? ""
             let sentence = Self.filled(say("Replying to \(Self.hole)"), name)

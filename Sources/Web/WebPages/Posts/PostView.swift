@@ -15,10 +15,20 @@ package struct PostView: Sendable {
         var url: String?
         /// The pictures for the codes in a person's name.
         var emoji: [CustomEmoji] = []
+        /// See `Account.handleBesideName`.
+        var handle: String?
 
         var nameHTML: HTML { "<bdi>\(HTMLRenderer.html(of: name, with: emoji))</bdi>" }
 
-        func shown(to reader: PostSource.Reader) -> Link { Link(name: name, url: url, emoji: reader.shown(emoji)) }
+        /// The link, and a remote person's handle.
+        var html: HTML {
+            let link = PostView.anchor(url, "", nameHTML)
+            return handle.map { "\(link) <bdi>\($0)</bdi>" } ?? link
+        }
+
+        func shown(to reader: PostSource.Reader) -> Link {
+            Link(name: name, url: url, emoji: reader.shown(emoji), handle: handle)
+        }
     }
 
     struct Picture: Encodable, Sendable {
@@ -246,12 +256,14 @@ package struct PostView: Sendable {
         relative = source.times.age
         edited = source.times.edited.map { Timestamp.readable($0) }
         language = post.details.language
-        let readers = PostAudience(post.visibility, isMembersOnly: post.details.isMembersOnly)
+        let readers = NamedAudience(post.audience, by: account.name) { name in
+            post.mentioned.first { $0.name == name }?.handle
+        }
         // On a closed site, every post is for members.
-        let defaultAudience = PostAudience(.public, isMembersOnly: reader.isSiteClosed)
-        isPublic = readers == PostAudience(.public)
-        audience = isPublic || readers == defaultAudience ? nil : readers.label(say)
-        audienceIcon = post.visibility.isClosed || readers.isMembersOnly ? "lock" : "everyone"
+        let defaultAudience = Audience(.public, isMembersOnly: reader.isSiteClosed)
+        isPublic = readers.audience == Audience(.public)
+        audience = isPublic || readers.audience == defaultAudience ? nil : readers.label(say)
+        audienceIcon = readers.icon
         warning = post.details.warning.isEmpty ? nil : post.details.warning
         filtered = filters.flatMap { status.filterTitle(in: $0) }.map { say("Filtered: \($0)") }
         pictures = post.pictures.map(Picture.init)
@@ -342,7 +354,9 @@ package struct PostView: Sendable {
     static func link(to account: Account) -> Link { link(to: account, at: PagePath.person(account.name)) }
 
     private static func link(to account: Account, at url: String?) -> Link {
-        Link(name: account.displayName ?? account.handle.text.clipped(to: 64), url: url, emoji: account.remoteEmoji)
+        Link(
+            name: account.displayName ?? account.handle.text.clipped(to: 64), url: url, emoji: account.remoteEmoji,
+            handle: account.handleBesideName)
     }
 }
 

@@ -81,7 +81,7 @@ final class ThreadPages: Sendable {
             earlier: earlier.map { postView($0, .list).html },
             earlierLabel: earlier.isEmpty ? nil : say("\(earlier.count) earlier posts"),
             parent: thread.above.last.map { postView($0, .parent).html }, post: postView(status, .own).html,
-            form: postForms.replyForm(to: status, back: WayBack.address(context), viewer),
+            form: await postForms.replyForm(to: status, back: WayBack.address(context), viewer),
             signIn: frame.signIn.map { $0 + PercentCoding.encode("#compose") }, replies: replies,
             earlierRepliesURL: thread.earlier.map { "\(path)?before=\($0)" }, newestURL: before.map { _ in path },
             stream: LiveList.conversation(id).address(from: thread.newest),

@@ -12,6 +12,7 @@ final class HomePages: Sendable {
     private let cluster: any ClusterView
     private let webSessions: WebSessions
     private let viewers: Viewers
+    private let formReaders: FormReaders
     private let forms: Forms
     private let newcomerSteps: NewcomerSteps
     private let timelineViews: TimelineViews
@@ -19,7 +20,8 @@ final class HomePages: Sendable {
 
     init(
         accounts: AccountService, notifications: NotificationService, cluster: any ClusterView,
-        webSessions: WebSessions, viewers: Viewers, forms: Forms, newcomerSteps: NewcomerSteps,
+        webSessions: WebSessions, viewers: Viewers, formReaders: FormReaders, forms: Forms,
+        newcomerSteps: NewcomerSteps,
         timelineViews: TimelineViews, cacheBytes: Int
     ) {
         self.accounts = accounts
@@ -27,6 +29,7 @@ final class HomePages: Sendable {
         self.cluster = cluster
         self.webSessions = webSessions
         self.viewers = viewers
+        self.formReaders = formReaders
         self.forms = forms
         self.newcomerSteps = newcomerSteps
         self.timelineViews = timelineViews
@@ -94,7 +97,7 @@ final class HomePages: Sendable {
             if let marker, let oldest = view.oldest, marker.rawValue < oldest {
                 view.markerURL = TimelineView.address("/home", from: marker)
             }
-            view.form = PostFormView(back: "/home", viewer: viewer)
+            view.form = await formReaders.added(to: PostFormView(back: "/home", viewer: viewer), viewer)
             view.newcomer = await newcomerSteps.newcomer(viewer)
             timelineViews.addActivity(to: &view, nil, viewer.user?.reader)
         }

@@ -15,6 +15,7 @@ final class TimelinePages: Sendable {
     private let cluster: any ClusterView
     private let positions: LatestPosition
     private let viewers: Viewers
+    private let formReaders: FormReaders
     private let frames: Frames
     private let feeds: FeedRoutes
     private let peopleLists: PeopleLists
@@ -27,7 +28,8 @@ final class TimelinePages: Sendable {
 
     init(
         accounts: AccountService, blogView: BlogView, clock: BlogClock, site: SiteService, timelines: TimelineService,
-        cluster: any ClusterView, positions: LatestPosition, viewers: Viewers, frames: Frames, feeds: FeedRoutes,
+        cluster: any ClusterView, positions: LatestPosition, viewers: Viewers, formReaders: FormReaders, frames: Frames,
+        feeds: FeedRoutes,
         peopleLists: PeopleLists, personViews: PersonViews, postLists: PostLists, remoteUsers: RemoteUsers,
         siteSummary: SiteSummary, timelineViews: TimelineViews, cacheBytes: Int
     ) {
@@ -39,6 +41,7 @@ final class TimelinePages: Sendable {
         self.cluster = cluster
         self.positions = positions
         self.viewers = viewers
+        self.formReaders = formReaders
         self.frames = frames
         self.feeds = feeds
         self.peopleLists = peopleLists
@@ -178,7 +181,7 @@ final class TimelinePages: Sendable {
             Feed.isPresent(for: timeline) && viewer.access != .closed
             ? Feed.path(of: timeline, tab ?? .posts, .atom) : nil
         timelineViews.addActivity(to: &view, timeline, reader)
-        view.form = form(timeline, isNewest: page.isNewest, path: words.path, topics: view.topics, viewer: viewer)
+        view.form = await form(timeline, isNewest: page.isNewest, path: words.path, topics: view.topics, viewer: viewer)
         var (statuses, pinned) = (page.statuses, [Status]())
         switch timeline {
         case .everyone:
@@ -231,7 +234,7 @@ final class TimelinePages: Sendable {
 
     private func form(
         _ timeline: Timeline, isNewest: Bool, path: String, topics: [TimelineView.Entry], viewer: Viewer
-    ) -> PostFormView? {
+    ) async -> PostFormView? {
         guard isNewest, viewer.user != nil || !viewer.hasAccounts else { return nil }
         var form = PostFormView(back: path, viewer: viewer)
         form.topicNames = topics.map(\.name)
@@ -240,7 +243,7 @@ final class TimelinePages: Sendable {
         case .topic(let topic): form.topic = topic
         case .user: return nil
         }
-        return form
+        return await formReaders.added(to: form, viewer)
     }
 
     /// The person in the path. As in Mastodon, `/@ann@this.host` is ann.

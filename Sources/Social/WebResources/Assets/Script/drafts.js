@@ -1,20 +1,23 @@
 import { memory, tabMemory } from "./texts.js";
 
-// Keeps drafts in this browser until they are posted. There is one for each post that is replied to or quoted, one for
-// messages, and one for the rest. Drafts of private and direct posts stay only as long as the tab is open.
+// Keeps drafts in this browser until they are posted. Drafts of private and direct posts stay only as long as the tab
+// is open.
 const account = document.querySelector(".you ul a");
 const drafts = `draft ${account ? account.pathname : ""} `;
-export const place = ({ elements: { answers, quote, to, whole } }) =>
-  drafts + (whole ? location.pathname : answers?.value || (quote ? `quote-${quote.value}` : to ? "to" : ""));
+// A draft belongs to the destination with which its form began: a parent post, a quoted post, recipients or a topic.
+// It never fills the form of another one.
+const named = (field) => field?.defaultValue ? `${field.name}-${encodeURIComponent(field.defaultValue)}` : "";
+export const place = ({ elements: { answers, quote, to, topic, whole } }) =>
+  drafts + (whole ? location.pathname : answers?.value || named(quote) + named(to) + named(topic) || (to ? "to" : ""));
 const isClosed = (form) => /private|direct/.test(form.elements.visibility?.value);
-// A text that another app has shared must not replace the existing draft.
-const isShared = /[?&](text|title|url)=[^&]/.test(location.search);
+// If the address gives a text or its readers, they neither replace the existing draft nor are replaced by it.
+const isShared = /[?&](text|title|url|visibility)=[^&]/.test(location.search);
 // An edit has no draft. Only its form has the field `whole`.
-const hasNoDraft = (form) => isShared || form.elements.whole;
+export const hasNoDraft = (form) => isShared || form.elements.whole;
 
 // The filled fields of a form. They include the form's key, so a post that was sent before the browser crashed is not
 // posted twice.
-const filled = (data) => [...data].filter(([name, value]) => (value.size ?? value) && !/token|back|answers|media/.test(name));
+const filled = (data) => [...data].filter(([name, value]) => (value.size ?? value) && !/token|back|answers|media|readers/.test(name));
 export const written = (form) => filled(new FormData(form));
 // A summary by which a reloaded page checks that it has the whole draft that was being sent.
 export const gist = (form) => place(form) + written(form).length;

@@ -1,11 +1,12 @@
 import { all, learnTexts, make, memory, say, tabMemory } from "./texts.js";
-import { forget, gist, isPicture, keep, keepPictures, keptPictures, keptTexts, place } from "./drafts.js";
+import { forget, gist, hasNoDraft, isPicture, keep, keepPictures, keptPictures, keptTexts, place } from "./drafts.js";
 import { write } from "./compose.js";
 import { ownServers } from "./elsewhere.js";
 import { showLimit } from "./counter.js";
 import { prepareAttachments, restoreFile } from "./attachments.js";
 import { openFilled, prepareTools } from "./tools.js";
 import { prepareEmoji, textBoxes } from "./names.js";
+import { prepareReaders } from "./readers.js";
 
 const grow = (box) => {
   if (CSS.supports("field-sizing", "content")) return;
@@ -16,9 +17,12 @@ const grow = (box) => {
 const fill = async (form, fields) => {
   for (const [name, value] of fields) {
     const field = form.elements[name];
-    if (!field || value.size) continue;
+    // Hidden fields belong to the destination, such as the people of a conversation.
+    if (!field || value.size || field.type === "hidden" && name !== "key") continue;
     if (field.type === "checkbox") field.checked = true;
     else field.value = value;
+    // The form may no longer offer the draft's readers. Its last option is the narrowest.
+    if (name === "visibility" && !field.value) field.selectedIndex = field.length - 1;
   }
   if (fields[0]) {
     form.classList.add("open");
@@ -82,6 +86,7 @@ export const prepare = async (form) => {
   prepareAttachments(form);
   prepareTools(form);
   prepareEmoji(form);
+  prepareReaders(form);
   watchFields(form);
   if (!whole) offerDiscarding(form);
   if (form.contains(document.activeElement) || message.value !== message.defaultValue) form.classList.add("open");
@@ -92,12 +97,15 @@ export const prepare = async (form) => {
     form.addEventListener("submit", () => memory.set("user", user.value));
   }
   // The form of a reply may begin with the names of its recipients, and still counts as new.
-  const isNew = /^(@\S+ )*$/.test(message.value) && !media && !whole;
+  const isNew = /^(@\S+ )*$/.test(message.value) && !media && !hasNoDraft(form);
   fill(form, isNew ? keptTexts(place(form)) : []);
   if (!isNew) return;
   await fill(form, await keptPictures(place(form)));
   // The page was reloaded before it could send the post. Send it now if the draft is complete.
-  if (tabMemory.get("sending") === gist(form)) form.requestSubmit();
+  if (tabMemory.get("sending") !== gist(form)) return;
+  const { readers } = form.elements;
+  if (readers) readers.value = tabMemory.get("sending to") || readers.value;
+  form.requestSubmit();
 };
 const prepareAll = () => all(".post-form").forEach(prepare);
 prepareAll();

@@ -2,6 +2,7 @@ import { all, make, parse, problem, say, tabMemory } from "./texts.js";
 import { forget, gist, keep, keepPictures } from "./drafts.js";
 import { tell, undescribed, whenAdded, withUploads } from "./attachments.js";
 import { textBoxes } from "./names.js";
+import { showReaders } from "./readers.js";
 import { prepare } from "./form.js";
 import { follow } from "./live.js";
 import { look } from "./lost.js";
@@ -22,6 +23,7 @@ const wait = async (form, time, reason) => {
   for (let isThere = false, rest = time; !isThere && form.ariaBusy; rest = delay(2)) {
     // Sending continues even if the page is reloaded.
     tabMemory.set("sending", gist(form));
+    tabMemory.set("sending to", form.elements.readers?.value);
     await pause(rest);
     isThere = await look();
     const onward = document.querySelector("#lost .onward");
@@ -132,7 +134,9 @@ const showRefusal = async (form, page, written) => {
   }
   for (const field of all("[name]", form)) field.ariaInvalid = next.elements[field.name]?.ariaInvalid ?? null;
   if (form.elements.topic?.ariaInvalid) form.querySelector("[data-opens=options]").checked = true;
-  keep(form);
+  showReaders(form, next);
+  // This also stores the draft again.
+  form.dispatchEvent(new Event("input"));
   keepPictures(form);
   form.querySelector(".problems")?.remove();
   form.prepend(problems);
@@ -155,7 +159,7 @@ document.addEventListener("submit", async (event) => {
   const { reply, page, written, lostFile } = await deliver(form);
   clearTimeout(slow);
   form.ariaBusy = null;
-  tabMemory.set("sending", null);
+  for (const name of ["sending", "sending to"]) tabMemory.set(name, null);
   if (lostFile) return bar.remove();
   tell(form);
   if (!reply) return tell(form, say("You continued on another server. If your post is not there, press Post."));

@@ -9,7 +9,7 @@ const hasContent = (box) => typedFields(box).some((field) => field.value) || cou
 // Opens the panels that a draft has filled.
 export const openFilled = (form) => {
   for (const box of all("[data-opens]:not([data-opens=options])", form)) box.checked ||= hasContent(box);
-  // The draft may have been begun on the page of another topic.
+  // The author may have typed another topic.
   const { topic } = form.elements;
   if (topic?.value !== topic?.defaultValue) form.querySelector("[data-opens=options]").checked = true;
 };
