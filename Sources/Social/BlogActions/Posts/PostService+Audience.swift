@@ -212,7 +212,7 @@ extension BlogIndex.State {
         // Topic names ignore case, because phones capitalize words. `News` has the same access rights as `news`.
         let name = topicRules.ownName(ofTopic: spelling)
         let rights = topicRights[TopicTable.key(name)] ?? TopicRights()
-        return .init(name, isPrivate: rights.isPrivate, mayPost: rights.mayPost(user))
+        return .init(name, isPrivate: rights.isPrivate, mayPost: rights.mayPost(user), readers: rights.readers)
     }
 
     /// Nil unless the topic is private.

@@ -87,7 +87,9 @@ extension PostService {
         guard !all.isEmpty else { return [] }
         let digest = RedraftMark.digest(of: draft)
         return all.compactMap { later in
-            mark(of: later).flatMap { $0.mayBeOriginal(of: draft) && (later.time == time || $0.has(digest)) ? $0 : nil }
+            guard let mark = mark(of: later), mark.mayBeOriginal(of: draft) else { return nil }
+            // A copy for later may have both another text and another time.
+            return time != nil || mark.has(digest) ? mark : nil
         }
     }
 

@@ -6,6 +6,7 @@ package enum AudienceRefusal: Error, Equatable, Sendable {
     case mayNotPost(String)
     case topicWasOpened(String)
     case editMoves(String)
+    case outsider(AccountName, topic: String)
     case remotePerson(AccountName)
     case quotedIsNotNamed(AccountName)
 
@@ -25,6 +26,11 @@ package enum AudienceRefusal: Error, Equatable, Sendable {
             BlogError(
                 .invalid,
                 "An edit cannot move a post into the private topic #\(topic). Remove that hashtag, or write a new post."
+            )
+        case .outsider(let name, let topic):
+            BlogError(
+                .invalid,
+                "This message is in the private topic #\(topic), so @\(handle(name)) would not get it. Leave out the person or the topic."
             )
         case .remotePerson(let name):
             BlogError(

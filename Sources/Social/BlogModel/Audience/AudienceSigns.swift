@@ -6,11 +6,13 @@ package struct AudienceSigns: Sendable {
         package var name: String
         package var isPrivate: Bool
         package var mayPost: Bool
+        package var readers: [AccountName]
 
-        package init(_ name: String, isPrivate: Bool = false, mayPost: Bool = true) {
+        package init(_ name: String, isPrivate: Bool = false, mayPost: Bool = true, readers: [AccountName] = []) {
             self.name = name
             self.isPrivate = isPrivate
             self.mayPost = mayPost
+            self.readers = readers
         }
     }
 

@@ -11,10 +11,16 @@ package struct Destination: Equatable, Sendable {
         let visibility = signs.narrowestVisibility
         let isMembersOnly = signs.isForMembers(visibility)
         if isMembersOnly, !signs.isImported { try signs.refuseRemotePeople() }
+        let people = try signs.people(visibility)
+        if visibility == .direct, topic.isPrivate, topic.mayPost,
+            let outsider = people.first(where: { $0 != signs.author && !topic.readers.contains($0) })
+        {
+            throw .outsider(outsider, topic: topic.name)
+        }
         self.topic = topic.name
         audience = Audience(
             visibility, isMembersOnly: isMembersOnly, privateTopic: topic.isPrivate ? topic.name : nil,
-            people: try signs.people(visibility))
+            people: people)
     }
 }
 

@@ -33,6 +33,8 @@ struct CarriedAudienceTests {
     @Test("A topic's name takes a poster's post there, is refused to a reader, and is a word for outsiders")
     func naming() async throws {
         try await use { test, posts, bob in
+            #expect(try await send(self.draft("@carol #2027", .direct), posts, bob).people == ["carol"])
+            await expectProblem(.invalid) { _ = try await send(self.draft("@mallory #2027", .direct), posts, bob) }
             var draft = Draft(message: "plans for #2027", topic: "tea")
             #expect(try await send(draft, posts, bob) == Audience(.public, privateTopic: "2027"))
             await expectProblem(.notAllowed) { _ = try await send(draft, posts, try await test.signIn("carol")) }
@@ -79,6 +81,8 @@ struct CarriedAudienceTests {
             let (text, visibility) = posts.sourceForApps(of: later)
             #expect(try await send(draft(text, visibility), posts, bob).isMembersOnly)
             #expect(try await !send(draft("another code", visibility), posts, bob).isMembersOnly)
+            let moved = try await posts.redrafting(draft("a new code", visibility), at: later.time + 1, as: bob) { $0 }
+            #expect(moved.details.isMembersOnly)
             try await posts.expectRedraft(ofScheduled: later.id, by: bob)
             try await posts.cancel(scheduled: later.id, as: bob)
             #expect(try await send(draft("another code", visibility), posts, bob).isMembersOnly)
