@@ -22,7 +22,7 @@ extension RelationshipService {
         case .block:
             let wasFollower = index.read { $0.followers.contains(name, of: user.name) }
             // A block by a program or by release 0.3.0 has only hidden the entries, so they also go when it ends.
-            if isSet || index.read({ $0.people.blocks(user.name, name) }) {
+            if !isSet, index.read({ $0.people.blocks(user.name, name) }) {
                 try await separateCollections(of: user.name, and: name)
             }
             try await database.set(.block(by: user.name, name), isSet, as: user)
@@ -41,6 +41,7 @@ extension RelationshipService {
             try await unfollow(name, as: user)
             // The other person stops following, too.
             try await removeFollower(name, as: user)
+            try await separateCollections(of: user.name, and: name)
         }
     }
 
