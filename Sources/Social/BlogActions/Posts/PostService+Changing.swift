@@ -41,7 +41,9 @@ extension PostService {
         if details.images.contains(where: { !old.images.map(\.id).contains($0.id) }) { try details.checkPlayers() }
         guard post.message != new.message || old != details else { return }
         let audience = try audience(of: post, saying: new.message, details, as: user)
-        try UnclearNames.check(new, details, by: user, in: index)
+        if post.message != new.message || old.isMarkdown != details.isMarkdown {
+            try UnclearNames.check(new, details, by: user, in: index)
+        }
         try await database.checkForSpam(new, details)
         if post.limited != nil {
             new.limited?.details = details

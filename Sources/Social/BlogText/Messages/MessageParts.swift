@@ -224,11 +224,12 @@ extension MessagePart {
         guard let next = rest.first else { return false }
         let second = rest.dropFirst().first { !$0.isInvisible } ?? " "
         switch next {
+        case "-" where second == "-": return rest.first { $0 != "-" }.map(isLetter) ?? false
         case "-", "\u{2010}", "\u{2011}", "@", "\u{FF20}": return isLetter(second)
         // A capital begins the next sentence.
         case ".": return second.isWord && isLetter(second) && !second.properties.isUppercase
         // An entity, as in `@bob&#95;lee`.
-        case "&": return second == "#"
+        case "&": return rest.dropFirst().first { !$0.isASCIIWord && $0 != "#" } == ";"
         // This may only close an emphasis, as in `_**@bob**_`.
         case "_" where text.first == "*" || text.first == "~": return second.isWord
         default: return isLetter(next)
