@@ -88,8 +88,9 @@ extension PostService {
         let digest = RedraftMark.digest(of: draft)
         return all.compactMap { later in
             guard let mark = mark(of: later), mark.mayBeOriginal(of: draft) else { return nil }
-            // A copy for later may have both another text and another time.
-            return time != nil || mark.has(digest) ? mark : nil
+            // A copy for later may have both another text and another time. Its text names a private topic, but not the limit to members.
+            return time == later.time || time != nil && mark.audience.privateTopic == nil || mark.has(digest)
+                ? mark : nil
         }
     }
 

@@ -16,9 +16,11 @@ package struct PrivateTopicNames {
         guard !keys.isEmpty else { return [] }
         // Editors escape a `#` at the beginning of a line by themselves.
         let hasEscapes = text.utf8.contains(UInt8(ascii: "\\"))
-        let text = hasEscapes ? text.replacing("\\#", with: "#") : text
-        let tagged = ((hasEscapes ? nil : hashtags) ?? details.hashtags(in: text)).map(Spelling.key).filter(
-            keys.contains)
+        let hasEscapedSign = hasEscapes && text.contains("\\#")
+        let text = hasEscapedSign ? text.replacing("\\#", with: "#") : text
+        var words = hashtags ?? details.hashtags(in: text)
+        if hasEscapedSign { words += details.hashtags(in: text.filter { $0 != "\\" }) }
+        let tagged = words.map(Spelling.key).filter(keys.contains)
         guard Self.hasSign(text), !keys.allSatisfy(Self.isHashtag) else { return tagged }
         var found = keys(in: details.body(of: Self.marked(text)))
         if details.isMarkdown || hasEscapes || text.utf8.contains(UInt8(ascii: "&")) {

@@ -39,14 +39,14 @@ struct DestinationTests {
         "A private topic is found by its whole name, outside code and links",
         arguments: [
             ("plans (#2027).", ["2027"]), ("＃２０２７", ["2027"]), ("#R&D, today", ["r&d"]), ("#r #r&d", ["r", "r&d"]),
-            ("\\#r", ["r"]), ("\\#c\\+\\+", ["c++"]),
+            ("\\#r", ["r"]), ("\\#r\\_d", ["r_d"]), ("\\#c\\+\\+", ["c++"]),
             ("#c++ #c#!", ["c++", "c#"]), ("#🎉", ["🎉"]), ("#a*b*c", ["a*b*c"]), ("**#2027**", ["2027"]),
             ("#20270 #2027_b #rd 2027 a#2027", []), ("`#2027` https://a.example/#2027", []),
         ] as [(String, Set<String>)], [false, true])
     func names(_ example: (text: String, keys: Set<String>), isMarkdown: Bool) {
         var details = PostDetails()
         details.isMarkdown = isMarkdown
-        let names = PrivateTopicNames(keys: ["2027", "r", "r&d", "c++", "c#", "🎉", "a*b*c"])
+        let names = PrivateTopicNames(keys: ["2027", "r", "r_d", "r&d", "c++", "c#", "🎉", "a*b*c"])
         #expect(Set(names.keys(in: example.text, details)) == example.keys)
     }
 }
