@@ -38,12 +38,15 @@ extension PostDetails {
     /// The names that a message may mean, if its author read its signs differently.
     package func otherReadings(of message: String) -> [MessagePart] {
         if readsAsMarkdown(message) { return MarkdownReference.otherReadings(of: message) }
-        // Editors write `#board\_only`, and an app may send that as plain text.
-        guard MessagePart.mayHaveMore(message),
-            message.utf8.contains(UInt8(ascii: "#")),
-            message.utf8.contains(where: { $0 == UInt8(ascii: "\\") || $0 == UInt8(ascii: ";") })
+        // People and editors also write `_see #board_` and `#board\_only` in plain text.
+        let bytes = message.utf8
+        guard MessagePart.mayHaveMore(message), let sign = bytes.firstIndex(of: UInt8(ascii: "#")),
+            bytes[sign...].contains(where: { $0 == UInt8(ascii: "\\") || $0 == UInt8(ascii: ";") })
+                || bytes.count(where: { $0 == UInt8(ascii: "_") }) > 1
         else { return [] }
-        return MarkdownReference.all(in: message).filter { !$0.part.isMention && $0.hasMarkup }.map(\.part)
+        return MarkdownReference.all(in: message).filter {
+            !$0.part.isMention && ($0.hasMarkup || bytes.dropFirst($0.range.upperBound).first == UInt8(ascii: "_"))
+        }.map(\.part)
     }
 
     /// The message with other names in its mentions.

@@ -22,7 +22,8 @@ struct WrittenNameTests {
             _ = try await blog.accounts.create(
                 name: "carol_", password: TestMicroblog.password, role: .user, by: "a test")
             try await blog.site.change("board", .isPrivate(true), by: "a test")
-            for unclear in [draft("_thanks @carol_", .direct), draft("**#board**s"), draft("#board`s`")] {
+            let plain = [Draft(message: "_see #board_"), Draft(message: "#bo&#97;rd")]
+            for unclear in plain + [draft("_thanks @carol_", .direct), draft("**#board**s"), draft("#board`s`")] {
                 await expectProblem(.invalid) { _ = try await blog.posts.post(unclear, as: bob) }
             }
             let post = try await blog.posts.publish(draft(#"_thanks @carol\__ **#board**"#, .direct), as: bob).original
