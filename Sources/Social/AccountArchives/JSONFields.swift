@@ -54,7 +54,9 @@ struct JSONFields {
 
     mutating func text(_ key: String) -> String? { read(key, \.textOrDigits) }
     mutating func flag(_ key: String) -> Bool? { read(key, \.yesOrNo) }
-    mutating func time(_ key: String) -> WallTime? { read(key) { $0.string.flatMap(WallTime.init(written:)) } }
+    mutating func time(_ key: String) -> WallTime? {
+        read(key) { $0.string.flatMap { WallTime(written: $0.trimmed.replacing(" ", with: "T")) } }
+    }
 
     mutating func choice<Choice: RawRepresentable<String>>(_ key: String, ifUnreadable fallback: Choice? = nil)
         -> Choice?

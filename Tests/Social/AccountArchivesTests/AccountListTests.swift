@@ -106,6 +106,12 @@ struct AccountListTests {
         #expect(try read(file, named: "lists.csv").export.personal.lists == export.personal.lists)
     }
 
+    @Test("the name of a language is reported, and not taken for its code")
+    func languageName() throws {
+        let reader = try read("Account address,Languages\nann,日本語\n", named: "a.csv")
+        #expect(reader.export.followOptions.isEmpty && reader.leftOut.reasons.map(\.count) == [1])
+    }
+
     @Test("entries above the header count, and unknown columns are reported")
     func sortedSheet() throws {
         let reader = try read("abe@starling.example,no\nAccount address,Boosts\nbob,no\n", named: "follows.csv")

@@ -15,7 +15,8 @@ struct EditedFileTests {
 
     @Test("may have keys and choices in any case")
     func capitals() throws {
-        let file = try read(#"{"Posts":[{"Message":"x","Visibility":"Direct","sensitive":"TRUE"}]}"#)
+        let file = try read(
+            #"{"Posts":[{"Message":"x","Visibility":"Direct","sensitive":"TRUE","time":"2026-03-04 10:00:00Z"}]}"#)
         #expect(file.export.posts.map(\.visibility) == [.direct] && file.reported.isEmpty)
         #expect(file.export.posts.first?.details.isSensitive == true)
     }

@@ -53,7 +53,8 @@ struct WordListTests {
         arguments: [
             ("Banned words\n\ncasino", ["casino"]), ("Gambling:\n- casino", ["casino"]),
             ("May,\nword,why\ncasino,x", ["casino"]), ("Sperrliste\n\ncasino", ["Sperrliste", "casino"]),
-            ("casino,gambling", ["casino,gambling"]), ("1\tcasino\tMay", ["casino"]), ("we are # 1", ["we are"]),
+            ("reason\nscam", ["reason", "scam"]), ("casino,gambling", ["casino,gambling"]),
+            ("1\tcasino\tMay", ["casino"]), ("we are # 1", ["we are"]),
             ("word,why\nHello, I am a prince,x\ncasino,x", ["casino"]), ("word,why\nHello, I am a prince", ["Hello"]),
         ])
     func guesses(_ text: String, _ words: [String]) throws {

@@ -243,7 +243,7 @@ extension AccountListFile {
             options.wantsNotifications = flag(.notifies) == true
             for code in (text(.languages, row) ?? "").split(whereSeparator: { !$0.isLetter && $0 != "-" }) {
                 // A wrong code would hide all posts of this person.
-                if (2...3).contains(code.prefix { $0 != "-" }.count), code.count <= 16,
+                if (2...3).contains(code.prefix { $0 != "-" }.count), code.count <= 16, code.allSatisfy(\.isASCII),
                     options.languages.count < FollowOptions.languageLimit
                 {
                     options.languages.append(String(code))

@@ -55,7 +55,9 @@ struct WordListLine {
 
     /// Whether the text is one like `Banned words (May)` or `Our blocklist`.
     var namesList: Bool {
-        let nouns: Set = ["list", "liste", "lista", "wordlist", "blocklist", "blacklist", "export"]
+        let nouns: Set = [
+            "list", "liste", "lista", "wordlist", "blocklist", "blacklist", "export", "reason", "comment", "name",
+        ]
         let words = text.lowercased().split { !$0.isLetter }.map(String.init)
         return words.contains { nouns.contains($0) || $0 != "text" && WordList.headers.contains($0) }
     }
