@@ -11,7 +11,9 @@ struct ConditionReader {
         let sign = text.first.flatMap { "+-".contains($0) ? $0 : nil }
         let rest = sign == nil ? text[...] : text.dropFirst()
         // A sign alone, or before other signs, is no condition.
-        guard let first = rest.first, sign == nil || first.isLetter || first.isNumber || "#@\"".contains(first) else {
+        guard let first = rest.first,
+            sign == nil || !SearchWords.terms(of: String(first)).isEmpty || "#@\"".contains(first)
+        else {
             return .init(text: text, condition: .words(text))
         }
         var part = PostQuery.Part(text: text, isExcluded: sign == "-", condition: .words(String(rest)))
