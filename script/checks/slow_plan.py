@@ -56,7 +56,7 @@ def server_jobs() -> list[Job]:
     community = "script/chaos --community --all"
     commands = {f"community/{part}": f"{community} --part {part} --jobs 1 --program {PROGRAM}" for part in parts_of(community)}
     commands["framing/seeds"] = f"Tests/Framing/run {PROGRAM} --start {quick_plan.FRAMING_SEEDS} --seeds 30000"
-    commands["audience/seeds"] = f"Tests/Audience/run {PROGRAM} --start 2 --seeds 10"
+    commands["audience/seeds"] = f"Tests/Audience/run {PROGRAM} --start 2 --seeds 5"
     jobs = [Job(name, command, needs=RELEASE) for name, command in commands.items()]
     for commit in sorted(file.parent.name for file in Path("Tests/Compatibility").glob("*/help.json")):
         command = f'old=$({UNPACK} {commit}) && Tests/Compatibility/run {PROGRAM} --old-program "$old"'

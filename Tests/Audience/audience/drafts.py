@@ -34,12 +34,20 @@ def open_composer(tab: Page, path: str) -> str:
     return tab.input_value(".post-form [name=message]")
 
 
-def send(tab: Page) -> None:
+def press_post(tab: Page) -> int:
     with tab.expect_response(lambda response: response.request.method == "POST" and response.url.endswith("/posts")) as sent:
         tab.click(".post-form [type=submit]")
-    if sent.value.status >= 400:
-        raise Refused(f"the form was answered {sent.value.status}")
-    tab.locator(".post-form [name=message]:placeholder-shown").wait_for(state="attached")
+    return sent.value.status
+
+
+def send(tab: Page, marker: str) -> None:
+    # An author who is faster than the line that names the readers is asked to confirm them.
+    if (status := press_post(tab)) == 409:
+        tab.wait_for_selector(".post-form:not([aria-busy=true]) .problems")
+        status = press_post(tab)
+    if status >= 400:
+        raise Refused(f"the form was answered {status}")
+    tab.locator("article", has_text=marker).first.wait_for(state="attached")
 
 
 def leftover_draft(story: Story, tab: Page) -> None:
@@ -54,7 +62,7 @@ def leftover_draft(story: Story, tab: Page) -> None:
         tab.fill(".post-form [name=message]", "Who has")
         open_composer(tab, second)
         tab.fill(".post-form [name=message]", post.marker)
-        send(tab)
+        send(tab, post.marker)
 
 
 def resumed_draft(story: Story, tab: Page) -> None:
@@ -71,4 +79,4 @@ def resumed_draft(story: Story, tab: Page) -> None:
             tab.select_option(".post-form [name=visibility]", "members-" * choice.is_members_only + choice.visibility)
         if not any(post.marker in open_composer(tab, path) for path in (f"/tags/{OPEN_TOPIC}", page_of(writing))):
             raise Refused("the draft is gone")
-        send(tab)
+        send(tab, post.marker)

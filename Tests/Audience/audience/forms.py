@@ -23,7 +23,8 @@ class Form(HTMLParser):
         if source is None:
             raise Failed(f"the page has no form for {action}")
         self.is_multipart = "multipart/form-data" in source
-        self.feed(source)
+        # An option without a value sends its text.
+        self.feed(re.sub(r"<option( selected)?>([^<]*)", r'<option\1 value="\2">', source))
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         given = {name: value or "" for name, value in attrs}
