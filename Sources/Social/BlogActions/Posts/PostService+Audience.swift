@@ -24,7 +24,11 @@ extension PostService {
         draft.visibility = .private
         var signs = try await collectSigns(of: &draft, as: user).signs
         // Outsiders must not learn from a form that its topic is private. They cannot post there.
-        if signs.chosenTopic?.mayPost == false { signs.chosenTopic?.isPrivate = false }
+        if let topic = signs.chosenTopic, !topic.mayPost,
+            !index.read({ $0.topicRules.isVisible(TopicTable.key(topic.name), to: user.name) })
+        {
+            signs.chosenTopic?.isPrivate = false
+        }
         return choices.map { choice in
             (signs.visibility, signs.isMembersOnly) = (choice.visibility, choice.isMembersOnly)
             return Result { () throws(BlogError) in

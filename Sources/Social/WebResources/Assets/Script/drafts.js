@@ -5,13 +5,14 @@ import { memory, tabMemory } from "./texts.js";
 const account = document.querySelector(".you ul a");
 const drafts = `draft ${account ? account.pathname : ""} `;
 // A draft belongs to the destination with which its form began: a parent post, a quoted post, recipients or a topic.
-// It never fills the form of another one.
+// The address may also choose the readers. A draft never fills the form of another destination.
 const named = (field) => field?.defaultValue ? `${field.name}-${encodeURIComponent(field.defaultValue)}` : "";
+const [askedReaders = ""] = location.search.match(/visibility=[\w-]+/) || [];
 export const place = ({ elements: { answers, quote, to, topic, whole } }) =>
-  drafts + (whole ? location.pathname : answers?.value || named(quote) + named(to) + named(topic) || (to ? "to" : ""));
+  drafts + askedReaders + (whole ? location.pathname : answers?.value || named(quote) + named(to) + named(topic) || (to ? "to" : ""));
 const isClosed = (form) => /private|direct/.test(form.elements.visibility?.value);
-// If the address gives a text or its readers, they neither replace the existing draft nor are replaced by it.
-const isShared = /[?&](text|title|url|visibility)=[^&]/.test(location.search);
+// A text that another app has shared neither replaces the existing draft nor is replaced by it.
+const isShared = /[?&](text|title|url)=[^&]/.test(location.search);
 // An edit has no draft. Only its form has the field `whole`.
 export const hasNoDraft = (form) => isShared || form.elements.whole;
 
