@@ -61,7 +61,7 @@ package struct Mentions {
             }
         }
         let isClosed = post.visibility.isClosed && post.limited?.remote == nil && !post.isBackfilled
-        let hasNames = MessagePart.mayHaveMore(post.message) && post.message.utf8.contains(UInt8(ascii: "@"))
+        let hasNames = MessagePart.mayHaveNames(post.message)
         guard hasNames || isClosed else { return [] }
         let audience =
             isClosed

@@ -126,6 +126,11 @@ extension MessagePart {
         return message.withUTF8 { mayHaveMore(UnsafeRawBufferPointer($0)) }
     }
 
+    /// A quick check for the sign that begins each mention.
+    package static func mayHaveNames(_ message: String) -> Bool {
+        message.withCString { memchr($0, Int32(UInt8(ascii: "@")), message.utf8.count) != nil }
+    }
+
     /// - Parameter message: UTF-8.
     package static func mayHaveMore(_ message: UnsafeRawBufferPointer) -> Bool {
         guard let start = message.baseAddress else { return false }

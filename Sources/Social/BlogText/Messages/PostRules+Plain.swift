@@ -4,7 +4,7 @@ import Foundation
 extension PostRules {
     /// The message with `\n` at the ends of lines, whichever system wrote it, and without a byte-order mark.
     package static func plain(message: String) -> String {
-        let text = message.drop { $0 == byteOrderMark }
+        let text = message.utf8.first == 0xEF ? message.drop { $0 == byteOrderMark } : message[...]
         guard text.utf8.contains(UInt8(ascii: "\r")) else { return String(text) }
         // A Windows line end is a single character in Swift.
         return text.split(omittingEmptySubsequences: false) { $0 == "\r\n" || $0 == "\n" || $0 == "\r" }

@@ -56,6 +56,10 @@ package enum PostRules {
     }
 
     package static func problem(topic: String) -> PostError? {
+        // Most topics need none of Unicode's tables.
+        if !topic.isEmpty, topic.utf8.allSatisfy({ $0 &- UInt8(ascii: "a") < 26 }) {
+            return problem(lengthOfTopic: topic)
+        }
         if topic.unicodeScalars.allSatisfy(\.isBlank) {
             return PostError(.topic, "a topic is missing: it has \(range(topicLength)) characters")
         }
