@@ -64,6 +64,10 @@ struct UnreadTests {
             #expect(try await counts(site, bob) == [3])
             try await post("@ada yes", #","in_reply_to_id":"\#(second)""#, by: bob)
             #expect(try await counts(site, bob) == [1])
+            let opened = try await post("@bob tea?", #","visibility":"direct""#, by: ada)
+            #expect(try await bob.ask("GET", "/api/v1/conversations").body.contains(#""unread":true"#))
+            _ = try await bob.ask("GET", "/api/v1/statuses/\(opened)/context")
+            #expect(try await !bob.ask("GET", "/api/v1/conversations").body.contains(#""unread":true"#))
             #expect(try await mails(site).isEmpty)
 
             // Neither a preview nor a like from before the mention shows that bob has seen it.

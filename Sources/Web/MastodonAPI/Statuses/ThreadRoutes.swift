@@ -25,6 +25,9 @@ final class ThreadRoutes: APIArea {
             let isComplete = await completeThread(around: id, call)
             let (above, below) = try await context(of: id, call)
             // Apps ask for the thread when their user opens a post. They also fetch the post alone for previews.
+            if let user = call.user, user.session.scopes.allow("write:conversations"), timelines.isDirect(id) {
+                try? await timelines.readConversation(with: id, as: user)
+            }
             if let user = call.user, user.session.scopes.allow("write:notifications") {
                 await unread.read(post: id, as: user)
             }
