@@ -13,7 +13,7 @@ extension PostScreen {
             machine.has(TopicRight.limits(TopicRight.isPrivate, of: key), in: BlogSpaces.topics)
         }
         let (hashtags, key) = (PostDetails().hashtags(in: post.message), Spelling.key(post.topic))
-        guard key == hashtags.first.map(Spelling.key) ?? Post.noTopic else { return nil }
+        guard key == Post.noTopic || key == hashtags.first.map(Spelling.key) else { return nil }
         let names = PrivateTopicNames(keys: machine.topicKeys(grantedTo: post.user).filter(isPrivate))
         var signs = AudienceSigns(by: post.user, .public)
         signs.namedTopics = names.keys(in: post.message, PostDetails(), hashtags: hashtags).map {

@@ -198,7 +198,7 @@ extension PostService {
         // The post is late if no server was running. The end of its poll moves, too.
         now.time = time
         now.draft.originals = [later.audience].compactMap { $0 }
-        now.draft.isTopicFinal = true
+        now.draft.isTopicFinal = later.audience != nil
         var lost = BlogError.noPost
         for draft in now.draft.remainders {
             do {

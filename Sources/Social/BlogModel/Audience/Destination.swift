@@ -43,7 +43,9 @@ extension AudienceSigns {
         var topics = originalTopics + namedTopics
         for case let topic? in [parent?.topic, quoted?.topic] where topic.isPrivate { topics.append(topic) }
         // Outsiders can choose any topic, and no refusal may tell them that it is private. The write fails for them.
-        if let chosenTopic, chosenTopic.isPrivate, chosenTopic.mayPost { topics.append(chosenTopic) }
+        if let chosenTopic, chosenTopic.isPrivate, chosenTopic.mayPost || chosenTopic.readers.contains(author) {
+            topics.append(chosenTopic)
+        }
         guard let topic = topics.first else { return nil }
         if let other = topics.first(where: { $0.name != topic.name }) { throw .twoTopics(topic.name, other.name) }
         guard topic.mayPost else { throw .mayNotPost(topic.name) }

@@ -1,5 +1,6 @@
 @testable import BlogActions
 import BlogModel
+import BlogStore
 import Federation
 @testable import IndexFixtures
 @testable import Microblog
@@ -38,6 +39,9 @@ struct CarriedAudienceTests {
             var draft = Draft(message: "plans for #2027", topic: "tea")
             #expect(try await send(draft, posts, bob) == Audience(.public, privateTopic: "2027"))
             await expectProblem(.notAllowed) { _ = try await send(draft, posts, try await test.signIn("carol")) }
+            await expectProblem(.notAllowed) {
+                _ = try await send(Draft(message: "x", topic: "2027"), posts, try await test.signIn("carol"))
+            }
             draft.expected = Audience(.public)
             #expect(try await send(draft, posts, try await test.signIn("mallory")) == Audience(.public))
             await expectProblem(.conflict) { _ = try await send(draft, posts, bob) }
@@ -115,6 +119,16 @@ struct CarriedAudienceTests {
             await expectProblem(.invalid) { _ = try await posts.publish(scheduled: later.id, as: bob) }
             _ = try await blog.imports.importData(try await blog.exports.export(of: bob), as: carol)
             #expect(posts.scheduledPosts(StatusPage(limit: 5), of: carol).map(\.audience) == [Audience(.direct)])
+        }
+    }
+
+    @Test("A post that an earlier release scheduled goes to the private topic that it names")
+    func earlierRelease() async throws {
+        try await use { test, posts, bob in
+            let draft = Draft(message: "for #2027", topic: Post.noTopic)
+            let later = ScheduledPost(by: "bob", draft, at: test.microblog.clock.now + 600_000)
+            let id = try await posts.database.add(later.record(by: "bob"), as: bob)
+            #expect(try await posts.publish(scheduled: id, as: bob).original.post.audience.privateTopic == "2027")
         }
     }
 

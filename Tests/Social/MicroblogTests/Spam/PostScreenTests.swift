@@ -171,6 +171,7 @@ struct PostScreenTests {
             for change in [TopicChange.isPrivate(true), .reader("bob", true)] {
                 try await blog.site.change("2027", change, by: "a test")
             }
+            #expect(try await site.refusal(post("#board x", topic: "general"))?.message.contains("#board") == true)
             #expect(try await site.refusal(post("for #2027", topic: "general"))?.message.contains("#2027") == true)
             #expect(try await site.refusal(post("#board #2027", topic: "board"))?.message.contains("only one") == true)
         }
