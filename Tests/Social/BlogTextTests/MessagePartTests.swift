@@ -83,7 +83,7 @@ struct MessagePartTests {
         "a part of a name names nobody",
         arguments: [
             (#"@bob\_lee@b.example @bob\_ @bob&#95;lee @bob**by** \@bob #board\_only #board&#95;only"#, []),
-            ("@bob--lee @bob&lowbar;lee #board&lowbar;only @a&b", ["@a"]),
+            ("@bob%40b.example @bob--lee @bob&lowbar;lee #board&lowbar;only @a&b", ["@a"]),
             ("@bob-lee @bob-@b.example @bob+x@b.example @bob.Lée@b.example @bob東@b.example", []),
             ("@bob\u{AD}by @bob\u{200B}@b.example @bob＿lee", []), ("[@bob](https://c.example)", ["https://c.example"]),
             (#"@a@b.example_x @a@b.co\.uk @a@b.example@c.example"#, []), ("@a@b.co日本.jpさん", ["@a@b.co日本.jp"]),

@@ -233,6 +233,8 @@ extension MessagePart {
         case "-", "\u{2010}", "\u{2011}", "@", "\u{FF20}": return isLetter(second)
         // A capital begins the next sentence.
         case ".": return second.isWord && isLetter(second) && !second.properties.isUppercase
+        // Copied from an address, as in `@bob%40b.example`.
+        case "%": return second.properties.isASCIIHexDigit
         // An entity, as in `@bob&#95;lee`.
         case "&": return rest.dropFirst().first { !$0.isASCIIWord && $0 != "#" } == ";"
         // This may only close an emphasis, as in `_**@bob**_`.

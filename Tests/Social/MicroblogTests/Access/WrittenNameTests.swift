@@ -22,8 +22,11 @@ struct WrittenNameTests {
             _ = try await blog.accounts.create(
                 name: "carol_", password: TestMicroblog.password, role: .user, by: "a test")
             try await blog.site.change("board", .isPrivate(true), by: "a test")
-            let plain = [Draft(message: "_see #board_"), Draft(message: "#bo&#97;rd")]
-            for unclear in plain + [draft("_thanks @carol_", .direct), draft("**#board**s"), draft("#board`s`")] {
+            let plain = ["_see #board_", "__#board__", "#bo&#97;rd", "#tea#board", "#tea/#board"].map {
+                Draft(message: $0)
+            }
+            let formatted = ["**#board**s", "#board`s`", "[#board](https://c.example)"].map { draft($0) }
+            for unclear in plain + formatted + [draft("_thanks @carol_", .direct)] {
                 await expectProblem(.invalid) { _ = try await blog.posts.post(unclear, as: bob) }
             }
             let post = try await blog.posts.publish(draft(#"_thanks @carol\__ **#board**"#, .direct), as: bob).original
