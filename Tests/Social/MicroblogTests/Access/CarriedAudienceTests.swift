@@ -33,7 +33,7 @@ struct CarriedAudienceTests {
 
     @Test("A topic's name takes a poster's post there, is refused to a reader, and is a word for outsiders")
     func naming() async throws {
-        try await use { test, posts, bob in
+        try await use { test, posts, bob async throws in
             #expect(try await send(self.draft("@carol #2027", .direct), posts, bob).people == ["carol"])
             await expectProblem(.invalid) { _ = try await send(self.draft("@mallory #2027", .direct), posts, bob) }
             var draft = Draft(message: "plans for #2027", topic: "tea")
@@ -50,7 +50,7 @@ struct CarriedAudienceTests {
 
     @Test("After a deletion, the same text stays in its topic, and a possible copy is refused once")
     func redraft() async throws {
-        try await use { test, posts, bob in
+        try await use { test, posts, bob async throws in
             let post = try await posts.publish(Draft(message: "the budget", topic: "2027"), as: bob).original.post
             try await posts.expectRedraft(of: post, by: bob)
             #expect(try await send(draft("lunch", .public), posts, bob) == Audience(.public))
@@ -96,7 +96,7 @@ struct CarriedAudienceTests {
     @Test(
         "A scheduled quote stays for followers when the quoted post is gone, and an app's reply is for followers, too")
     func related() async throws {
-        try await use { test, posts, bob in
+        try await use { test, posts, bob async throws in
             let id = try await posts.post(draft("between us", .private), as: bob)
             #expect(try await posts.defaultVisibility(answering: id, as: bob) == .private)
             var quote = Draft(message: "as I said")
@@ -109,7 +109,7 @@ struct CarriedAudienceTests {
 
     @Test("A scheduled post of a private topic is published neither by an import nor by opening the topic")
     func opened() async throws {
-        try await use { test, posts, bob in
+        try await use { test, posts, bob async throws in
             let (blog, carol) = (test.microblog, try await test.signIn("carol"))
             let later = try await posts.schedule(
                 Draft(message: "#2027 without @mallory"), at: blog.clock.now + 600_000, as: bob)
@@ -124,7 +124,7 @@ struct CarriedAudienceTests {
 
     @Test("A post that an earlier release scheduled goes to the private topic that it names")
     func earlierRelease() async throws {
-        try await use { test, posts, bob in
+        try await use { test, posts, bob async throws in
             let draft = Draft(message: "for #2027", topic: Post.noTopic)
             let later = ScheduledPost(by: "bob", draft, at: test.microblog.clock.now + 600_000)
             let id = try await posts.database.add(later.record(by: "bob"), as: bob)
