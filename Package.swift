@@ -478,7 +478,8 @@ let package = Package(
 if Context.environment["STARLING_TESTS"] == "starling-fuzz" {
     package.targets += [
         module(
-            "Fuzzing", imports: "Base64Coding", "Blobs", "BlogIndexing", "ByteCoding", "Certificates", "ClientProtocol",
+            "Fuzzing", imports: "Base64Coding", "Blobs", "BlogIndexing", "BlogText", "ByteCoding", "Certificates",
+            "ClientProtocol",
             "Cluster", "CStarlingSockets", "Federation", "HTMLTemplates", "HTTPMessages", "HTTPServer", "IndexRuntime",
             "LegacyClients", "LinkPreviews", "Microblog", "OutgoingHTTP", "PeerTransport", "Pictures", "Raft",
             "Replica", "RichText", "Simulation", "StarlingClient", "StarlingCrypto", "StarlingSockets", "TupleJSON",
