@@ -122,7 +122,7 @@ package struct AccountFileReader {
             Array("PK\u{3}".utf8), Array("PK\u{5}".utf8), [0x1F, 0x8B], Array("Rar!\u{1A}".utf8),
             Array("7z".utf8) + [0xBC],
         ]
-        guard !packed.contains(where: text.starts) else {
+        guard !packed.contains(where: { text.starts(with: $0) || text.count > 1 && $0.starts(with: text) }) else {
             throw .unreadable(
                 "it is an archive, but not a complete .zip or .tar.gz file. Open it, and choose one file from it: outbox.json from Mastodon, or data/tweets.js from Twitter"
             )
