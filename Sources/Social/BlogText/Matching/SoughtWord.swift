@@ -33,8 +33,9 @@ package struct SoughtWord: Equatable, Sendable {
             isAddress: text.contains { "./@".contains($0) })
         self.form = form
         // In scripts without spaces, each letter has got spaces around it.
-        var letters = Folding.keeping(form.accents, of: all).drop { $0 == " " }
-        while letters.last == " " { letters.removeLast() }
+        var letters = Folding.keeping(form.accents, of: all)[...]
+        if letters.first == " ", text.first != " " { letters.removeFirst() }
+        if letters.last == " ", text.last != " " { letters.removeLast() }
         self.letters = letters.map(form.letter)
     }
 
