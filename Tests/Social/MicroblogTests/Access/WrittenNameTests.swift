@@ -22,6 +22,7 @@ struct WrittenNameTests {
             _ = try await blog.accounts.create(
                 name: "carol_", password: TestMicroblog.password, role: .user, by: "a test")
             try await blog.site.change("board", .isPrivate(true), by: "a test")
+            try await blog.site.change("board", .reader("carol_", true), by: "a test")
             let plain = ["_see #board_", "__#board__", "#bo&#97;rd", "#tea#board", "#tea/#board"].map {
                 Draft(message: $0)
             }
