@@ -179,6 +179,7 @@ struct ManualLimitTests {
         "outgoing activities that one person's programs write as tuples in an hour": FederationLimits.entriesPerHour,
         "the same for follows": FederationLimits.followsPerHour,
         "days that a post stays if only a relay brought it": days(FederationLimits.relayedPostMilliseconds),
+        "instances that one person blocks": BlogLimits.blockedHosts,
         "relays": FederationLimits.relays,
         "bytes of posts in a program's command that a server always checks at once": BlogLimits.shortCommandBytes,
         "bytes of longer commands that a server checks in a second": BlogLimits.screenedBytesPerSecond,
