@@ -49,7 +49,9 @@ extension PostService {
         {
             copy.details.isMembersOnly = true
         }
-        guard let doubt = possible.lazy.compactMap(\.audience.privateTopic).first else { return try await send(copy) }
+        guard let doubt = (certain + possible).lazy.compactMap(\.audience.privateTopic).first else {
+            return try await send(copy)
+        }
         guard let topic = try await audience(of: copy, as: user).privateTopic else {
             guard certain.isEmpty, database.offers(.storedAudiences) else { return try await send(copy) }
             // A mark without limits lets the same draft pass next time.

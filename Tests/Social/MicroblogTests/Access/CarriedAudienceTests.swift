@@ -67,7 +67,7 @@ struct CarriedAudienceTests {
 
     @Test("Markdown that comes back as plain text mentions the same people")
     func markdown() async throws {
-        try await use { _, posts, bob in
+        try await use { _, posts, bob async throws in
             var original = draft("@**carol** see [what @alice wrote](https://a.example)", .direct)
             original.details.isMarkdown = true
             try await posts.expectRedraft(of: try await posts.publish(original, as: bob).original.post, by: bob)
@@ -134,7 +134,7 @@ struct CarriedAudienceTests {
 
     @Test("An edit adds the people whom it newly names, and cannot add a private topic")
     func editing() async throws {
-        try await use { _, posts, bob in
+        try await use { _, posts, bob async throws in
             let id = try await posts.post(draft("@carol hello", .direct), as: bob)
             let audience = try await posts.audience(afterEditing: id, "@alice hello", PostDetails(), as: bob)
             #expect(audience == Audience(.direct, people: ["alice", "carol"]))
