@@ -199,6 +199,10 @@ struct FederationAudienceTests {
             for visibility in Visibility.allCases {
                 var draft = Draft(message: "@bea@bea.example", topic: "board")
                 draft.visibility = visibility
+                guard visibility != .direct else {
+                    await expectProblem(.invalid) { _ = try await site.blog.posts.post(draft, as: site.bob) }
+                    continue
+                }
                 let secret = try await site.blog.posts.post(draft, as: site.bob)
                 #expect(try await site.outbox.publicPost(secret, isSent: true) == nil)
                 #expect(site.outbox.unknownPeople(in: secret).isEmpty)
