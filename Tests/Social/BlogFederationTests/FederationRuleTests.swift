@@ -132,9 +132,9 @@ struct FederationRuleTests {
             try await eventually("nothing of the import is left") {
                 site.blog.index.read(\.federation.rules.unfinishedImports).isEmpty
             }
-            #expect(
-                try await site.federationAdmin.rule(for: "soft.example")?.rule
-                    == HostRule(.block, "soft.example", comment: "mine"))
+            var block = HostRule(.block, "soft.example", comment: "mine")
+            block.remember(HostRule(.limit, "soft.example", comment: "mine"))
+            #expect(try await site.federationAdmin.rule(for: "soft.example")?.rule == block)
             #expect(try await site.federationAdmin.rule(for: "strict.example")?.rule.kind == .block)
             #expect(
                 try await site.federationAdmin.prepareImport(text, by: .operator("olga")).id == nil,
