@@ -76,7 +76,7 @@ final class TestSite {
 
     private func header(of user: String, keeps: Bool) -> CommandHeader {
         CommandHeader(
-            session: SessionID(UInt64(Self.users.firstIndex(of: user)! + 1)), sequence: sequence,
+            session: SessionID(UInt64((Self.users.firstIndex(of: user) ?? 0) + 1)), sequence: sequence,
             acknowledgedBelow: keeps ? 0 : sequence, caller: user)
     }
 

@@ -78,6 +78,16 @@ struct WorkBudgetTests {
         #expect(site.reads(go) == 0 && site.machine.work.shares.isEmpty)
     }
 
+    @Test("In memory, the transactions of visitors and tokens get a trial, and those of the servers' gateways do not")
+    func trials() throws {
+        let site = try TestSite.with(posts: 400)
+        let digest = try #require(TokenDigest(String(repeating: "a", count: 64)))
+        site.send(.setToken(TokenRecord(digest: digest, user: "ann")), as: "!")
+        for (caller, reads) in [(Credential.anonymous, nil), (.token(digest), nil), (.user("ann"), 0)] {
+            #expect(site.machine.fileReads(of: site.batch(steps(400), as: caller.text), atMost: 500) == reads)
+        }
+    }
+
     @Test("A used share refuses only its caller's costly commands, outlives a restart, and returns")
     func shares() throws {
         let site = try TestSite.with(posts: 400)

@@ -66,6 +66,10 @@ extension StateMachine {
         case OperationCode.clear: return true
         case OperationCode.extendedStatement where !terms.isEnforced, OperationCode.keyed where !terms.isEnforced:
             return true
+        // Members' programs have tokens. Under a mere name, a server or an operator has chosen the templates.
+        case OperationCode.statement where command.hasPlainName,
+            OperationCode.extendedStatement where command.hasPlainName, OperationCode.keyed where command.hasPlainName:
+            return tuples.disk.count > 0 && mayConcernDisk(command.operation)
         default:
             let isOperator = command.isMarked && command.credential.count == 1
             return terms.hasShares && !isOperator && WorkBudget.Payer(Caller(name: command.credential)).hasShare

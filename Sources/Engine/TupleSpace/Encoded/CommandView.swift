@@ -62,6 +62,8 @@ struct CommandView {
         operation = scan.rest
     }
 
+    var hasPlainName: Bool { !credential.isEmpty && !isMarked }
+
     /// Whether the credential is a token or an operator's mark, and not just a name.
     var isMarked: Bool {
         credential.first == Credential.tokenMark || credential.first == Credential.operatorMark
