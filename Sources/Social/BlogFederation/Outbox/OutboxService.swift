@@ -6,6 +6,7 @@ import BlogStore
 import BlogTimelines
 import Federation
 import Timeouts
+import RecordCoding
 import TupleSpace
 
 /// A change that a `DeliveryScheduler` must learn of.
@@ -81,7 +82,8 @@ package struct OutboxService: BlogService {
     /// Reads a tuple of the outbox, and reports it if it is too large or no entry.
     private func entry(in stored: StoredTuple) -> OutboxEntry? {
         if let entry = OutboxEntry(stored) { return entry }
-        log.leftOut.report("outgoing activity", of: stored.tuple.fields.first?.name, id: stored.id, from: .job)
+        let writer = OutboxEntry.format.row(stored.tuple.fields)?[.writer].name
+        log.leftOut.report("outgoing activity", of: writer, id: stored.id, from: .job)
         return nil
     }
 
