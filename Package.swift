@@ -87,7 +87,7 @@ let engine = folder(
             "StarlingSockets", "StarlingThreads", "WebBasics", "ZeroMQ"),
         module(
             "Cluster", imports: "Base64Coding", "Blobs", "ByteCoding", "Certificates", "ClientProtocol",
-            "ClusterStatus", "InputFiles", "PeerTransport", "Raft", "Replica", "Semaphores", "Sodium",
+            "ClusterStatus", "InputFiles", "PeerTransport", "Queues", "Raft", "Replica", "Semaphores", "Sodium",
             "StarlingThreads", "Storage", "Timeouts", "TupleFiles", "TupleSpace", "WebBasics", "WriteAheadLog",
             "ZeroMQ", needs: "CProcessID", exclude: "README.md"),
         module(
@@ -179,7 +179,8 @@ let web = folder(
             "RichText", "Semaphores", "Sodium", "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics", "Zlib",
             exclude: "README.md"),
         module(
-            "TupleAPI", imports: "ClusterStatus", "HTTPMessages", "HTTPServer", "Raft", "Semaphores", "Sodium",
+            "TupleAPI", imports: "ClusterStatus", "HTTPMessages", "HTTPServer", "Queues", "Raft", "Semaphores",
+            "Sodium",
             "TupleJSON", "TupleSpace", "WebBasics", "ZeroMQ"),
         module(
             "WebPages", imports: "AccountArchives", "Base64Coding", "ClusterStatus", "CQREncode", "Federation",

@@ -6,12 +6,12 @@ extension TimeZone {
         "CET", "EET", "EST", "GMT", "HST", "MET", "MST", "PRC", "ROC", "ROK", "UCT", "UTC", "WET",
     ]
 
-    /// The spelling of a name in this machine's tz database. Foundation does not list aliases such as `US/Eastern`.
-    private static func installedName(_ upper: String) -> String {
-        // Without the database, only the exact spelling of an alias works.
-        let names = (try? FileManager.default.subpathsOfDirectory(atPath: "/usr/share/zoneinfo")) ?? []
-        return names.first { $0.uppercased() == upper } ?? upper
-    }
+    /// The spellings of names, by their upper case. Servers look up zones on the replica's thread, so the folder is read only once.
+    private static let spellings: [String: String] = {
+        // Foundation does not list aliases such as `US/Eastern`. Without the tz database, only their exact spelling works.
+        let installed = (try? FileManager.default.subpathsOfDirectory(atPath: "/usr/share/zoneinfo")) ?? []
+        return Dictionary((knownTimeZoneIdentifiers + installed).map { ($0.uppercased(), $0) }) { first, _ in first }
+    }()
 
     /// Reads a name of the tz database in any case, or a fixed offset such as `+05:30` or `UTC-3`. The clients of all languages accept the same.
     init?(ofSchedule name: String) {
@@ -26,9 +26,7 @@ extension TimeZone {
             self = zone
             return
         }
-        let candidates =
-            Self.knownTimeZoneIdentifiers.filter { $0.uppercased() == upper } + [upper, Self.installedName(upper)]
-        guard let zone = candidates.lazy.compactMap({ TimeZone(identifier: $0) }).first else { return nil }
+        guard let zone = TimeZone(identifier: Self.spellings[upper] ?? upper) else { return nil }
         self = zone
     }
 }

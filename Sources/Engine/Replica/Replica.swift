@@ -34,6 +34,8 @@ public struct Replica: Sendable {
     // MARK: Clients
 
     package var screen: CommandScreen?
+    /// Finds the next runs of schedules, for the commands that this server is asked for.
+    package var calendar: (any ScheduleCalendar.Type)?
     var commands: CommandQueue
     var overload = Overload()
     var applying = ApplyQueue()

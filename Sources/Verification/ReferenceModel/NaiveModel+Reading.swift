@@ -23,6 +23,7 @@ extension NaiveModel {
         // This works only for the present state, because the model does not remember earlier holders.
         case .held(let space, let id):
             return judge.who.isAdmin ? .count(UInt64(heldSlots(in: space, before: id).count)) : .refused
+        case .job: return .failed(Failure(.unsupported, "the model has no jobs"))
         case .hidden(let space, _, _), .nextToAppear(let space, _), .heldBySessions(let space, _), .counts(let space),
             .locate(let space, _):
             if judge.isForbidden(NaiveJudge.reading, space) { return .refused }

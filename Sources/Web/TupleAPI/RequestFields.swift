@@ -4,7 +4,7 @@ import TupleSpace
 
 /// The members of a request's body. Each is taken out once; `finish` refuses those that are left, because they are unknown.
 struct RequestFields {
-    private var members: [JSON.Member]
+    private(set) var members: [JSON.Member]
 
     init(_ body: [UInt8]) throws {
         guard case .object(let members) = try JSONParser.parse(body) else {
@@ -66,6 +66,18 @@ struct RequestFields {
         let timeout = try timeout()
         do {
             return try TransactionJSON.statement(json, timeout: timeout)
+        } catch {
+            throw APIError(error, code: "malformed")
+        }
+    }
+
+    /// The steps with which a job ends; nil if they are absent.
+    mutating func steps() throws -> [Transaction.Step]? {
+        guard let json = remove("steps") else { return nil }
+        if case .null = json { return nil }
+        do {
+            let alternatives = JSON.array([.object([.init("steps", json)])])
+            return try TransactionJSON.statement(alternatives, timeout: .none).alternatives.first?.steps
         } catch {
             throw APIError(error, code: "malformed")
         }

@@ -43,6 +43,7 @@ package struct TupleRoutes: Sendable {
         let space = "/v1/spaces/:space"
         addForCallers(to: &routes, at: space)
         addSessions(to: &routes)
+        addQueues(to: &routes)
         routes.on(.get, "/v1/cluster") { context in
             _ = try context.query()
             return .json(ClusterJSON.json(await cluster.snapshot()))
@@ -316,7 +317,7 @@ package struct TupleRoutes: Sendable {
         return APIError(.notFound, "no-match", "no tuple matched\(when)", headers: headers)
     }
 
-    private func consistency(_ context: RequestContext) throws(APIError) -> Consistency {
+    func consistency(_ context: RequestContext) throws(APIError) -> Consistency {
         switch try context.query(allowing: "consistency")["consistency"] {
         case nil, "linearizable": return .linearizable
         case "local": return .local

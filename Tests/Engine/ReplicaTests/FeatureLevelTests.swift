@@ -25,7 +25,7 @@ struct FeatureLevelTests {
             .dropHeld(space: "s", before: TupleID(1)),
             .keyed(key: "d", digest: [], .dropHeld(space: "s", before: TupleID(1))),
         ],
-        FeatureLevels.dropsHidden: [.dropHidden(user: "ann")],
+        FeatureLevels.dropsHidden: [.dropHidden(user: "ann"), .job(JobRequest(.pause, queue: "q"))],
         FeatureLevels.queues: [
             .statement(Transaction([.init(.hold(space: "s", .init([.plain(.any)])))])),
             .releaseLater(sequence: 1, milliseconds: 5),

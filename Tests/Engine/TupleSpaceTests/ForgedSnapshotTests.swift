@@ -221,7 +221,7 @@ struct ForgedSnapshotTests {
         // The flags follow the waiter's id, a length of one byte and four words.
         let place = 8 + 1 + 32
         #expect(sound[.waiters][place] == WaiterView.reservesFlag)
-        for flags in [32, WaiterView.reservesFlag | WaiterView.holdsFlag] as [UInt8] {
+        for flags in [64, WaiterView.jobFlag, WaiterView.reservesFlag | WaiterView.holdsFlag] as [UInt8] {
             var forged = sound
             forged[.waiters][place] = flags
             #expect(throws: MalformedBytes.self) { try forged.restored() }

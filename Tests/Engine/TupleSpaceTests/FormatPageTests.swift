@@ -106,6 +106,7 @@ struct FormatPageTests {
             "raise the feature level to 4": .raiseLevel(4),
             "remove what ann wrote": .clear(user: "ann"), "limit the memory to 1 GiB": .limitMemory(1 << 30),
             "limit the disk to 1 TiB": .limitDisk(1 << 40),
+            "add a to queue q": .job(JobRequest(.add, queue: "q", ["job": "a"])),
             "drop ann's hidden tuples": .dropHidden(user: "ann"),
             "drop what is held of b before 258": .dropHeld(space: "b", before: TupleID(258)),
             "write nil to b under key k": .keyed(key: "k", digest: [0xAA, 0xBB], .write(.null, in: "b")),
@@ -117,6 +118,7 @@ struct FormatPageTests {
             "read any from blog": .read(space: "blog", template: Template(.any)),
             "read all from blog, 10 newest, before 513": .readAll(
                 space: "blog", template: Template(.any), page: Page(limit: 10, order: .newest, before: TupleID(513))),
+            "counts of queue q": .job(JobRequest(.counts, queue: "q")),
             "count any in blog": .count(space: "blog", template: Template(.any)),
             "10 spaces behind b": .spaces(after: "b", limit: 10), "10 spaces": .spaces(after: nil, limit: 10),
             "policy of b": .policy(space: "b"), "10 tokens": .tokens(after: nil, limit: 10),
@@ -135,6 +137,7 @@ struct FormatPageTests {
         return [
             "done": .done, "written 258 at 7.1": .written(id: TupleID(258), position: position),
             "found nil, 258 at 7.1": .found(stored, position: position), "no match": .noMatch,
+            "job is lost": .job(.reply(.lost)),
             "one tuple and more": .tuples([stored], more: true), "none so far, up to 258": .noneSoFar(TupleID(258)),
             "count 3": .count(3),
             "statement done by alternative 1": .statement(

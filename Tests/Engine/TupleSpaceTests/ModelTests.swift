@@ -214,7 +214,7 @@ struct ModelRun {
             case .statement(let alternative, _): kinds.insert(alternative == 1 ? "second alternative" : "statement")
             case .reserved: kinds.insert("reserved")
             case .count(let count): if count > 0 { kinds.insert("dropped") }
-            case .noneSoFar, .spaces, .policy, .tokens, .memory, .hidden, .counts: break
+            case .noneSoFar, .spaces, .policy, .tokens, .memory, .hidden, .counts, .job: break
             }
         }
         for event in model.events.suffix(8) { kinds.insert("event \(event.kind)") }

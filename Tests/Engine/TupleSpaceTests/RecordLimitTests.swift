@@ -6,6 +6,7 @@ import Testing
 struct RecordLimitTests {
     enum Way: CaseIterable {
         case write, leased, keyed, replace, step, replacingStep, delayed, variables, waiting, lastWill, throughServer
+        case job
     }
 
     private static let space = "relations"
@@ -46,8 +47,15 @@ struct RecordLimitTests {
             .take(space: "s", .init((0..<4).map { .bind($0, nil) })),
             [.write(space: space, .init((0..<4).map { .formal($0) }), lease: .forever)])
         if way == .variables { test.send(.write(space: "s", tuple: tuple)) }
+        var ticket: Value?
+        if way == .job {
+            test.write("job", "a", in: "q jobs")
+            test.send(.job(JobRequest(.release, queue: "q")))
+            ticket = TestQueue.fields(test.send(.job(JobRequest(.take, queue: "q", ["worker": "w"]))))["ticket"]
+        }
         let operation: Operation =
             switch way {
+            case .job: .job(JobRequest(.finish, queue: "q", ["ticket": ticket], steps: [step(fields)]))
             case .write, .throughServer: .write(space: space, tuple: tuple)
             case .leased: .writeLeased(space: space, tuple: tuple, leaseMilliseconds: 5_000)
             case .keyed: .keyed(key: "k\(test.sequence)", digest: [1], .write(space: space, tuple: tuple))

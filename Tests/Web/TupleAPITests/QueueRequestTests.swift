@@ -12,6 +12,31 @@ struct QueueRequestTests {
         try await store.count(Template([.any]), in: "s", consistency: .linearizable).count
     }
 
+    @Test("has verbs with plain JSON, of which a take needs a session")
+    func verbs() async throws {
+        try await withServer(store: store) { client in
+            let session = try await SessionClient(client)
+            let added = try await client.json("/v1/queues/q/add", #"{"job":"a","headers":{"t":"1"}}"#)
+            #expect(added.status == 200 && added.body.contains(#""status":"added""#), "\(added.body)")
+            let outside = try await client.json("/v1/queues/q/take", #"{"worker":"w"}"#)
+            #expect(outside.status == 400 && outside.body.contains("Starling-Session"), "\(outside.body)")
+            let taken = try await session.post(1, "/v1/queues/q/take", #"{"worker":"w"}"#)
+            #expect(taken.body.contains(#""options":{"headers":{"t":"1"}}"#), "\(taken.body)")
+            let ticket = try #require(taken.body.firstMatch(of: /"ticket":"[0-9]+"/)).output
+            let steps = #""steps":[{"write":{"space":"s","tuple":[1]}}]"#
+            for status in ["done", "lost"] {
+                let ended = try await client.json("/v1/queues/q/finish", "{\(ticket),\(steps)}")
+                #expect(ended.body.contains(#""status":"\#(status)""#), "\(ended.body)")
+            }
+            #expect(try await count() == 1)
+            #expect(try await client.json("/v1/queues/q/counts", "").body.contains(#""running":0"#))
+            for (zone, status) in [("europe/berlin", 200), ("Mars", 400)] {
+                let schedule = #"{"name":"s","cron":"@daily","job":"a","zone":"\#(zone)"}"#
+                #expect(try await client.json("/v1/queues/q/schedule", schedule).status == status)
+            }
+        }
+    }
+
     @Test("holds the tuple that a guard finds, and releases it with a delay")
     func holds() async throws {
         _ = try await store.write(Tuple([.string("job")]), to: "s", key: nil)

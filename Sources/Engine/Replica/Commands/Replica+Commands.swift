@@ -83,7 +83,11 @@ extension Replica {
         let key = CommandKey(session: header.session, sequence: header.sequence)
         var writer = ByteWriter(reserving: operation.count + 40)
         header.encode(into: &writer)
-        writer.write(raw: operation)
+        if machine.needsCalendar(operation) {
+            writer.write(raw: machine.addingNextRuns(to: operation, of: header.caller, by: calendar, at: clusterTime))
+        } else {
+            writer.write(raw: operation)
+        }
         let command = writer.take()
         let hasLeader = raft.leader != nil
         guard

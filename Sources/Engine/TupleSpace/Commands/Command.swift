@@ -81,6 +81,8 @@ public indirect enum Operation: Equatable, Sendable {
     /// Prevents a user's hidden tuples from appearing: all of them in the servers' spaces, and elsewhere those that the user has both written and
     /// delayed or reserved. For admins. Replies `count`. Repeat this until it is 0.
     case dropHidden(user: String)
+    /// One step in the life of a queue's jobs. Replies `job`.
+    case job(JobRequest)
     /// Does nothing but deliver the header's acknowledgements. Replies `done`.
     case acknowledge
     /// Runs an operation under an idempotency key. It must change tuples, and must not hold any. The same caller, key and digest get the same reply
@@ -94,6 +96,7 @@ extension Operation {
         switch self {
         case .take(_, _, let timeout, _), .reserve(_, _, let timeout, _): timeout
         case .statement(let transaction): transaction.timeout
+        case .job(let request): request.timeout
         case .keyed(_, _, let operation): operation.timeout
         default: nil
         }
@@ -159,6 +162,8 @@ public enum Query: Equatable, Sendable {
     case nextToAppear(space: String, limit: Int)
     /// The tuples that sessions hold, ascending by id.
     case heldBySessions(space: String, limit: Int)
+    /// A question about a queue's jobs.
+    case job(JobRequest)
 }
 
 public struct Page: Hashable, Sendable {
@@ -231,6 +236,7 @@ public indirect enum Reply: Equatable, Sendable {
     case memory(MemoryReport)
     case hidden([HiddenTuple], more: Bool)
     case counts(SpaceCounts)
+    case job(JobFields)
     case failed(Failure)
 }
 

@@ -31,6 +31,7 @@ enum OperationCode {
     static let releaseLater: UInt8 = 27
     static let limitDisk: UInt8 = 28
     static let dropHidden: UInt8 = 29
+    static let job: UInt8 = 30
 }
 
 extension Operation {
@@ -119,6 +120,9 @@ extension Operation {
         case .removeToken(let digest):
             writer.write(OperationCode.removeToken)
             writer.write(digest.text)
+        case .job(let request):
+            writer.write(OperationCode.job)
+            request.encode(into: &writer)
         case .dropHidden(let user):
             writer.write(OperationCode.dropHidden)
             writer.write(user)
@@ -217,6 +221,7 @@ extension Operation {
             return .setPolicy(space: space, try reader.readBool("policy") ? try Policy(from: &reader) : nil)
         case OperationCode.setToken: return .setToken(try TokenRecord(from: &reader))
         case OperationCode.removeToken: return .removeToken(try TokenDigest(from: &reader))
+        case OperationCode.job: return .job(try JobRequest(from: &reader, asQuery: false))
         case OperationCode.dropHidden: return .dropHidden(user: try reader.readString("user"))
         case OperationCode.clear: return .clear(user: try reader.readString("user"))
         case OperationCode.limitMemory: return .limitMemory(try reader.readUInt64("memory limit"))

@@ -34,6 +34,7 @@ extension Operation {
             }
             if let refusal = transaction.refusal { throw refusal }
             try transaction.validateValues()
+        case .job(let request): try request.validate(asQuery: false)
         case .releaseLater(_, let milliseconds):
             guard milliseconds <= Limits.leaseMilliseconds else { throw .delayTooLong(milliseconds) }
         case .endSession, .expireSessions, .raiseLevel, .limitMemory, .limitDisk, .cancel, .release, .acknowledge,
@@ -88,6 +89,7 @@ extension Operation {
                 .limitMemory, .limitDisk, .cancel, .release, .releaseLater, .acknowledge, .keyed:
                 throw .notKeyable
             case .statement(let transaction) where transaction.holds: throw .notKeyable
+            case .job(let request) where request.needsSession: throw .notKeyable
             default: try operation.validate()
             }
         }
@@ -115,6 +117,7 @@ extension Query {
             guard (1...Limits.pageTuples).contains(page.limit) else { throw .pageLimit(page.limit) }
         case .spaces(_, let limit), .tokens(_, let limit):
             guard (1...Limits.pageTuples).contains(limit) else { throw .pageLimit(limit) }
+        case .job(let request): try request.validate(asQuery: true)
         case .policy(let space): if !space.isEmpty { try SpaceName.validate(space) }
         case .memory(let users), .disk(let users):
             guard users.count <= Limits.pageTuples else { throw .pageLimit(users.count) }

@@ -16,6 +16,7 @@ enum QueryCode {
     static let nextToAppear: UInt8 = 12
     static let heldBySessions: UInt8 = 13
     static let disk: UInt8 = 14
+    static let job: UInt8 = 15
 }
 
 extension Query {
@@ -58,6 +59,9 @@ extension Query {
             writer.write(space)
             writer.write(after?.rawValue ?? 0)
             writer.writeVarint(UInt64(max(0, limit)))
+        case .job(let request):
+            writer.write(QueryCode.job)
+            request.encode(into: &writer)
         case .counts(let space):
             writer.write(QueryCode.counts)
             writer.write(space)
@@ -107,6 +111,7 @@ extension Query {
             let space = try reader.readString("space")
             let after = try reader.readUInt64("tuple id")
             self = .hidden(space: space, after: after == 0 ? nil : TupleID(after), limit: try Self.limit(&reader))
+        case QueryCode.job: self = .job(try JobRequest(from: &reader, asQuery: true))
         case QueryCode.counts: self = .counts(space: try reader.readString("space"))
         case QueryCode.locate:
             self = .locate(space: try reader.readString("space"), id: TupleID(try reader.readUInt64("tuple id")))

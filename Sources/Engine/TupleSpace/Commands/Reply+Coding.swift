@@ -18,6 +18,7 @@ enum ReplyCode {
     static let memory: UInt8 = 13
     static let hidden: UInt8 = 14
     static let counts: UInt8 = 15
+    static let job: UInt8 = 16
 }
 
 extension Reply {
@@ -92,6 +93,9 @@ extension Reply {
             writer.write(more)
             writer.writeVarint(UInt64(tuples.count))
             for tuple in tuples { tuple.encode(into: &writer) }
+        case .job(let fields):
+            writer.write(ReplyCode.job)
+            fields.value.encode(into: &writer)
         case .counts(let counts):
             writer.write(ReplyCode.counts)
             counts.encode(into: &writer)
@@ -156,6 +160,7 @@ extension Reply {
                 tuples.append(try HiddenTuple(from: &reader))
             }
             return .hidden(tuples, more: more)
+        case ReplyCode.job: return .job(try JobFields(from: &reader))
         case ReplyCode.counts: return .counts(try SpaceCounts(from: &reader))
         case ReplyCode.policy: return .policy(try reader.readBool("policy") ? try Policy(from: &reader) : nil)
         case ReplyCode.tokens:

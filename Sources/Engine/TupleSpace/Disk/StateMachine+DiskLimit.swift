@@ -51,14 +51,15 @@ extension StateMachine {
 
     private func mayAddToDisk(_ operation: OperationView) -> Bool {
         let rule = tuples.spaces.rule
+        func mayAdd(_ step: Transaction.Step) -> Bool {
+            guard case .write(let space, let tuple, _) = step else { return false }
+            return rule.mayInclude(tuple, in: space)
+        }
         switch operation {
         case .write(let write): return rule.includes(write.tuple, in: write.space)
         case .keyed(let keyed): return OperationView(keyed.operation).map { $0.isKeyable && mayAddToDisk($0) } ?? false
-        case .statement(let transaction, _):
-            return transaction.alternatives.flatMap(\.steps).contains { step in
-                guard case .write(let space, let tuple, _) = step else { return false }
-                return rule.mayInclude(tuple, in: space)
-            }
+        case .statement(let transaction, _): return transaction.alternatives.flatMap(\.steps).contains(where: mayAdd)
+        case .job(let request): return request.steps?.contains(where: mayAdd) ?? false
         default: return false
         }
     }

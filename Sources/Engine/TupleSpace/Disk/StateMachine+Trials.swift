@@ -121,6 +121,10 @@ extension StateMachine {
             var waiting = SearchingWaiters()
             waiting.insert(0, transaction, rule: tuples.spaces.rule)
             if waiting.mayTakeLong(withBudget: work.terms.isEnforced) { _ = allowance.spend(.max) }
+        case .job(let request):
+            // A take does the most work in a session without a job.
+            _ = plan(request, for: caller, session: 0, &allowance)
+            if let take = request.following { _ = plan(take, for: caller, session: 0, &allowance) }
         case .keyed(let keyed):
             if let inner = OperationView(keyed.operation), inner.isKeyable {
                 search(for: inner, by: caller, &allowance)

@@ -141,6 +141,7 @@ enum OperationView {
     case replace(Replacement)
     /// The bytes of a valid transaction.
     case statement(Transaction, bytes: UnsafeRawBufferPointer)
+    indirect case job(JobRequest)
     case reserve(Reserve)
     case reservation(id: UInt64, Operation.ReservationAction)
     /// The bytes of a valid operation of a rare kind, which is decoded in full when it is done.
@@ -248,6 +249,11 @@ enum OperationView {
             }
             scan.offset = scan.bytes.count
             return .statement(transaction, bytes: bytes)
+        case OperationCode.job:
+            var reader = ByteReader(scan.bytes, from: scan.offset)
+            guard let request = try? JobRequest(from: &reader, asQuery: false) else { return nil }
+            scan.offset = reader.offset
+            return .job(request)
         case OperationCode.cancel: return .cancel(sequence: scan.varint())
         case OperationCode.release: return .release(sequence: scan.varint(), delay: 0)
         case OperationCode.releaseLater:
@@ -295,6 +301,7 @@ enum OperationView {
             ![OperationCode.leave, OperationCode.raiseLevel, OperationCode.limitMemory, OperationCode.limitDisk]
                 .contains(bytes[0])
         case .statement(let transaction, _): !transaction.holds
+        case .job(let request): !request.needsSession
         case .openSession, .endSession, .expireSessions, .cancel, .release,
             .acknowledge, .keyed:
             false

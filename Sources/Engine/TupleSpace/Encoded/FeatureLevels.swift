@@ -59,6 +59,9 @@ public enum FeatureLevels {
     /// Members' records have limits: see `RecordRule`.
     public static let recordLimits: UInt32 = 11
 
+    /// The state machine has the rules of jobs: see `JobRules`.
+    public static let jobs: UInt32 = 11
+
     /// The highest level that any feature needs.
     public static let highest: UInt32 = 11
 
@@ -94,6 +97,7 @@ public enum FeatureLevels {
         if [OperationCode.clear, OperationCode.limitMemory].contains(operation.first) { return memory }
         if operation.first == OperationCode.limitDisk { return disk }
         if operation.first == OperationCode.dropHidden { return dropsHidden }
+        if operation.first == OperationCode.job { return jobs }
         if operation.first == OperationCode.dropHeld { return dropsHeld }
         if [OperationCode.extendedStatement, OperationCode.releaseLater].contains(operation.first) { return queues }
         guard operation.first == OperationCode.setPolicy else { return 0 }

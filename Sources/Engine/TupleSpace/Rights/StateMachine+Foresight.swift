@@ -73,6 +73,7 @@ extension StateMachine {
         case .renew(let renewal): return permission(.read, .write, in: renewal.space, for: caller).failure
         case .keyed(let keyed): return OperationView(keyed.operation).flatMap { refusal(of: $0, for: caller) }
         case .statement(let transaction, _): return refusal(of: transaction, for: caller)
+        case .job(let request): return refusal(of: request, for: caller)
         case .rare(let bytes): return Operation(encoded: bytes).flatMap { refusal(ofRare: $0, for: caller) }
         case .endSession, .expireSessions, .reservation, .cancel, .release, .acknowledge: return nil
         }
@@ -91,6 +92,22 @@ extension StateMachine {
             }.first
         default: return nil
         }
+    }
+
+    /// - Returns: nil if the caller may change something in the queue, and may do the request's steps.
+    private func refusal(of request: JobRequest, for caller: Caller) -> Failure? {
+        if let transaction = request.transaction, let failure = refusal(of: transaction, for: caller) { return failure }
+        var first: Failure?
+        for part in ["jobs", "control", "failed", "results"] {
+            let failure = Array("\(request.queue) \(part)".utf8).withUnsafeBytes { space -> Failure? in
+                guard SpaceName.isValid(space) else { return .invalidSpace }
+                guard let writing = permission(.write, in: space, for: caller).failure else { return nil }
+                return request.verb == .add ? writing : permission(.read, .take, in: space, for: caller).failure
+            }
+            guard let failure else { return nil }
+            first = first ?? failure
+        }
+        return first
     }
 
     /// - Returns: nil if one of the alternatives may succeed.
@@ -126,7 +143,7 @@ extension OperationView {
     /// Whether the operation stores a tuple, and therefore may be large.
     fileprivate var writes: Bool {
         switch self {
-        case .write, .replace: true
+        case .write, .replace, .job: true
         case .keyed(let keyed): OperationView(keyed.operation)?.writes ?? false
         case .statement(let transaction, _):
             transaction.alternatives.contains { $0.steps.contains { $0.use?.right == .write } }

@@ -57,6 +57,26 @@ extension StateMachine {
         return memoryUse + growth > shared ? failure : .memoryShare(own, of: shared)
     }
 
+    /// Why a verb of a queue may not store so much more; nil if it may. See docs/decisions/jobs.md.
+    func refusalToKeep(_ growth: Footprint, in room: JobRoom, for caller: Caller) -> Failure? {
+        guard let failure = refusalToKeep(growth, for: caller) else { return nil }
+        let caller = caller.charged
+        let eighth = min(Int(clamping: memoryLimit), .max / 2) / 8
+        let (own, total) = (memoryUse(of: CallerCounts.owner(caller.name)), memoryUse)
+        switch room {
+        case .usual: return failure
+        case .reserve:
+            return refusal(
+                for: caller, wanting: growth.memory, having: own, of: total, limit: 9 * eighth, kept: 0, .jobsFillMemory
+            )
+        case .essential:
+            guard rights.hasPolicies, !caller.looksAfterTheCluster else { return nil }
+            // No user gets this far by other writes. The spare bytes are for limits so small that a few running tuples matter.
+            let spare = 64 << 10 - growth.memory
+            return own <= 5 * eighth + spare && total <= 10 * eighth + spare ? nil : .jobsFillMemory
+        }
+    }
+
     /// Why a caller may not wait; nil if they may. Waiting takes and transactions have a memory limit of their own, so that workers can wait for jobs
     /// even if tuples fill their own limit.
     func refusalToWait(_ bytes: Int, for caller: Caller) -> Failure? {
@@ -79,7 +99,7 @@ extension StateMachine {
         case .statement: false
         // Their replies have no tuples.
         case .write, .replace, .renew, .reservation, .rare, .cancel, .release, .keyed, .openSession, .endSession,
-            .expireSessions, .acknowledge:
+            .expireSessions, .acknowledge, .job:
             false
         }
     }
@@ -226,6 +246,11 @@ extension Failure {
             "Your tuples take \(bytes >> 20) MiB of memory, and no user may have more than what remains free of the \(limit >> 20) MiB. Delete some."
         )
     }
+
+    static let jobsFillMemory = Failure(
+        .limitReached,
+        "The memory for tuples is full, including the reserve for jobs. Delete some, for example with `starling queue clear QUEUE --results`."
+    )
 
     static let repliesTooLarge = Failure(
         .limitReached,

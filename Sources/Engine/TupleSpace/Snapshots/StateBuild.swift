@@ -11,6 +11,7 @@ struct StateBuild {
         var token: TokenDigest?
         var reservation: UInt64 = 0
         var lastWill: UInt64 = 0
+        var seat: UInt64 = 0
     }
 
     private struct Header {
@@ -34,7 +35,7 @@ struct StateBuild {
     private var lastSequence: UInt64?
     /// The ids of the last records that were read.
     var last = LastRecords()
-    /// The ids of tuples that a command or a reservation holds. Only one of them may hold a tuple.
+    /// The ids of tuples that a command, a reservation or a session's seat holds. Only one of them may hold a tuple.
     var held: Set<UInt64> = []
     /// The guards of a waiting transaction that have been read; nil if there are no more to come.
     private var guards: (session: UInt64, sequence: UInt64, count: UInt8, of: UInt8)?
@@ -99,6 +100,7 @@ struct StateBuild {
         case .tupleFile: try readTupleFile(&reader)
         case .diskShares: while !reader.isAtEnd { try readDiskShare(&reader) }
         case .changedTuples: while !reader.isAtEnd { try readChangedTuple(&reader) }
+        case .jobs: while !reader.isAtEnd { try readSeat(&reader) }
         case .workDebts:
             while !reader.isAtEnd { try machine.work.shares.restoreDebt(from: &reader) }
             if machine.mutations.contains(.snapshotsForgetDebts) { machine.work.shares = WorkShares() }

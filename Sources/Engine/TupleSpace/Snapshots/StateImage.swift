@@ -10,7 +10,7 @@ enum ImageBlock: UInt8 {
     case purges, diskLimit
     /// Only thin snapshots have these.
     case tupleFile, diskShares, changedTuples
-    case workDebts
+    case workDebts, jobs
 }
 
 enum ImageFormat {
@@ -62,6 +62,7 @@ public struct StateImage: Sendable {
     let corrections: ClockCorrections
     let purges: PurgeSchedule
     let workShares: WorkShares
+    let jobs: JobTable
 
     init(_ machine: StateMachine) {
         appliedIndex = machine.appliedIndex
@@ -85,6 +86,7 @@ public struct StateImage: Sendable {
         corrections = machine.corrections
         purges = machine.purges
         workShares = machine.work.shares
+        jobs = machine.jobs
     }
 
     /// The tuple file that has a part of the tuples; nil if memory has all.
@@ -170,6 +172,11 @@ public struct StateImage: Sendable {
             try blocks.begin(.workDebts, emit)
             blocks.writer.write(debt.caller)
             blocks.writer.write(debt.paidAt)
+        }
+        for session in jobs.sessions {
+            try blocks.begin(.jobs, emit)
+            blocks.writer.write(session)
+            jobs[session].encode(into: &blocks.writer)
         }
         blocks.begin(.end)
         try blocks.finish(emit)

@@ -3,11 +3,12 @@ import ByteCoding
 /// A waiting take, as bytes in a slab:
 ///
 ///     session u64 · sequence u64 · deadline u64 ms (all ones: none) · index key u64 · flags u8 · caller · [key · digest]
-///     · [alternative u8 · ordinal u8 · siblings u8 · transaction] · [credential] · [reservation u64 ms] · space · template
+///     · [alternative u8 · ordinal u8 · siblings u8 · transaction] · [credential] · [reservation u64 ms]
+///     · [ordinal u8 · siblings u8 · aside until u64 ms] · space · template
 ///
 /// Each text has a varint length, except the template, which is the rest. Flags: 1: the take holds its tuple. 2: it has an idempotency key. 4: it is
 /// a guard of a waiting transaction. The guards of a transaction have consecutive ids, and only the first has the deadline and counts as a waiter. 8:
-/// it has a credential. 16: it reserves its tuple.
+/// it has a credential. 16: it reserves its tuple. 32: it is one of the templates of a queue's take, which are siblings like guards.
 struct WaiterView {
     static let forever = UInt64.max
     static let holdsFlag: UInt8 = 1
@@ -15,6 +16,7 @@ struct WaiterView {
     static let transactionFlag: UInt8 = 4
     static let credentialFlag: UInt8 = 8
     static let reservesFlag: UInt8 = 16
+    static let jobFlag: UInt8 = 32
     static let indexKeyOffset = 24
 
     var session: UInt64
@@ -34,10 +36,15 @@ struct WaiterView {
     private(set) var alternative: UInt8 = 0
     private(set) var ordinal: UInt8 = 0
     private(set) var siblings: UInt8 = 1
+    /// The lease time until which a queue's take sets a job aside.
+    private(set) var asideUntil: UInt64 = 0
     var space: UnsafeRawBufferPointer
     var template: UnsafeRawBufferPointer
 
     var isTransaction: Bool { flags & Self.transactionFlag != 0 }
+    var awaitsJob: Bool { flags & Self.jobFlag != 0 }
+    /// The outcome if the waiter is cancelled, or its time is over.
+    var emptyOutcome: Outcome { awaitsJob ? .job(.reply(.nothing)) : .noMatch }
     var isKeyed: Bool { flags & Self.keyedFlag != 0 }
     var isMarked: Bool { flags & Self.credentialFlag != 0 }
     /// Whether this is a plain take that holds its tuple for its session.
@@ -86,6 +93,14 @@ struct WaiterView {
         self.siblings = siblings
     }
 
+    /// Marks the waiter as a template of a queue's take.
+    mutating func awaitJob(asideUntil: UInt64, ordinal: UInt8, of siblings: UInt8) {
+        flags |= Self.jobFlag
+        self.asideUntil = asideUntil
+        self.ordinal = ordinal
+        self.siblings = siblings
+    }
+
     /// - Parameter record: a record from `encode`, or one that `check` has validated.
     init(_ record: UnsafeRawBufferPointer) {
         var scan = ByteScan(record)
@@ -111,6 +126,7 @@ struct WaiterView {
         }
         if flags & Self.credentialFlag != 0 { credential = scan.text() }
         if flags & Self.reservesFlag != 0 { reservation = scan.word() }
+        if flags & Self.jobFlag != 0 { (ordinal, siblings, asideUntil) = (scan.byte(), scan.byte(), scan.word()) }
         space = scan.text()
         template = scan.rest
     }
@@ -120,15 +136,16 @@ struct WaiterView {
         var scan = ByteScan(record)
         let waiter = WaiterView(&scan)
         EncodedTemplate.check(&scan)
-        guard scan.endedWell, waiter.flags < 32, SpaceName.isValid(waiter.space) else { return nil }
+        guard scan.endedWell, waiter.flags < 64, SpaceName.isValid(waiter.space) else { return nil }
         let holds = waiter.flags & (holdsFlag | reservesFlag)
         guard holds != holdsFlag | reservesFlag else { return nil }
+        let isPlaced = waiter.ordinal < waiter.siblings && waiter.siblings <= Limits.alternatives
+        if waiter.awaitsJob { return isPlaced && waiter.flags & ~credentialFlag == jobFlag ? waiter : nil }
         guard waiter.isTransaction else { return waiter }
         let isKnown =
             Transaction(encoded: waiter.transaction, extended: true)
             .map { $0.alternatives.indices.contains(Int(waiter.alternative)) }
             ?? false
-        let isPlaced = waiter.ordinal < waiter.siblings && waiter.siblings <= Limits.alternatives
         return isKnown && isPlaced && holds == 0 ? waiter : nil
     }
 
@@ -151,7 +168,7 @@ struct WaiterView {
             return nil
         }
         guard isMatch, self.space.isSame(as: space) else { return false }
-        let copies = template.count / 8 + (isTransaction ? 0 : WorkPrices.copies(bytes: tuple.count))
+        let copies = template.count / 8 + (isTransaction || awaitsJob ? 0 : WorkPrices.copies(bytes: tuple.count))
         return allowance.spend(WorkPrices.waking(transactionBytes: transaction.count) + copies) ? true : nil
     }
 
@@ -174,6 +191,11 @@ struct WaiterView {
         }
         if isMarked { writer.writePrefixed(credential) }
         if case .reservation(let milliseconds) = hold { writer.write(milliseconds) }
+        if awaitsJob {
+            writer.write(ordinal)
+            writer.write(siblings)
+            writer.write(asideUntil)
+        }
         writer.writePrefixed(space)
         writer.write(raw: template)
     }

@@ -182,6 +182,7 @@ extension StateMachine {
         case .replace(let replacement): return replace(replacement, command, into: &applied)
         case .statement(let transaction, let bytes):
             return perform(transaction, bytes, command, slot: slot, key: key, into: &applied)
+        case .job(let request): return perform(request, command, slot: slot, into: &applied)
         case .cancel(let sequence):
             cancel(sequence, slot: slot, into: &applied)
             return .done

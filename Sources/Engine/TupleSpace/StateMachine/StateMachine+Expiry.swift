@@ -52,7 +52,7 @@ extension StateMachine {
         while budget > 0, let first = waiters.firstDeadline, first.time <= leaseTime {
             budget -= 1
             waiters.record(first.id)?.withUnsafeBytes {
-                settle(first.id, WaiterView($0), .noMatch, keeps: true, into: &applied)
+                settle(first.id, WaiterView($0), WaiterView($0).emptyOutcome, keeps: true, into: &applied)
             }
         }
         while budget > 0, let first = tuples.firstLeaseEnd, first.time <= leaseTime {

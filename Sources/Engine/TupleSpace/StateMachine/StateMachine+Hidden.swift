@@ -56,7 +56,7 @@ extension StateMachine {
     /// The number of sessions that are searched for held tuples.
     var sessionsExamined: Int { tuples.heldCount > reservations.count ? table.count : 0 }
 
-    private var priceOfSessionHolders: Int {
+    var priceOfSessionHolders: Int {
         guard sessionsExamined > 0 else { return 0 }
         return table.ids.reduce(0) { sum, id in
             sum + WorkPrices.comparison * (1 + (table.slot(of: id).map { table[$0].windowCount } ?? 0))
@@ -117,6 +117,16 @@ extension StateMachine {
         }
     }
 
+    /// The ids of hidden tuples, whoever may read them.
+    func hiddenIDs(in space: UInt16, _ selection: HiddenSelection, limit: Int) -> [TupleID] {
+        var ids: [TupleID] = []
+        forEachHolder(in: space, selection) { holder in
+            ids.append(TupleID(holder.tuple))
+            return ids.count < limit
+        }
+        return ids
+    }
+
     /// Calls `visit` with the selected holders, in their order, until it returns false.
     private func forEachHolder(in space: UInt16, _ selection: HiddenSelection, _ visit: (Holder) -> Bool) {
         switch selection {
@@ -148,6 +158,9 @@ extension StateMachine {
         var found: [Holder] = []
         for id in table.ids {
             guard let slot = table.slot(of: id) else { continue }
+            if let tuple = jobs[id].job?.tuple.rawValue, tuples.shape(of: tuple)?.space == space {
+                found.append(Holder(tuple: tuple, caller: table[slot].caller))
+            }
             for command in table[slot].window {
                 guard let tuple = command.outcome.heldTuple, tuples.shape(of: tuple)?.space == space else { continue }
                 found.append(Holder(tuple: tuple, caller: table[slot].caller))

@@ -80,6 +80,7 @@ extension StateMachine {
                 return true
             case .admitted: break
             }
+            if view.awaitsJob { return wake(waiter, view, for: id, into: &applied) }
             if view.isTransaction { return trigger(waiter, view, id, into: &applied) }
             serve(waiter, id, space: space, tuple: tuple, into: &applied)
             // If the waiter's session or reservation does not hold the tuple, it is gone for good.
@@ -159,6 +160,7 @@ extension StateMachine {
         if case .keyed(let keyed)? = operation { operation = OperationView(keyed.operation) }
         switch operation {
         case .write?, .statement?, .renew?, .replace?, .reservation?: return true
+        case .job(let request)?: return !request.needsSession && request.arguments["jobs"] == nil
         default: return false
         }
     }

@@ -85,6 +85,9 @@ extension StateMachine {
                 let page = hidden(in: space, selection, limit: page, for: caller, within: &budget)
             else { return false }
             page.encode(into: &reply)
+        case .job(let request):
+            guard let answer = answer(request, for: caller, lookingAt: limit, within: &budget) else { return false }
+            answer.encode(into: &reply)
         case .counts(let space): counts(of: space, for: caller).encode(into: &reply)
         case .locate(let space, let id):
             guard !tuples.isHeld(id.rawValue) || sessionsExamined <= limit,
@@ -247,13 +250,16 @@ extension StateMachine {
         var picture = picture()
         picture.wallStamp = wallStamp
         picture.table = table
+        picture.jobs = jobs
+        picture.corrections = corrections
         picture.reservations = reservations
         return picture
     }
 
     /// Whether only a `pictureWithHolders` can answer an encoded query.
     package static func asksForHolders(_ query: [UInt8]) -> Bool {
-        [QueryCode.hidden, QueryCode.nextToAppear, QueryCode.heldBySessions, QueryCode.locate].contains(query.first)
+        [QueryCode.hidden, QueryCode.nextToAppear, QueryCode.heldBySessions, QueryCode.locate, QueryCode.job].contains(
+            query.first)
     }
 }
 
@@ -271,6 +277,7 @@ struct QueryView {
         case held(String, before: TupleID)
         case hidden(String, HiddenSelection, limit: Int)
         case counts(String)
+        indirect case job(JobRequest)
         case locate(String, TupleID)
     }
 
@@ -318,6 +325,7 @@ struct QueryView {
             return .hidden(space, .all(after: after?.rawValue ?? 0), limit: limit)
         case .nextToAppear(let space, let limit): return .hidden(space, .nextToAppear, limit: limit)
         case .heldBySessions(let space, let limit): return .hidden(space, .heldBySessions, limit: limit)
+        case .job(let request): return .job(request)
         case .counts(let space): return .counts(space)
         case .locate(let space, let id): return .locate(space, id)
         case .read, .readAll, .count: return nil

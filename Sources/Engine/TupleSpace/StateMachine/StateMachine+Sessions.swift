@@ -77,6 +77,8 @@ extension StateMachine {
                 default: break
                 }
             }
+            if let job = jobs[id].job { held.append((job.tuple.rawValue, table[slot].caller)) }
+            jobs[id] = JobSeat()
             // A client that ends its own session has not died.
             let hasDied = command == nil || mutations.contains(.cleanEndsLeaveTuples)
             if let lastWill = lastWills.remove(id), hasDied { left.append(lastWill) }

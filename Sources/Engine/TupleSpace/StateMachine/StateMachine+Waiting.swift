@@ -25,7 +25,7 @@ extension StateMachine {
         guard case .pending(let waiter)? = table[slot].outcome(sequence) else { return }
         // Nothing was done under the idempotency key, so it is free again.
         waiters.record(waiter)?.withUnsafeBytes {
-            settle(waiter, WaiterView($0), .noMatch, keeps: false, into: &applied)
+            settle(waiter, WaiterView($0), WaiterView($0).emptyOutcome, keeps: false, into: &applied)
         }
     }
 

@@ -40,6 +40,7 @@ public struct StateMachine: Sendable {
     package internal(set) var purges = PurgeSchedule()
     var reservations = ReservationTable()
     var lastWills = LastWillTable()
+    var jobs = JobTable()
     var rights = RightsTable()
     var work = WorkBudget()
     let mutations: TupleMutations

@@ -107,4 +107,15 @@ public struct TupleMutations: OptionSet, Sendable {
     public static let pricesDependOnPlace = TupleMutations(rawValue: 1 << 43)
     /// A snapshot restores no debts of work.
     public static let snapshotsForgetDebts = TupleMutations(rawValue: 1 << 44)
+
+    // MARK: Jobs
+
+    /// A `finish` that is refused still removes its session's job.
+    public static let refusedEndingsLoseJobs = TupleMutations(rawValue: 1 << 48)
+    /// A take is refused if the memory has no room for its running tuple.
+    public static let takesNeedMemory = TupleMutations(rawValue: 1 << 49)
+    /// After its first death, a job goes even to a busy worker, which then gets no others.
+    public static let orphansStopWorkers = TupleMutations(rawValue: 1 << 50)
+    /// A changed schedule always gets a new tuple, so its due tick is dropped.
+    public static let schedulesDropDueRuns = TupleMutations(rawValue: 1 << 51)
 }

@@ -28,7 +28,7 @@ extension StateMachine {
     // MARK: - Executing a plan
 
     /// Does all steps of a plan, and only then offers the written tuples to waiters.
-    private mutating func execute(
+    mutating func execute(
         _ plan: TransactionPlan, caller: UnsafeRawBufferPointer, into applied: inout Applied
     ) -> Outcome {
         note(.transaction, UInt64(plan.alternative) << 32 | UInt64(plan.steps.count))

@@ -70,7 +70,7 @@ extension StateMachine {
     }
 }
 
-private struct TransactionPlanner {
+struct TransactionPlanner {
     enum Stop: Error {
         case noMatch
         case failed(Failure)
@@ -86,26 +86,27 @@ private struct TransactionPlanner {
     private static let few = (tuples: 4, bytes: 4_096)
 
     /// As a field of the planner, the state would be copied for each step, with a reference count for each table.
-    private final class Shared {
+    final class Shared {
         let machine: StateMachine
 
         init(_ machine: StateMachine) { self.machine = machine }
     }
 
-    private let shared: Shared
+    let shared: Shared
     private var machine: StateMachine { _read { yield shared.machine } }
     private let caller: Caller
-    private(set) var plan: TransactionPlan
-    private(set) var allowance: WorkAllowance
+    var plan: TransactionPlan
+    var allowance: WorkAllowance
     private var variables: [Int: Value] = [:]
     /// The id of each step's tuple.
     private var ids: [UInt64?] = []
-    private var used: Set<UInt64> = []
+    /// The tuples that no further step finds.
+    var used: Set<UInt64> = []
     /// The tuple that each search has found last. Without this, each of many equal steps would pass over the tuples of all before it.
     private var lastFound: [Search: UInt64] = [:]
     /// The spaces without tuples that the transaction writes to.
     private var newSpaces: Set<String> = []
-    private var lastID: UInt64
+    private(set) var lastID: UInt64
     /// The number of tuples that the transaction writes hidden.
     private var hidden = 0
     private var writtenBytes = 0
@@ -132,6 +133,14 @@ private struct TransactionPlanner {
     private mutating func finish(_ step: TransactionPlan.Step, _ id: UInt64?) {
         plan.steps.append(step)
         ids.append(id)
+    }
+
+    /// Begins steps that are numbered from 1 and have their own limit of written bytes, in place of a guard.
+    /// - Parameter read: the tuple of step 0.
+    mutating func beginSteps(after read: UInt64? = nil) {
+        ids.removeAll(keepingCapacity: true)
+        ids.append(read)
+        writtenBytes = 0
     }
 
     mutating func guarded(_ guarded: Transaction.Guard, _ candidate: UInt64?) throws(Stop) {
@@ -287,7 +296,7 @@ private struct TransactionPlanner {
     }
 
     /// - Throws: if the caller has no rights in the space.
-    private func permission(_ takes: Bool, in space: String) throws(Stop) -> Permission {
+    func permission(_ takes: Bool, in space: String) throws(Stop) -> Permission {
         var name = space
         let permission = name.withUTF8 { name in
             let name = UnsafeRawBufferPointer(name)
@@ -299,7 +308,7 @@ private struct TransactionPlanner {
         return permission
     }
 
-    private func isAllowed(_ id: UInt64, _ permission: Permission) -> Bool {
+    func isAllowed(_ id: UInt64, _ permission: Permission) -> Bool {
         machine.tuples.with(id) { _, tuple in machine.allows(permission, tuple, for: caller) } ?? false
     }
 

@@ -61,7 +61,13 @@ extension InMemoryTuples {
         hear(header.session)
         var writer = ByteWriter()
         operation.encode(into: &writer)
-        writer.bytes.withUnsafeBytes { batch.append(header, operation: $0) }
+        var bytes = writer.bytes
+        if bytes.withUnsafeBytes(machine.needsCalendar) {
+            bytes = writer.bytes.withUnsafeBytes {
+                machine.addingNextRuns(to: $0, of: header.caller, by: operation.calendar, at: clock.now)
+            }
+        }
+        bytes.withUnsafeBytes { batch.append(header, operation: $0) }
         applyBatch()
     }
 

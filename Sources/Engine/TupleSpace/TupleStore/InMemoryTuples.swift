@@ -15,7 +15,7 @@ actor InMemoryTuples {
     private(set) var machine: StateMachine
     private(set) var applied = Applied()
     var batch = BatchWriter()
-    private let clock: ClusterClock
+    let clock: ClusterClock
     private let started = ContinuousClock.now
     /// The milliseconds that `pass` has added.
     private var skipped: UInt64 = 0

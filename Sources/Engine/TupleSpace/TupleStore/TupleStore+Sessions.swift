@@ -43,7 +43,7 @@ extension Operation {
         case (.reserve, .reserved), (.reserve, .noMatch): true
         case (.renew, .done), (.renew, .noMatch), (.reservation, .done), (.reservation, .noMatch): true
         case (.removeToken, .done), (.removeToken, .noMatch), (.dropHeld, .count), (.clear, .count): true
-        case (.dropHidden, .count): true
+        case (.dropHidden, .count), (.job, .job): true
         case (.takeAll, .tuples), (.statement, .statement), (.statement, .noMatch): true
         case (.openSession, .done), (.endSession, .done), (.acknowledge, .done), (.cancel, .done), (.release, .done),
             (.releaseLater, .done), (.leave, .done), (.setPolicy, .done), (.setToken, .done):

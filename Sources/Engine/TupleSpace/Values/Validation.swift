@@ -6,7 +6,7 @@ extension Value {
     /// - Throws: `invalid-tuple` if a double is not finite, a map's keys are not unique and ascending, or nesting is too deep.
     public func validate() throws(Failure) { try validate(depth: 0) }
 
-    private func validate(depth: Int) throws(Failure) {
+    func validate(depth: Int) throws(Failure) {
         switch self {
         case .null, .bool, .int, .string, .bytes, .symbol: return
         case .double(let value):

@@ -19,6 +19,8 @@ enum WrittenPost {
             WrittenPost(tuple.fields, in: space).map { [$0] } ?? []
         case .leave(let will): will.compactMap { WrittenPost($0.tuple.fields, in: $0.space) }
         case .statement(let transaction): transaction.alternatives.flatMap(all(in:))
+        // The verbs themselves write only to the spaces of queues.
+        case .job(let request): request.transaction?.alternatives.flatMap(all(in:)) ?? []
         case .keyed(_, _, let inner): all(in: inner)
         case .openSession, .endSession, .expireSessions, .raiseLevel, .renew, .takeByID, .takeAll, .take, .cancel,
             .release, .releaseLater, .reserve, .reservation, .setPolicy, .setToken, .removeToken, .clear, .limitMemory,

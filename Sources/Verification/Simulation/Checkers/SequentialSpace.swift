@@ -159,7 +159,7 @@ extension SequentialSpace.Output {
             }
             self = .statement(alternative: alternative, outputs.compactMap { $0 })
         case .failed(let failure) where failure.code == .statementFailed: self = .failed
-        case .failed, .noneSoFar, .spaces, .policy, .tokens, .memory, .hidden, .counts: return nil
+        case .failed, .noneSoFar, .spaces, .policy, .tokens, .memory, .hidden, .counts, .job: return nil
         }
     }
 }

@@ -118,7 +118,7 @@ extension Query {
         switch self {
         case .read(let space, _), .readAll(let space, _, _), .count(let space, _): space
         case .spaces, .policy, .tokens, .memory, .disk, .held, .hidden, .counts, .locate, .nextToAppear,
-            .heldBySessions:
+            .heldBySessions, .job:
             nil
         }
     }

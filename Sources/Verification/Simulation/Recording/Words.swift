@@ -39,6 +39,7 @@ extension TupleSpace.Operation {
         case .setPolicy(let space, let policy): "\(policy == nil ? "remove" : "set") the policy of \(space)"
         case .setToken(let token): "set a token of \(token.user)"
         case .removeToken: "remove a token"
+        case .job(let request): "\(request.verb.rawValue) in queue \(request.queue)"
         case .dropHidden(let user): "drop the hidden tuples of \(user)"
         case .clear(let user): "remove the tuples of \(user)"
         case .limitDisk(let bytes): "limit the disk to \(bytes) bytes"
@@ -64,6 +65,7 @@ extension Query {
         case .memory(let users): "ask for the memory of \(users.count) users"
         case .hidden(let space, _, _), .nextToAppear(let space, _), .heldBySessions(let space, _):
             "list what is hidden of \(space)"
+        case .job(let request): "\(request.verb.rawValue) in queue \(request.queue)"
         case .counts(let space): "count all of \(space)"
         case .locate(let space, let id): "locate \(id) in \(space)"
         case .held(let space, let id): "count what is held of \(space) before \(id)"
@@ -108,6 +110,7 @@ extension Reply {
         case .policy(let policy): policy == nil ? "no policy" : "a policy"
         case .tokens(let tokens, _): "\(tokens.count) tokens"
         case .hidden(let tuples, _): "\(tuples.count) hidden tuples"
+        case .job(let fields): fields.status?.rawValue ?? "no status"
         case .counts(let counts): "counts of \(counts.groups.count) groups"
         case .memory(let report): "\(report.total) of \(report.limit) bytes of memory"
         case .failed(let failure): "\(failure.code): \(failure.message)"

@@ -56,6 +56,7 @@ struct PostScreenTests {
             .write(space: space, tuple: tuple), .writeLeased(space: space, tuple: tuple, leaseMilliseconds: 9),
             .replace(space: space, id: TupleID(1), tuple: tuple), .leave([FailureTuple(tuple, to: space)]),
             .keyed(key: "k", digest: [], .write(space: space, tuple: tuple)),
+            .job(JobRequest(.finish, queue: "q", steps: [.write(space: space, .init(fields), lease: .forever)])),
         ]
     }
 

@@ -1,0 +1,62 @@
+package enum JobVerdict {
+    case replies(JobFields)
+    case waits(JobWait)
+}
+
+/// A take that has found nothing. It replies `again` when a tuple matches, and `none` when its time is over.
+package struct JobWait {
+    package var space: String
+    package var templates: [Template]
+    package var timeout: Timeout
+}
+
+/// The entrance to the rules of jobs. They are pure: each reads a `JobDraft`, notes its changes there, and returns the reply.
+package enum JobRules {
+    /// The `following` take of a request is a decision of its own, after these changes have been made.
+    /// - Throws: a refusal. None of the draft's changes may then be made.
+    package static func decide(_ request: JobRequest, _ draft: any JobDraft) throws(Failure) -> JobVerdict {
+        let (queue, arguments) = (StoredQueue(request.queue, draft), JobArguments(request))
+        try SpaceName.validate(queue.jobs)
+        try arguments.checkNames()
+        let verdict = try decide(arguments, in: queue)
+        if let failure = draft.shortage { throw failure }
+        return verdict
+    }
+
+    /// Whether a waiting take may keep a tuple for its session. A job with deaths may have to go to another worker.
+    package static func maySetAside(_ id: TupleID, in space: String, _ draft: any JobDraft) -> Bool {
+        let name = String(decoding: space.utf8.dropLast(StoredQueue.jobsSuffix.utf8.count), as: UTF8.self)
+        let queue = StoredQueue(name, draft)
+        do {
+            guard draft.seat.job == nil, try queue.job(id) != nil else { return false }
+            return try queue.runningTuple(of: id) == nil && queue.deathsTuple(of: id) == nil && !queue.isPaused
+        } catch {
+            return false
+        }
+    }
+
+    private static func decide(_ arguments: JobArguments, in queue: StoredQueue) throws(Failure) -> JobVerdict {
+        switch arguments.request.verb {
+        case .take: try JobTaking(queue, arguments).take()
+        case .adopt: .replies(try JobTaking(queue, arguments).adopt())
+        case .finish: .replies(try JobEnding(queue: queue).finish(arguments))
+        case .fail: .replies(try JobEnding(queue: queue).fail(arguments))
+        case .release: .replies(try JobEnding(queue: queue).release(arguments))
+        case .progress: .replies(try JobMarks(queue: queue).progress(arguments))
+        case .report: .replies(try JobMarks(queue: queue).report(arguments))
+        case .pause: .replies(try JobMarks(queue: queue).pause())
+        case .resume: .replies(try JobMarks(queue: queue).resume())
+        case .add: .replies(try JobAdding(queue: queue).add(arguments))
+        case .retry: .replies(try JobAdding(queue: queue).retry(arguments.id("id")))
+        case .delete: .replies(try JobDeleting(queue: queue).delete(arguments.id("id")))
+        case .cancel: .replies(try JobDeleting(queue: queue).cancel(arguments.id("id")))
+        case .clear: .replies(try JobDeleting(queue: queue).clear(arguments))
+        case .schedule: .replies(try JobSchedules(queue: queue).set(arguments))
+        case .unschedule: .replies(try JobSchedules(queue: queue).remove(arguments.string("name")))
+        case .check: .replies(try JobQueries(queue: queue).check(arguments.id("ticket")))
+        case .state: .replies(try JobQueries(queue: queue).state(of: arguments.id("id")))
+        case .counts: .replies(try JobQueries(queue: queue).counts())
+        case .failed: .replies(try JobQueries(queue: queue).failed(after: arguments.cursor()))
+        }
+    }
+}
