@@ -13,8 +13,6 @@ const SHORT = 4096;
 const LATE = 1;
 /** The attempts of a job that has no limit. Each failure of such a job ends a worker. */
 const DEFAULT_ATTEMPTS = 5;
-/** Seconds until a job runs again whose own request has met an outage. */
-const AFTER_OUTAGE = 1;
 
 const cancellation = () => new StarlingError("job-cancelled", "it was cancelled");
 
@@ -228,12 +226,11 @@ export class Work {
     async #endWithoutResult(held, error, attempts) {
         // A short attempt ends before the first check.
         if (await held.isCancelled()) return await this.#failed(held, cancellation(), 1);
-        if (!(error instanceof RetryLater) && !isOutage(error)) return await this.#failed(held, error, attempts);
-        const seconds = error instanceof RetryLater ? error.seconds : AFTER_OUTAGE;
+        if (!(error instanceof RetryLater)) return await this.#failed(held, error, attempts);
+        const { seconds } = error;
         await held.release(seconds);
         this.#taker.notePutBack(held);
         this.#expectBack(seconds);
-        if (isOutage(error)) this.#logger.warn(`starling: job ${held.id} of queue "${this.#taker.queue}" runs again after an outage: ${error}`);
     }
 
     /**

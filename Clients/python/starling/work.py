@@ -28,8 +28,6 @@ LATE = 0.2
 WATCHING = 1.0
 # The attempts of a job that has no limit. Each failure of such a job ends a worker.
 DEFAULT_ATTEMPTS = 5
-# Seconds until a job runs again whose own request has met an outage.
-AFTER_OUTAGE = 1.0
 
 
 class Function(Protocol):
@@ -269,9 +267,6 @@ class Work:
         elif isinstance(error, RetryLater):
             held.is_left_to_others = isinstance(error, LeftToOthers)
             await self.put_off(held, error.seconds)
-        elif isinstance(error, StarlingError) and error.is_outage:
-            await self.put_off(held, AFTER_OUTAGE)
-            log.warning("job %d of queue %r runs again after an outage: %s", held.job_id, held.spaces.queue, error)
         else:
             await self.fail(held, error, attempts)
 

@@ -14,7 +14,7 @@ from asgiref.sync import async_to_sync  # type: ignore[import-not-found]
 from django.db import close_old_connections
 
 from ..attempts import JobFailure, log
-from ..errors import LeftToOthers, PermanentError, RetryLater, StarlingError, TimeLimitExceeded
+from ..errors import LeftToOthers, PermanentError, RetryLater, TimeLimitExceeded
 from ..functions import CurrentJob
 from ..interruptions import is_interruption
 from ..job_state import JobState, time_of
@@ -107,7 +107,7 @@ def failing_the_task() -> Iterator[None]:
     except (PermanentError, RetryLater, TaskFailed, TimeLimitExceeded):
         raise
     except BaseException as error:
-        if is_interruption(error) or (isinstance(error, StarlingError) and error.is_outage):
+        if is_interruption(error):
             raise
         raise TaskFailed(error) from error
 

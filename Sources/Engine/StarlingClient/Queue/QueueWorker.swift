@@ -54,8 +54,6 @@ public final class QueueWorker: Sendable {
     private static let atOnce = " at once)"
     /// The attempts of a job that has no limit. Each failure of such a job ends a worker.
     private static let defaultAttempts = 5
-    /// The pause of a job whose own request has met an outage.
-    private static let pauseAfterOutage = Duration.seconds(1)
 
     init(_ queue: Queue, _ rules: Rules, _ function: @escaping Function) {
         self.queue = queue
@@ -312,9 +310,6 @@ public final class QueueWorker: Sendable {
         }
         switch error {
         case let later as RetryLater: try await release(job, after: min(later.delay, QueueTimes.longestBackoff))
-        case let failure as Failure where [.noLeader, .outcomeUnknown].contains(failure.code):
-            try await release(job, after: Self.pauseAfterOutage)
-            rules.logger.warning("job \(job.view.id) of queue '\(queue.name)' runs again after an outage: \(failure)")
         default: try await fail(job, error, attempts: attempts)
         }
     }
