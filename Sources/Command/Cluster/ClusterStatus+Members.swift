@@ -62,6 +62,7 @@ extension ClusterStatus {
                     name: member.name, peerAddress: member.peerAddress, clientAddress: member.clientAddress,
                     httpAddress: member.httpAddress, publicKey: key))
         }
-        return ClientPlan(cluster: id, servers: servers)
+        let tlsName = ClientPlan.tlsName(hasSecurePages: hasSecurePages, publicAddress: publicAddress)
+        return ClientPlan(cluster: id, servers: servers, tlsName: tlsName)
     }
 }

@@ -86,7 +86,7 @@ struct ServerProcess {
             await blocking { server.stop() }
             throw problem
         }
-        plan.listed?.writeClientFile(of: server.cluster)
+        plan.listed?.writeClientFile(of: server.cluster, plan.configuration)
         await plan.listed?.probes.close()
         let signals = StopSignals()
         let snapshots = ServerSignal(SIGUSR1) { server.takeSnapshot() }

@@ -87,6 +87,8 @@ struct PlanTests {
         #expect(plan.servers.allSatisfy { $0.operators == [plan.operatorKey.keys.publicKey] })
         #expect(!"\(plan.operatorKey)".contains(plan.operatorKey.keys.secretZ85))
         #expect(try ClientPlan.read(from: "\(directory)/client.json") == plan.client)
+        let secure = ClientPlan(cluster: plan.client.cluster, servers: plan.client.servers, tlsName: "starling.example")
+        #expect(try ClientPlan(decoding: secure.encoded(), file: "client.json").tlsName == "starling.example")
         let client = try String(contentsOfFile: "\(directory)/client.json", encoding: .utf8)
         #expect(plan.servers.allSatisfy { !client.contains($0.keys.secretZ85) && !"\($0)".contains($0.keys.secretZ85) })
         #expect(Set(plan.servers.map(\.digest)).count == 1)

@@ -165,9 +165,11 @@ struct ListedStart: Sendable {
     }
 
     /// Writes the file with which commands and programs find the servers. A full disk must not keep the server from starting.
-    func writeClientFile(of cluster: ClusterID) {
+    func writeClientFile(of cluster: ClusterID, _ configuration: ServerConfiguration) {
+        let tlsName = ClientPlan.tlsName(
+            hasSecurePages: configuration.hasSecurePages, publicAddress: configuration.publicAddress)
         do throws(InputError) {
-            let file = try ClientPlan(cluster: cluster, servers: names.all.map(\.server)).encoded()
+            let file = try ClientPlan(cluster: cluster, servers: names.all.map(\.server), tlsName: tlsName).encoded()
             try NewFile.replace("\(data)/\(ClusterPlan.clientFileName)", Array(file), mode: 0o644)
         } catch {
             log.warn("\(error)")

@@ -58,6 +58,7 @@ private struct ClientPlanDocument: Codable {
     var version: Int
     var cluster: String
     var servers: [ServerDocument]
+    var tlsName: String?
 }
 
 private let serverFormat = "starling-server-plan"
@@ -145,7 +146,7 @@ extension ClientPlan {
         try encode(
             ClientPlanDocument(
                 format: clientFormat, version: 1, cluster: cluster.description,
-                servers: servers.map(ServerDocument.init)), "client")
+                servers: servers.map(ServerDocument.init), tlsName: tlsName), "client")
     }
 
     public init(decoding data: Data, file: String) throws(InputError) {
@@ -153,6 +154,7 @@ extension ClientPlan {
         try require(
             document.format == clientFormat && document.version == 1, file, "format", "\(clientFormat), version 1")
         cluster = try decodeCluster(document.cluster, file)
+        tlsName = document.tlsName
         servers = []
         for (position, server) in document.servers.enumerated() {
             servers.append(try server.server(isForClients: true, file, "servers[\(position)]"))

@@ -56,8 +56,11 @@ public struct ClientPlan: Equatable, Sendable {
     public var cluster: ClusterID
     /// The servers without their addresses for peers, which clients do not need.
     public var servers: [PlannedServer]
+    /// The name in the certificates at the HTTP addresses. Empty if each has its own host's name; nil without TLS.
+    public var tlsName: String?
 
-    public init(cluster: ClusterID, servers: [PlannedServer]) {
+    public init(cluster: ClusterID, servers: [PlannedServer], tlsName: String? = nil) {
+        self.tlsName = tlsName
         self.cluster = cluster
         self.servers = servers
         for i in servers.indices { self.servers[i].peerAddress = "" }
