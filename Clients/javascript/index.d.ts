@@ -520,7 +520,7 @@ export interface Lock {
     /** Waits for the lock. Returns the fencing token, or null if the timeout (default: forever) ends first. */
     acquire(options?: Waiting): Promise<bigint | null>;
     /**
-     * Releases the lock.
+     * Releases the lock. An outage throws nothing by itself: the lock is then free when its lease ends, at the latest.
      * @throws {StarlingError} `lock-lost` if the lock was already lost
      */
     release(): Promise<void>;

@@ -1,6 +1,6 @@
 import { StarlingError } from "./errors.js";
 
-/** @typedef {{ addresses: string[], cluster?: string, token?: string, requestTimeout?: number }} Found */
+/** @typedef {{ addresses: string[], cluster?: string, token?: string, requestTimeout?: number, tlsName?: string }} Found */
 
 /** Whether this runs in Node, which has files and environment variables, rather than in a browser. */
 // @ts-ignore: browsers have no `process`
@@ -27,7 +27,9 @@ export function base(address) {
  */
 export function withMembers(addresses, members) {
     const [scheme] = addresses[0].split("://");
-    const own = members.filter(({ http }) => http).map(({ http }) => `${scheme}://${http}`);
+    // Members always have a port, but `base` omits the scheme's default.
+    const defaultPort = scheme === "https" ? /:443$/ : /:80$/;
+    const own = members.filter(({ http }) => http).map(({ http }) => `${scheme}://${http}`.replace(defaultPort, ""));
     const known = addresses.map((address) => address.replace("//localhost", "//127.0.0.1"));
     return known.some((address) => own.includes(address)) ? [...addresses, ...own.filter((address) => !known.includes(address))] : addresses;
 }

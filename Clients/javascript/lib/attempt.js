@@ -1,9 +1,12 @@
 import { later } from "./clock.js";
-import { read, reason, said } from "./replies.js";
+import { PASSING, read, reason, said } from "./replies.js";
 import { onAbort } from "./signals.js";
 
-/** Statuses that leave open whether the request was done. */
-const UNCLEAR = new Set([502, 504]);
+/**
+ * Whether a response that the client does not accept leaves open if the request was done. A proxy may send any status after it has passed the request on.
+ * @param {import("./replies.js").Reply} reply
+ */
+const isUnclear = ({ status }) => status === 502 || status === 504 || !PASSING.has(status);
 /** Errors that end a request before it is sent. */
 const UNSENT = new Set(["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN"]);
 
@@ -46,7 +49,7 @@ export async function attempt({ address, fetch, pulse }, path, init, { seconds, 
         const response = await fetch(address + path, { ...init, signal: controller.signal, redirect: "error" });
         const reply = await read(response, controller.signal, () => ((isArriving = true), pulse.heard()));
         pulse.heard();
-        return { reply, problem: said(reply), mayBeDone: UNCLEAR.has(reply.status) };
+        return { reply, problem: said(reply), mayBeDone: isUnclear(reply) };
     } catch (error) {
         signal?.throwIfAborted();
         const problem = late || reason(error);

@@ -166,8 +166,8 @@ export class TupleSession extends Tuplespace {
 export async function connect(settings = {}) {
     const options = typeof settings === "string" ? { address: settings } : settings;
     checkOptions("connect", options, ["address", "clientFile", "token", "requestTimeout", "sessionTimeout", "logger", "wait"]);
-    const { addresses, cluster, token, requestTimeout } = await find(options);
-    const servers = new Servers(addresses, { token: options.token ?? token, requestTimeout: options.requestTimeout ?? requestTimeout ?? 10 });
+    const { addresses, cluster, token, requestTimeout, tlsName } = await find(options);
+    const servers = new Servers(addresses, { token: options.token ?? token, requestTimeout: options.requestTimeout ?? requestTimeout ?? 10, tlsName, logger: options.logger });
     for (let isFirst = true; ; isFirst = false) {
         try {
             await servers.meet(cluster);

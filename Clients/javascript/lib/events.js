@@ -1,6 +1,7 @@
 import { backoff, waitFor } from "./backoff.js";
 import { later, now, pause, since } from "./clock.js";
-import { retryAfterOf, StarlingError } from "./errors.js";
+import { isOutage, retryAfterOf, StarlingError } from "./errors.js";
+import { outlast } from "./outage.js";
 import { PASSING } from "./replies.js";
 import { onAbort } from "./signals.js";
 import { converted, encodeTemplate } from "./templates.js";
@@ -51,7 +52,7 @@ export class Events {
 
     /** @returns {AsyncGenerator<any>} */
     async *[Symbol.asyncIterator]() {
-        await this.start();
+        await outlast(this.#servers, { wait: Infinity, signal: this.#signal }, () => this.start());
         for (let next = backoff(); ; ) {
             const machine = await this.#servers.machines.choose();
             const began = now();
@@ -78,7 +79,7 @@ export class Events {
             } catch (error) {
                 this.#signal?.throwIfAborted();
                 // Retry if the connection broke, or if another server may accept the subscription.
-                if (error instanceof StarlingError && !PASSING.has(error.status ?? 0)) throw error;
+                if (error instanceof StarlingError && !isOutage(error) && !PASSING.has(error.status ?? 0)) throw error;
                 retryAfter = retryAfterOf(error);
             } finally {
                 forget();

@@ -158,9 +158,10 @@ async function readClientFile(settings, place) {
     const servers = file.servers;
     const wanted = place === setting ? servers.map(({ client }) => client) : place.text.split(",").map((name) => name.trim().replace("localhost", "127.0.0.1"));
     const pages = wanted.map((client) => servers.find((server) => server.client.replace("localhost", "127.0.0.1") === client.replace("localhost", "127.0.0.1"))?.http);
-    const addresses = pages.flatMap((page) => (page ? [base(page)] : []));
+    const tlsName = typeof file.tlsName === "string" ? file.tlsName : undefined;
+    const addresses = pages.flatMap((page) => (page ? [base(tlsName === undefined ? page : `https://${page}`)] : []));
     if (!addresses.length) throw unknownPage(place);
-    return { addresses, cluster: file.cluster };
+    return { addresses, cluster: file.cluster, tlsName };
 }
 
 /** @param {Setting} place */

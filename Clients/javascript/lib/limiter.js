@@ -2,6 +2,7 @@ import { now, since } from "./clock.js";
 import { isCode, StarlingError } from "./errors.js";
 import { checkSeconds } from "./job.js";
 import { checkOptions } from "./options.js";
+import { outlast } from "./outage.js";
 import { any, bind, bound } from "./templates.js";
 
 const SPACE = "limits";
@@ -56,12 +57,15 @@ export class Limiter {
     async wait({ timeout = Infinity, signal, ...others } = {}) {
         checkOptions("wait", others, ["timeout", "signal"]);
         const began = now();
-        let allowed = (await this.#take(0, signal, true)) || undefined;
-        while (allowed === undefined) {
-            await this.#settle();
-            allowed = await this.#take(Math.max(0, timeout - since(began)), signal);
-        }
-        return allowed;
+        // A repetition may waste a permit, but never exceeds the rate.
+        return await outlast(this.#client.store.servers, { wait: timeout, signal }, async () => {
+            let allowed = (await this.#take(0, signal, true)) || undefined;
+            while (allowed === undefined) {
+                await this.#settle();
+                allowed = await this.#take(Math.max(0, timeout - since(began)), signal);
+            }
+            return allowed;
+        });
     }
 
     /**

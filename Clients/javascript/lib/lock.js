@@ -3,7 +3,8 @@ import { later, now, pause, since } from "./clock.js";
 import { isCode, retryAfterOf, StarlingError } from "./errors.js";
 import { Lease } from "./lease.js";
 import { checkOptions } from "./options.js";
-import { encodeSeconds, random } from "./session.js";
+import { outlast } from "./outage.js";
+import { encodeSeconds, isAnswer, random } from "./session.js";
 import { onAbort, unlessAborted } from "./signals.js";
 import { any } from "./templates.js";
 
@@ -69,15 +70,18 @@ export class Lock {
         const forget = onAbort(signal, () => stop.abort());
         const end = later(timeout, () => stop.abort());
         const template = ["lock", this.#name, any(String)];
+        const { servers } = this.#store;
+        const waiting = { wait: timeout, signal: stop.signal };
+        const take = () => outlast(servers, waiting, () => this.#try(template, signal));
         try {
-            if (!(await this.#try(template, signal))) {
+            if (!(await take())) {
                 if (timeout <= 0) return null;
                 const events = this.#locks.events(template, { signal: stop.signal });
                 // Try again after reading the position, so that no release is missed.
-                await events.start();
+                await outlast(servers, waiting, () => events.start());
                 /** @type {Promise<void> | undefined} */
                 let free;
-                while (!(await this.#try(template, signal))) {
+                while (!(await take())) {
                     free ??= mayBeFree(events, stop.signal).finally(() => (free = undefined));
                     await Promise.race([free, pause(RETRY, stop.signal)]);
                 }
@@ -105,7 +109,8 @@ export class Lock {
         try {
             const written = await unlessAborted(writing, signal);
             if (!written) return false;
-            if (seconds > first) {
+            // After a late reply, the lease could end before its first renewal.
+            if (seconds > first || since(sent) > first / 3) {
                 sent = now();
                 if (!(await unlessAborted(this.#locks.renew(written.id, seconds), signal))) return false;
             }
@@ -168,11 +173,13 @@ export class Lock {
         holding.forget();
         holding.lease.lose(new StarlingError("lock-lost", `the lock "${this.#name}" was released`));
         try {
-            return (await this.#locks.remove(holding.token)) && wasHeld;
+            // The lease may have ended while the release was on its way.
+            return ((await this.#locks.remove(holding.token)) || holding.lease.age > this.#seconds) && wasHeld;
         } catch (error) {
             // Otherwise the lock would stay held until its lease ends.
             this.#store.cleanUp((closing) => this.#remove(holding.token, closing, error));
-            throw error;
+            if (isAnswer(error) && !isCode(error, "session-expired")) throw error;
+            return wasHeld;
         }
     }
 
@@ -230,6 +237,7 @@ async function mayBeFree(events, signal) {
         // The cluster may no longer keep the events, or a proxy may block them. Another attempt also shows whether the lock is free.
         await pause(Math.max(1, retryAfterOf(error) ?? 0) + Math.random() / 2, signal);
         events.position = undefined;
-        await events.start();
+        // If the cluster is away, the next attempt waits for it or reports that.
+        await events.start().catch(() => {});
     }
 }

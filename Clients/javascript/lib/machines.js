@@ -22,6 +22,7 @@ export class Machines {
     all;
     #addresses;
     #headers;
+    #tlsName;
     #current;
     #looked = now();
     /** @type {Promise<void> | undefined} */
@@ -33,11 +34,13 @@ export class Machines {
     /**
      * @param {string[]} addresses
      * @param {Record<string, string>} headers
+     * @param {string} [tlsName] the name for which all certificates must be valid, if it is not the host of each address
      */
-    constructor(addresses, headers) {
+    constructor(addresses, headers, tlsName) {
+        this.#tlsName = tlsName;
         this.#addresses = addresses;
         this.#headers = headers;
-        this.all = addresses.map((address) => this.#machine(address));
+        this.all = addresses.map((address) => this.#machineAt(address));
         this.#current = this.all[0];
     }
 
@@ -55,7 +58,7 @@ export class Machines {
     know(addresses) {
         const added = addresses.filter((address) => !this.#addresses.includes(address));
         this.#addresses = addresses;
-        this.all = [...this.all, ...added.map((address) => this.#machine(address))];
+        this.all = [...this.all, ...added.map((address) => this.#machineAt(address))];
         for (const address of added) this.#lookUp(address);
     }
 
@@ -91,7 +94,7 @@ export class Machines {
      * @returns {boolean} whether that changes anything
      */
     stopUsingNames() {
-        if (!this.all.some(({ ip }) => ip)) return false;
+        if (this.#tlsName || !this.all.some(({ ip }) => ip)) return false;
         this.#usesNames = false;
         this.#replace(this.#addresses.map((address) => this.#machine(address)));
         return true;
@@ -122,13 +125,13 @@ export class Machines {
     /** @param {string} address */
     async #lookUp(address) {
         const { hostname } = new URL(address);
-        if (!this.#usesNames || /^(localhost|[\d.]+|\[.*\])$/.test(hostname)) return;
+        if (this.#tlsName || !this.#usesNames || /^(localhost|[\d.]+|\[.*\])$/.test(hostname)) return;
         try {
-            const [dns, http, https, zlib] = await Promise.all([import("node:dns"), import("node:http"), import("node:https"), import("node:zlib")]);
+            const [dns, fetchAt] = await Promise.all([import("node:dns"), loadDirect()]);
             const ips = await addressesOf(dns.default, hostname);
             if (!this.#usesNames || !ips.length) return;
             const known = this.all.filter((machine) => machine.address === address);
-            const found = ips.map((ip) => known.find((machine) => machine.ip === ip) ?? this.#machine(address, ip, direct(http, https, zlib)(ip)));
+            const found = ips.map((ip) => known.find((machine) => machine.ip === ip) ?? this.#machine(address, ip, fetchAt(ip)));
             // Name servers shuffle their answers, but the machines must keep their order.
             const own = [...known.filter((machine) => found.includes(machine)), ...found.filter((machine) => !known.includes(machine))];
             if (own.length !== known.length || own.some((machine) => !known.includes(machine))) {
@@ -150,6 +153,18 @@ export class Machines {
     }
 
     /**
+     * Returns the machine of an address before any lookup. With a name for TLS, its host counts as one of that name's IP addresses.
+     * @param {string} address
+     */
+    #machineAt(address) {
+        if (!this.#tlsName) return this.#machine(address);
+        const { hostname, port } = new URL(address);
+        const host = hostname.replace(/^\[|\]$/g, "");
+        const sending = loadDirect().then((fetchAt) => fetchAt(host));
+        return this.#machine(`https://${this.#tlsName}${port && `:${port}`}`, host, async (url, init) => (await sending)(url, init));
+    }
+
+    /**
      * @param {string} address
      * @param {string} [ip]
      * @param {import("./direct.js").Fetch} send
@@ -162,6 +177,9 @@ export class Machines {
         return { address, ip, fetch: send, pulse };
     }
 }
+
+/** Imports Node's modules only when they are needed, because browsers lack them. */
+const loadDirect = async () => direct(...(await Promise.all([import("node:http"), import("node:https"), import("node:zlib")])));
 
 /**
  * Returns the IP addresses of a name. IPv6 and IPv4 alternate, because one of them may not work here at all (RFC 8305, section 4).

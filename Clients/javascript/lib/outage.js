@@ -1,4 +1,6 @@
-import { now, since } from "./clock.js";
+import { backoff } from "./backoff.js";
+import { now, pause, since } from "./clock.js";
+import { isCode, isOutage, retryAfterOf } from "./errors.js";
 
 /** @typedef {import("./servers.js").Servers} Servers */
 
@@ -59,5 +61,27 @@ export class Outage {
                 return typeof member === "function" ? member.bind(target) : member;
             },
         });
+    }
+}
+
+/**
+ * Runs one step of a wait. If the wait is endless, repeats the step for as long as the cluster is away or overloaded.
+ * @template Result
+ * @param {Servers} servers
+ * @param {{ wait?: number, signal?: AbortSignal }} waiting
+ * @param {() => Promise<Result>} step must be safe to repeat
+ * @returns {Promise<Result>}
+ */
+export async function outlast(servers, { wait, signal }, step) {
+    // A worker decides itself how long its requests wait.
+    if (wait !== Infinity || servers.outlivesOutages) return await step();
+    for (let next = backoff(), isFirst = true; ; isFirst = false) {
+        try {
+            return await step();
+        } catch (error) {
+            if (!isOutage(error) && !isCode(error, "busy", "too-many", "disk-full", "session-expired")) throw error;
+            if (isFirst) servers.logger.warn(`starling: this program waits for the cluster: ${/** @type {Error} */ (error).message}`);
+            await pause(next(retryAfterOf(error)), signal);
+        }
     }
 }

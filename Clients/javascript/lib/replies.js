@@ -21,8 +21,9 @@ export async function read(response, signal, arrived) {
         }
     }
     // Other content comes from a proxy or another program.
-    const json = response.headers.get("Content-Type")?.startsWith("application/json") ? JSON.parse(text) : undefined;
     const { status, headers } = response;
+    let json = headers.get("Content-Type")?.startsWith("application/json") ? JSON.parse(text) : undefined;
+    if (status >= 300 && !(typeof json?.error === "string" && /^[a-z-]+$/.test(json.code ?? ""))) json = undefined;
     return { status, json, position: headers.get("Starling-Position") ?? "", retryAfter: waitFor(status, headers.get("Retry-After"), json) };
 }
 

@@ -53,6 +53,8 @@ const UNREACHABLE = isNode
 /** The servers of a cluster. A request goes to one after another until it gets a final response, so it must be safe to repeat. */
 export class Servers {
     #position = "";
+    /** Whether a server has ever answered, which shows that the settings are right. */
+    #hasAnswered = false;
     #waiting = new Semaphore(WAITING);
     #working = new Semaphore(WORKING);
     /** The requests of workers may take as long as an outage, and must not keep others from timing out. */
@@ -64,13 +66,14 @@ export class Servers {
 
     /**
      * @param {string[]} addresses such as `http://127.0.0.1:7480`
-     * @param {{ token?: string, requestTimeout: number }} settings
+     * @param {{ token?: string, requestTimeout: number, tlsName?: string, logger?: import("./client.js").Logger }} settings
      */
-    constructor(addresses, { token, requestTimeout }) {
+    constructor(addresses, { token, requestTimeout, tlsName, logger = console }) {
+        this.logger = logger;
         this.requestTimeout = requestTimeout;
         /** @type {Record<string, string>} */
         this.headers = token ? { Authorization: `Bearer ${token}` } : {};
-        this.machines = new Machines(addresses, this.headers);
+        this.machines = new Machines(addresses, this.headers, tlsName);
         this.keeper = new Keeper(this);
     }
 
@@ -109,6 +112,7 @@ export class Servers {
             const message = `${machine.address} belongs to cluster ${json.cluster_id}, but the client file to cluster ${cluster}: use that server's client file`;
             throw new StarlingError("other-cluster", message);
         }
+        this.#hasAnswered = true;
         machines.prefer(machine);
         // A browser would not let a page contact the other servers.
         if (isNode) machines.know(withMembers(this.addresses, json.members));
@@ -165,7 +169,7 @@ export class Servers {
     async hurry(path, body, seconds) {
         const [machine, sent] = [await this.machines.choose(), now()];
         const { reply, problem, isLate, isSilent } = await attempt(machine, path, this.#init("POST", { body }), { seconds });
-        if (reply && !PASSING.has(reply.status)) {
+        if (reply && this.#isFinal(reply)) {
             this.#accepted(reply, machine.address, false);
             return sent;
         }
@@ -202,7 +206,7 @@ export class Servers {
             const outcome = await (left > 0 ? this.#waiting.take(send, signal) : send());
             const { reply, isLate, isSilent } = outcome;
             if (reply && isLater(reply.position, this.#position)) this.#position = reply.position;
-            if (reply && !PASSING.has(reply.status)) {
+            if (reply && this.#isFinal(reply)) {
                 outage?.ends();
                 return this.#accepted(reply, machine.address, mayBeDone);
             }
@@ -241,8 +245,12 @@ export class Servers {
         try {
             if (this.#unmet) await this.#meetFor({ signal: connection.signal });
             const response = await fetch(address + path, { headers: this.headers, signal: connection.signal, redirect: "error" });
-            if (!response.ok) this.#accepted(await read(response, connection.signal), address, false);
-            if (!response.headers.get("Content-Type")?.startsWith("text/event-stream")) throw new StarlingError("unexpected", `${address} sends no events`);
+            if (!response.ok || !response.headers.get("Content-Type")?.startsWith("text/event-stream")) {
+                const reply = await read(response, connection.signal);
+                if (!this.#isFinal(reply)) throw this.#failure({ reply, problem: said(reply), mayBeDone: false }, address, false);
+                this.#accepted(reply, address, false);
+                throw new StarlingError("unexpected", `${address} sends no events`);
+            }
             for await (const piece of texts(/** @type {ReadableStream<Uint8Array>} */ (response.body), connection.signal)) {
                 pulse.heard();
                 yield piece;
@@ -255,6 +263,18 @@ export class Servers {
         } finally {
             forget();
         }
+    }
+
+    /**
+     * Whether a response ends its request. A proxy's own page shows a wrong address at first, and an outage once the cluster has answered.
+     * @param {Reply} reply
+     */
+    #isFinal({ status, json, position }) {
+        if (PASSING.has(status)) return false;
+        // Each result has a position, unless a proxy removes it from all of them.
+        const isForeign = !json || (status < 300 && !position && this.#position !== "");
+        // A request that is too large for the proxy stays so, however long the client waits.
+        return !isForeign || !this.#hasAnswered || status === 413;
     }
 
     /**
@@ -280,7 +300,8 @@ export class Servers {
      */
     #failure({ reply, problem }, address, mayBeDone) {
         const message = `no server of the cluster did this within ${this.requestTimeout} s; the last one, ${address}: ${problem}`;
-        const details = { status: reply?.status, retryAfter: reply?.retryAfter, mayBeDone };
+        // Callers take any other status for the cluster's final answer.
+        const details = { status: reply && PASSING.has(reply.status) ? reply.status : undefined, retryAfter: reply?.retryAfter, mayBeDone };
         if (mayBeDone) return new StarlingError("outcome-unknown", `${message}. It may have been done`, details);
         return new StarlingError(reply?.json?.code ?? "unreachable", message, details);
     }

@@ -268,7 +268,7 @@ const isExpired = (error) => isCode(error, "session-expired");
  * Whether the error is the cluster's final answer, so that the request's outcome is known.
  * @param {unknown} error
  */
-const isAnswer = (error) => error instanceof StarlingError && error.status !== undefined && !PASSING.has(error.status);
+export const isAnswer = (error) => error instanceof StarlingError && error.status !== undefined && !PASSING.has(error.status);
 
 /**
  * @param {string} message

@@ -1,6 +1,7 @@
 import { backoff } from "./backoff.js";
 import { now, pause, since } from "./clock.js";
 import { isCode } from "./errors.js";
+import { outlast } from "./outage.js";
 import { WAIT } from "./servers.js";
 import { Session } from "./session.js";
 import { unlessAborted } from "./signals.js";
@@ -48,7 +49,7 @@ export class Store {
         while (true) {
             const seconds = Math.min(WAIT, Math.max(0, wait - since(began)));
             try {
-                return await this.servers.ask("POST", path + query, { body: body(seconds), headers, wait: seconds, signal });
+                return await outlast(this.servers, { wait, signal }, () => this.servers.ask("POST", path + query, { body: body(seconds), headers, wait: seconds, signal }));
             } catch (error) {
                 if (!isCode(error, "no-match")) throw error;
                 if (since(began) >= wait) return null;
@@ -64,8 +65,8 @@ export class Store {
      * @param {Waiting & { key?: string }} options
      */
     async change(method, path, body, { key, ...waiting } = {}) {
-        if (key !== undefined) return await this.servers.ask(method, path, { body, headers: { "Idempotency-Key": key }, ...waiting });
-        if (waiting.wait) return await this.#wait((session) => session.change(method, path, body, waiting), waiting.signal);
+        if (key !== undefined) return await outlast(this.servers, waiting, () => this.servers.ask(method, path, { body, headers: { "Idempotency-Key": key }, ...waiting }));
+        if (waiting.wait) return await this.#wait((session) => session.change(method, path, body, waiting), waiting);
         for (const next = backoff(); ; await pause(next(), waiting.signal)) {
             const session = await unlessAborted(Promise.resolve(this.shared()), waiting.signal);
             try {
@@ -81,10 +82,10 @@ export class Store {
     /**
      * @template Result
      * @param {(session: Session) => Promise<Result>} body
-     * @param {AbortSignal} [signal]
+     * @param {Waiting} waiting
      */
-    async #wait(body, signal) {
-        const session = await this.borrow(signal);
+    async #wait(body, waiting) {
+        const session = await outlast(this.servers, waiting, () => this.borrow(waiting.signal));
         try {
             const result = await body(session);
             this.giveBack(session);
@@ -105,7 +106,7 @@ export class Store {
      */
     async hold(path, body, waiting) {
         for (const next = backoff(); ; await pause(next(), waiting.signal)) {
-            const session = await this.borrow(waiting.signal);
+            const session = await outlast(this.servers, waiting, () => this.borrow(waiting.signal));
             try {
                 const held = await session.hold(path, body, waiting);
                 if (held) return { session, ...held };

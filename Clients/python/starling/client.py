@@ -120,7 +120,11 @@ def make_client(settings: Settings, transport: Transport, session_timeout: float
     if transport not in ("http", "zeromq"):
         raise ConfigurationError(f"transport must be 'http' or 'zeromq', not {transport!r}")
     make = web_servers(settings) if transport == "http" else native_servers(settings)
-    contacts = map(Contact, settings.http()) if transport == "http" else map(Contact._make, settings.native())
+    if transport == "http":
+        names = {server.http: server.tls_name for server in settings.listed}
+        contacts = [Contact(address, tls_name=names.get(address, "")) for address in settings.http()]
+    else:
+        contacts = [Contact(address, key) for address, key in settings.native()]
     cluster = Cluster([*map(make, contacts)], settings.token, settings.request_timeout)
     heartbeat = Heartbeat({"settings": settings.json(), "transport": transport, "seconds": session_timeout})
 
@@ -137,7 +141,7 @@ def web_servers(settings: Settings) -> Callable[[Contact], Server | Name]:
 
     def make(contact: Contact) -> Server | Name:
         try:
-            return web_server(contact.address, settings.token)
+            return web_server(contact, settings.token)
         except ValueError as error:
             raise ConfigurationError(str(error)) from None
 

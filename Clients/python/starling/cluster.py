@@ -11,7 +11,7 @@ from typing import TypeVar
 
 from . import outage
 from .backoff import Backoff
-from .errors import PASSING, ConfigurationError, StarlingError, Unreachable
+from .errors import PASSING, ConfigurationError, Foreign, StarlingError, Unreachable
 from .names import Name
 from .operations import Event, Fields, Now, Operation, Place
 from .server import Contact, Server
@@ -41,6 +41,8 @@ class Cluster:
         self.process = os.getpid()
         # The number of times that this object has moved to another event loop or process.
         self.moves = 0
+        # Whether a server has ever answered, which shows that the settings are right.
+        self.has_answered = False
 
     def settle(self) -> int:
         """Binds this object to the running event loop. Returns the number of times that the loop has changed."""
@@ -75,6 +77,7 @@ class Cluster:
                 async with asyncio.timeout(seconds):
                     server = await entry.choose() if isinstance(entry, Name) else entry
                     result = await server.ask(operation.later(time.monotonic() - began), place)
+                self.has_answered = True
                 if operation.hurry:
                     self.latency = time.monotonic() - sent
                 if worker:
@@ -137,7 +140,7 @@ class Cluster:
             try:
                 server = await entry.choose() if isinstance(entry, Name) else entry
                 async for event in server.events(space, template, after):
-                    has_begun = True
+                    has_begun = self.has_answered = True
                     if isinstance(event, str):
                         after = event
                     else:
@@ -195,8 +198,9 @@ class Search:
             self.last = StarlingError(problem.code, f"{server}: {problem.message}")
             return
         self.last = StarlingError("no-leader", f"{server}: {problem}")
-        self.may_be_done |= problem.reached and not problem.refused
-        if problem.refused:
+        is_refused = problem.refused and not (isinstance(problem, Foreign) and self.cluster.has_answered)
+        self.may_be_done |= problem.reached and not is_refused
+        if is_refused:
             self.refusals[id(server)] = f"{server}: {problem}"
             # Ask each server twice, because one may have died just during the handshake.
             if len(self.refusals) == len(self.cluster.servers) and self.attempts >= len(self.cluster.servers):

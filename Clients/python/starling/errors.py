@@ -87,3 +87,7 @@ class Unreachable(Exception):
         self.refused = refused
         self.reached = reached
         self.retry_after = retry_after
+
+
+class Foreign(Unreachable):
+    """A proxy or another program has answered. That shows a wrong address at first, and an outage once the cluster has answered."""

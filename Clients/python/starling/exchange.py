@@ -6,7 +6,7 @@ from collections.abc import AsyncIterator, Mapping
 from typing import NamedTuple, Self
 from urllib.parse import urlsplit
 
-from .errors import Unreachable
+from .errors import Foreign, Unreachable
 
 CONNECTING = 6.0
 # The maximum length of a line. An event may hold a tuple of 1 MiB, which is longer as JSON.
@@ -21,6 +21,8 @@ class Address(NamedTuple):
     is_secure: bool
     # The path prefix, if a proxy serves the API below one.
     path: str = ""
+    # The name for which the certificate must be valid, if it is not the host.
+    tls_name: str = ""
 
     @classmethod
     def read(cls, text: str) -> Self:
@@ -72,8 +74,8 @@ class Exchange:
 
     @classmethod
     async def open(cls, address: Address, ip: str) -> Self:
-        """Connects to one IP address of the host, with a timeout. The certificate must be valid for the host."""
-        name = address.host if address.is_secure else None
+        """Connects to one IP address of the host, with a timeout."""
+        name = (address.tls_name or address.host) if address.is_secure else None
         secure = ssl.create_default_context() if address.is_secure else None
         try:
             async with asyncio.timeout(CONNECTING):
@@ -81,7 +83,7 @@ class Exchange:
         except TimeoutError:
             raise Unreachable("it does not accept a connection", reached=False) from None
         except ssl.SSLError as error:
-            raise Unreachable(f"no secure connection can be made: {error.reason or error}", refused=True, reached=False) from None
+            raise Foreign(f"no secure connection can be made: {error.reason or error}", refused=True, reached=False) from None
         except OSError as error:
             raise Unreachable(error.strerror or str(error), reached=False) from None
 
@@ -99,9 +101,11 @@ class Exchange:
             while line := await self.line():
                 name, _, value = line.partition(":")
                 answered[name.lower()] = value.strip()
+            self.response = Response(int(status), answered)
+        except ValueError:
+            raise Foreign("its response is not valid HTTP", refused=True) from None
         except OSError as error:
             raise Unreachable(error.strerror or str(error)) from None
-        self.response = Response(int(status), answered)
         return self.response
 
     async def begin(self) -> None:
@@ -112,8 +116,8 @@ class Exchange:
             case b"H":
                 return
             case b"\x15":
-                raise Unreachable("it speaks TLS there: name its https address", refused=True)
-        raise Unreachable("it does not speak HTTP there; most servers do at port 7480", refused=True)
+                raise Foreign("it speaks TLS there: name its https address", refused=True)
+        raise Foreign("it does not speak HTTP there; most servers do at port 7480", refused=True)
 
     async def line(self) -> str:
         """Reads a line, and strips its line ending."""
@@ -146,6 +150,8 @@ class Exchange:
                 # Some proxies end a body by closing the connection.
                 while piece := await self.reader.read(1 << 16):
                     yield piece
+        except ValueError:
+            raise Foreign("its response is not valid HTTP", refused=True) from None
         except asyncio.IncompleteReadError:
             raise Unreachable("it closed the connection during the response") from None
         except OSError as error:

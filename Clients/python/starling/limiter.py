@@ -9,6 +9,7 @@
 import time
 from typing import cast
 
+from . import outage
 from .errors import StarlingError
 from .operations import Done, Found, ReadAll, Transaction
 from .sessions import Sessions
@@ -38,10 +39,11 @@ class Limiter:
     async def wait(self, timeout: float | None = None) -> bool:
         """Waits until the next call is allowed. Returns False if the timeout ends first."""
         began = time.monotonic()
-        allowed: bool | None = await self._take(0.0, sweeps=True) or None
-        while allowed is None:
-            await self._settle()
-            allowed = await self._take(timeout and max(0.0, timeout - (time.monotonic() - began)))
+        with outage.outlasted(timeout):
+            allowed: bool | None = await self._take(0.0, sweeps=True) or None
+            while allowed is None:
+                await self._settle()
+                allowed = await self._take(timeout and max(0.0, timeout - (time.monotonic() - began)))
         return allowed
 
     async def _take(self, timeout: float | None, sweeps: bool = False) -> bool | None:

@@ -10,6 +10,7 @@ import os
 import socket
 import time
 
+from . import outage
 from .backoff import Backoff
 from .clock import now
 from .errors import NoMatch, StarlingError
@@ -62,8 +63,9 @@ class Lock:
         except TimeoutError:
             return None
         try:
-            if await self._wait(deadline):
-                self._owner = owner
+            with outage.outlasted(timeout):
+                if await self._wait(deadline):
+                    self._owner = owner
             return self.token
         finally:
             if self.token is None:
@@ -71,6 +73,18 @@ class Lock:
 
     async def _wait(self, deadline: float) -> bool:
         """Tries to take the lock whenever it may be free. Returns False if the deadline passes first."""
+        backoff = Backoff()
+        while True:
+            try:
+                return await self._follow(deadline)
+            except StarlingError as error:
+                # A restore or a long outage ends positions and sessions. A tuple that such a session wrote expires with its lease.
+                if error.code not in ("position-gone", "session-expired"):
+                    raise
+            await asyncio.sleep(backoff.after())  # The next position may be gone, too.
+
+    async def _follow(self, deadline: float) -> bool:
+        """Like `_wait`, for as long as the cluster knows this client's position and session."""
         template = ("lock", self.name, str)
         position = None
         while not await self._try(template):
@@ -109,7 +123,8 @@ class Lock:
         self.token, self._sure_until, self._process = token, began + self.lease, os.getpid()
         self.sessions.heartbeat.keep(self, {"space": self.space.name, "id": token, "seconds": self.lease})
         self.sessions.heartbeat.holds()
-        self._renewing = asyncio.create_task(self._renew(token))
+        with outage.during(None):
+            self._renewing = asyncio.create_task(self._renew(token))
         return True
 
     async def _undo(self, writing: "asyncio.Task[int | None]") -> None:
@@ -118,7 +133,11 @@ class Lock:
             await self.space.remove(token)
 
     async def release(self) -> None:
-        """Releases the lock, if it is held. Raises `lock-lost` if another client may have held it in the meantime."""
+        """Releases the lock, if it is held. Raises `lock-lost` if another client may have held it in the meantime.
+
+        An outage raises nothing by itself: the lock is then free when its lease ends, at the latest.
+        """
+        was_held, end = self.is_held, max(self._sure_until, self.sessions.heartbeat.until(self))
         token, self.token, self._owner = self.token, None, None
         if token is None or self._process != os.getpid():
             return
@@ -130,10 +149,14 @@ class Lock:
         try:
             found = await self.sessions.surely(self.space.remove(token))
         except StarlingError as error:
-            if not error.is_final:
-                self.sessions.go_on(self._remove_later(token, error))
-            raise
-        if found is None:
+            if error.is_final:
+                raise
+            self.sessions.go_on(self._remove_later(token, error))
+            is_lost = not was_held
+        else:
+            # The lease may have ended while the release was on its way.
+            is_lost = found is None and (not was_held or now() < end)
+        if is_lost:
             raise StarlingError("lock-lost", f"the lock '{self.name}' was lost before it was released: somebody else may have had it")
 
     async def _remove_later(self, token: int, problem: StarlingError) -> None:
@@ -154,7 +177,7 @@ class Lock:
 
     async def _renew(self, token: int) -> None:
         """Renews the lease until the lock is released or lost."""
-        pause, backoff = self.lease / 3, Backoff()
+        pause, backoff = self._until_renewal(), Backoff()
         while True:
             await asyncio.sleep(pause)
             began = now()
@@ -165,9 +188,13 @@ class Lock:
                     self._sure_until = 0.0
                     return
                 self._sure_until = began + self.lease
-                pause, backoff = self.lease / 3, Backoff()
+                pause, backoff = self._until_renewal(), Backoff()
             except StarlingError as error:
                 pause = self.lease / 3 if error.is_final else backoff.after(error)
+
+    def _until_renewal(self) -> float:
+        """Returns the seconds until a third of the lease is over. A late reply has used some of them."""
+        return max(0.0, self._sure_until - now() - self.lease * 2 / 3)
 
     async def __aenter__(self) -> int:
         return await self.enter(asyncio.current_task())

@@ -1,8 +1,9 @@
-"""Lets the requests of a worker wait for the cluster for as long as it takes."""
+"""Lets the requests of a worker, or of an endless wait, wait for the cluster for as long as it takes."""
 
 import contextlib
 import contextvars
 import logging
+import math
 import time
 from collections.abc import Iterator
 
@@ -13,8 +14,8 @@ SETTLING = 60.0
 class Outage:
     """The time in which the cluster does not answer one worker. It is logged once."""
 
-    def __init__(self, queue: str) -> None:
-        self.queue = queue
+    def __init__(self, queue: str | None = None) -> None:
+        self.waiter = "this program" if queue is None else f"the worker of queue {queue!r}"
         # False once the worker stops. Its requests then have their usual timeout.
         self.is_awaited = True
         self.since: float | None = None
@@ -26,7 +27,7 @@ class Outage:
         self.since = self.since or time.monotonic()
         if not self.is_logged and time.monotonic() >= max(self.since + seconds, self.quiet_until):
             self.is_logged = True
-            logging.getLogger("starling").warning("the worker of queue %r waits for the cluster: %s", self.queue, problem)
+            logging.getLogger("starling").warning("%s waits for the cluster: %s", self.waiter, problem)
 
     def ends(self) -> None:
         """Notes that the cluster has answered."""
@@ -46,6 +47,21 @@ def during(outage: Outage | None) -> Iterator[None]:
         yield
     finally:
         current.reset(token)
+
+
+@contextlib.contextmanager
+def outlasted(timeout: float | None) -> Iterator[None]:
+    """Lets the requests of the block wait for the cluster, if they belong to a wait whose `timeout` is endless."""
+    if timeout not in (None, math.inf) or current.get():
+        yield
+        return
+    outage = Outage()
+    try:
+        with during(outage):
+            yield
+    finally:
+        # Tasks that outlive the block get their usual timeout back.
+        outage.is_awaited = False
 
 
 def is_awaited() -> bool:

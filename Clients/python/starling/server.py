@@ -13,6 +13,8 @@ class Contact(NamedTuple):
 
     address: str
     key: str = ""
+    # The name for which its HTTPS certificate must be valid, if it is not the address's host.
+    tls_name: str = ""
 
 
 class Server(Protocol):

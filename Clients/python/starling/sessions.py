@@ -110,7 +110,8 @@ class Sessions:
         self.settle()
         began, backoff = time.monotonic(), Backoff()
         while True:
-            session = await self.borrow()
+            with outage.outlasted(operation.timeout):
+                session = await self.borrow()
             try:
                 asked = session.do(operation.later(time.monotonic() - began), holds)
                 return session, await (self.undoing(session, asked, undo) if undo else asked)

@@ -22,6 +22,7 @@ class Listed(NamedTuple):
     client: str
     http: str
     key: str
+    tls_name: str = ""
 
 
 @dataclass(frozen=True)
@@ -126,6 +127,8 @@ def read_client_file(file: Setting) -> tuple[int, list[Listed]]:
     try:
         plan: Any = json.loads(path.read_bytes())
         servers = [Listed(server["client"], server.get("http") or "", server.get("publicKey") or "") for server in plan["servers"]]
+        if isinstance(name := plan.get("tlsName"), str):
+            servers = [server._replace(http=server.http and f"https://{server.http}", tls_name=name) for server in servers]
         cluster = int(plan["cluster"], 16)
     except FileNotFoundError:
         raise ConfigurationError(f"the client file {path} is not there (from {file.origin}). Has its cluster been removed?") from None

@@ -7,6 +7,7 @@ import unicodedata
 from collections.abc import AsyncGenerator, Callable, Iterable, Sequence
 from typing import Any, TypeVar, overload
 
+from . import outage
 from .bulk import write_all
 from .cluster import Cluster
 from .errors import StarlingError
@@ -203,5 +204,7 @@ class Space:
           the last 65,536 events; an older position raises `position-gone`.
         """
         json = template_json(template)
-        async for event in self._cluster.events(self.name, json, after or await self._cluster.now(self.name, json)):
+        with outage.outlasted(None):
+            after = after or await self._cluster.now(self.name, json)
+        async for event in self._cluster.events(self.name, json, after):
             yield event

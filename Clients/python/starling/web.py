@@ -1,12 +1,13 @@
 """One server over HTTP."""
 
 import json
+import re
 from collections.abc import AsyncIterator
 from typing import Any, TypeVar
 from urllib.parse import quote
 
 from . import routes
-from .errors import StarlingError, Unreachable
+from .errors import Foreign, StarlingError, Unreachable
 from .exchange import Address, Exchange, Response
 from .liveness import Liveness
 from .names import Name, server_at
@@ -20,11 +21,12 @@ IDLE = 64
 # Seconds of silence after which an event stream is closed. Servers send something every 15 seconds. /livez cannot show that the stream's
 # server is gone if a proxy lets another server answer.
 SILENCE = 20.0
+EVENTS = "text/event-stream"
 
 
-def web_server(text: str, token: str) -> Server | Name:
+def web_server(contact: Contact, token: str) -> Server | Name:
     """Returns the server at an address. Raises ValueError if the address is invalid."""
-    address = Address.read(text)
+    address = Address.read(contact.address)._replace(tls_name=contact.tls_name)
     return server_at(address.host, str(address), lambda ip: WebServer(address, ip, token))
 
 
@@ -34,6 +36,8 @@ class WebServer:
     def __init__(self, address: Address, ip: str, token: str) -> None:
         self.address, self.ip = address, ip
         self.headers = {"Content-Type": "application/json"} | ({"Authorization": f"Bearer {token}"} if token else {})
+        # Whether responses have had a `Starling-Position`. A proxy may remove it from all of them.
+        self.sends_positions = False
         self.idle: list[Exchange] = []
         self.busy: set[Exchange] = set()
         self.liveness = Liveness(self.prove, lambda: [exchange.descriptor for exchange in self.busy], self.disconnect)
@@ -63,26 +67,21 @@ class WebServer:
                 headers["Starling-Session"] = str(place.session)
         data = b"" if body is None else COMPACT.encode(body).encode()
         response, answer = await self.send(method, path, headers, data)
-        if response.status < 400:
+        if response.status < 300:
             return routes.result(operation, answer, response.headers.get("starling-position", ""))  # type: ignore[no-any-return]
-        if answer.get("code") == "no-match":
+        if answer["code"] == "no-match":
             return routes.nothing(operation)  # type: ignore[no-any-return]
-        if "code" not in answer:
-            raise foreign(response, refused=response.status < 500)
         raise StarlingError(answer["code"], answer["error"], response.retry_after)
 
     async def send(self, method: str, path: str, headers: dict[str, str], body: bytes) -> tuple[Response, dict[str, Any]]:
         """Sends a request, and returns the response with its decoded JSON."""
         response, text = await self.liveness.during(self.exchange(await self.connection(), method, path, headers, body))
         self.liveness.answered()
-        try:
-            answer = json.loads(text or b"{}")
-        except ValueError:
-            answer = None
-        if not isinstance(answer, dict):
-            # A proxy that times out sends its own error page.
-            raise foreign(response, refused=response.status < 500)
-        return response, answer
+        has_position = "starling-position" in response.headers
+        if response.status < 300 and self.sends_positions and not has_position:
+            raise foreign(response)
+        self.sends_positions |= has_position
+        return response, decode(response, text)
 
     async def exchange(self, exchange: Exchange, method: str, path: str, headers: dict[str, str], body: bytes) -> tuple[Response, bytes]:
         """Sends a request, and returns the response with its raw body."""
@@ -122,13 +121,11 @@ class WebServer:
         try:
             path = f"/v1/spaces/{quote(space, safe='')}/events?template={quote(json.dumps(template))}&from={after}"
             response = await self.liveness.during(exchange.ask("GET", path, self.headers, b""), SILENCE)
-            if response.status != 200:
-                text = await self.liveness.during(exchange.body(), SILENCE)
-                try:
-                    answer = json.loads(text)
-                    raise StarlingError(answer["code"], answer["error"], response.retry_after)
-                except (ValueError, KeyError, TypeError):
-                    raise foreign(response) from None
+            if response.status >= 300:
+                answer = decode(response, await self.liveness.during(exchange.body(), SILENCE))
+                raise StarlingError(answer["code"], answer["error"], response.retry_after)
+            if not response.headers.get("content-type", EVENTS).startswith(EVENTS):
+                raise foreign(response)
             pieces = exchange.pieces()
             text = b""
             while piece := await self.liveness.during(anext(pieces, b""), SILENCE):
@@ -152,7 +149,10 @@ class WebServer:
         answer = (await self.send("GET", "/v1/cluster", self.headers, b""))[1]
         pages = [member["http"] for member in answer.get("members", [])]
         scheme = "https" if self.address.is_secure else "http"
-        return [Contact(f"{scheme}://{page}") for page in pages if page] if self.address.authority in pages else []
+        # Members always have a port, but `authority` omits the scheme's default.
+        if not {self.address.authority, f"{self.address.authority}:{self.address.port}"}.intersection(pages):
+            return []
+        return [Contact(f"{scheme}://{page}", tls_name=self.address.tls_name) for page in pages if page]
 
     def restart(self) -> None:
         """Forgets the connections of the previous event loop, which the new one cannot use."""
@@ -170,7 +170,24 @@ class WebServer:
         self.disconnect()
 
 
-def foreign(response: Response, refused: bool = False) -> Unreachable:
+def decode(response: Response, text: bytes) -> dict[str, Any]:
+    """Returns the JSON of a response. Raises `Unreachable` unless it has the form of Starling's results or errors."""
+    try:
+        answer = json.loads(text or b"{}")
+    except ValueError:
+        raise foreign(response) from None
+    match answer:
+        case dict() if response.status < 300:
+            return answer
+        case {"code": str(code), "error": str(error)} if re.fullmatch("[a-z-]+", code):
+            return {"code": code, "error": error}
+    raise foreign(response)
+
+
+def foreign(response: Response) -> Unreachable:
     """Returns the error for a response that comes from a proxy or another program."""
     seconds = response.retry_after or None
-    return Unreachable(f"it answers {response.status}, but not as a Starling server does", refused and not seconds, retry_after=seconds)
+    refused = response.status < 500
+    # A request that is too large for the proxy stays so, however long the client waits.
+    kind = Unreachable if response.status == 413 else Foreign
+    return kind(f"it answers {response.status}, but not as a Starling server does", refused and not seconds, retry_after=seconds)

@@ -61,7 +61,7 @@ class NativeServer:
     """One server, with one connection for all requests. The connection is encrypted only if the contact has a key."""
 
     def __init__(self, contexts: Contexts, contact: Contact, ip: str, token: str, cluster: int) -> None:
-        self.contexts, (self.address, self.key) = contexts, contact
+        self.contexts, self.address, self.key = contexts, contact.address, contact.key
         self.endpoint = f"{f'[{ip}]' if ':' in ip else ip}:{self.address.rpartition(':')[2]}"
         self.hello = b"\1\1" + u64(cluster) + text(token)
         self.link: asyncio.Task[Link] | None = None

@@ -16,6 +16,7 @@ export class MemoryServers {
     /** The replies to requests that have a sequence number or an idempotency key. */
     #replies = /** @type {Map<string, Promise<any>>} */ (new Map());
     requestTimeout = 10;
+    logger = console;
     machines = { all: [this], choose: async () => this, leave() {} };
     keeper = { async start() {}, rest() {}, keep: (/** @type {import("../lease.js").Lease} */ lease) => this.#keep(lease) };
 

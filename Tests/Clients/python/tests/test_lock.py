@@ -56,7 +56,8 @@ class LockTests(unittest.IsolatedAsyncioTestCase):
 
         self.memory.before = before
         await asked.wait()
-        self.memory.before = lambda _: None
+        # The next renewal follows a late reply at once, and must not count here.
+        self.memory.before = mock.Mock(side_effect=StarlingError("not-allowed", "no more"))
         await asyncio.sleep(0.001)
         self.now += 0.0101
         self.assertFalse(held.is_held)
@@ -80,11 +81,37 @@ class LockTests(unittest.IsolatedAsyncioTestCase):
                 raise StarlingError("no-leader", "there is no leader")
 
         self.memory.before = before
-        with mock.patch.object(self.client._cluster, "request_timeout", 0.01), self.assertRaisesRegex(StarlingError, "no leader"):
+        with mock.patch.object(self.client._cluster, "request_timeout", 0.01):
             await held.release()
         self.memory.before = lambda _: None
         while self.memory.all("locks"):
             await asyncio.sleep(0.001)
+
+    async def test_a_block_that_outlasts_its_lease_in_an_outage_is_told(self):
+        with self.assertRaisesRegex(StarlingError, "lock-lost"):
+            async with self.client.lock("db"):
+                self.client._cluster.request_timeout = 0.01
+                self.memory.before = mock.Mock(side_effect=StarlingError("no-leader", "there is no leader"))
+                self.now += 11
+
+    async def test_endless_waits_outlast_an_outage(self):
+        self.client._cluster.request_timeout = 0.05
+        self.memory.before = mock.Mock(side_effect=StarlingError("no-leader", "there is no leader"))
+        waits = asyncio.gather(self.client.lock("db").acquire(), self.client.limiter("api", 1, 1).wait())
+        await asyncio.sleep(0.2)  # The outage must be longer than the timeout.
+        self.client._cluster.request_timeout = 10
+        self.memory.before = lambda _: None
+        self.assertTrue(all(await waits))
+
+    async def test_a_wait_outlasts_a_restore(self):
+        token = await self.client.lock("db").acquire()
+
+        def restore(*_):
+            self.memory.remove(token, "expire")
+            raise StarlingError("position-gone", "the cluster was restored")
+
+        self.memory.events = restore
+        self.assertGreater(await self.client.lock("db").acquire(), token)
 
     async def test_tasks_that_share_an_object_wait_for_one_another(self):
         shared, holders = self.client.lock("db"), 0

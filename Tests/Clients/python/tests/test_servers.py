@@ -1,9 +1,12 @@
+import asyncio
 import contextlib
 import json
 import os
 import socket
+import ssl
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 import unittest
@@ -14,6 +17,7 @@ from unittest import mock
 
 import starling
 from starling import liveness, web
+from starling.server import Contact
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -51,11 +55,13 @@ class Handler(BaseHTTPRequestHandler):
 class ServerTests(unittest.TestCase):
     """Servers that misbehave, on this machine."""
 
-    def serve(self, refusal=None, members=(), slowness=0, handler=Handler):
+    def serve(self, refusal=None, members=(), slowness=0, handler=Handler, tls=None):
         """The address of a server that answers HTTP."""
         server = ThreadingHTTPServer(
             ("127.0.0.1", 0), type("Refusing", (handler,), {"refusal": refusal, "members": members, "slowness": slowness})
         )
+        if tls:
+            server.socket = tls.wrap_socket(server.socket, server_side=True)
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         self.addCleanup(server.server_close)
         self.addCleanup(server.shutdown)
@@ -135,6 +141,42 @@ class ServerTests(unittest.TestCase):
         self.assert_refused("refused", "does not speak HTTP", self.say(b"\xff\0\0\0\0\0\0\0\1\x7f"), timeout=60)
         self.assert_refused("refused", "https", self.say(b"\x15\x03\x01\0\2\2\x0a"), timeout=60)
         self.assert_refused("refused", "not as a Starling server", self.serve((404, "nothing")), timeout=60)
+
+    def test_a_page_of_a_proxy_is_an_outage_once_the_cluster_has_answered(self):
+        pages = []
+
+        class Proxy(Handler):
+            def answer(self, status, answer):
+                super().answer(*pages.pop() if pages and self.command == "POST" else (status, answer))
+
+        space = self.connect(self.serve(handler=Proxy), timeout=60).space("s")
+        space.count(str)
+        for page in ((200, "soon"), (302, {}), (401, "who?"), (404, {"code": 404, "error": "no route"}), (521, "down")):
+            with self.subTest(page):
+                pages[:] = [page] * 3
+                self.assertEqual((space.count(str), pages), (7, []))
+
+    def test_checks_the_servers_of_a_client_file_against_its_name(self):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        request = "openssl req -x509 -newkey ed25519 -nodes -keyout key -out pem -subj /CN=site -addext subjectAltName=DNS:site.invalid"
+        subprocess.run(request.split(), cwd=folder, capture_output=True, check=True)
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(folder / "pem", folder / "key")
+        self.enterContext(mock.patch.dict(os.environ, SSL_CERT_FILE=str(folder / "pem")))
+        silent, living = self.say(b""), self.serve(tls=tls)
+
+        def file(name, *addresses):
+            servers = [{"client": address, "http": address.removeprefix("http://")} for address in addresses]
+            (folder / "client.json").write_text(json.dumps({"cluster": "1", "servers": servers, "tlsName": name}))
+            return folder / "client.json"
+
+        self.assertEqual(self.connect(client_file=file("site.invalid", silent, living), timeout=60).space("s").count(str), 7)
+        self.assert_refused("refused", "CERTIFICATE", client_file=file("other.invalid", living), timeout=60)
+
+    def test_finds_the_other_servers_at_the_default_port(self):
+        server = web.web_server(Contact("https://127.0.0.1", tls_name="site.invalid"), "")
+        server.send = mock.AsyncMock(return_value=(None, {"members": [{"http": "127.0.0.1:443"}, {"http": "127.0.0.2:443"}]}))
+        self.assertIn(Contact("https://127.0.0.2:443", tls_name="site.invalid"), asyncio.run(server.neighbours()))
 
     def test_says_what_to_do_about_rights(self):
         refusing = self.serve((401, {"code": "not-allowed", "error": "you may not read here"}))
