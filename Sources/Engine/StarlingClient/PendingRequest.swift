@@ -90,7 +90,15 @@ struct PendingRequest {
         case .caller, .opened: break
         }
         guard let start = waitEnd ?? troubleSince, now >= start + timeout else { return false }
-        return request.outage?.goesOn(at: now) != true
+        return !(request.outage?.goesOn(at: now) ?? waitsForever)
+    }
+
+    /// Whether this is an endless wait for a match that has reached a server. Before that, the settings may be wrong.
+    private var waitsForever: Bool {
+        switch (request.body, request.wait) {
+        case (.command, .forever), (.query, .forever): mayBeDone || sentOn != 0 || lastRefusal != nil
+        default: false
+        }
     }
 }
 

@@ -2,7 +2,7 @@ import ServerLogging
 import Synchronization
 import TupleSpace
 
-/// Lets the requests of one worker wait for the cluster for as long as it takes, and logs that once for each outage.
+/// Lets the requests of one worker, or of one endless wait, wait for the cluster for as long as it takes, and logs that once for each outage.
 final class Outage: Sendable {
     /// The requests that the current task makes have no time limit while this is set, and its worker runs.
     @TaskLocal static var current: Outage?
@@ -10,12 +10,12 @@ final class Outage: Sendable {
     /// The milliseconds after an outage in which no other is logged. Servers that return often answer one request, and not yet the next.
     private static let settling: UInt64 = 60_000
 
-    private let queue: String
+    private let waiter: String
     private let logger: Logger
     private let state = Mutex((isAwaited: true, isLogged: false, quietUntil: UInt64(0)))
 
-    init(queue: String, logger: Logger) {
-        self.queue = queue
+    init(queue: String?, logger: Logger) {
+        waiter = queue.map { "the worker of queue '\($0)'" } ?? "this program"
         self.logger = logger
     }
 
@@ -27,7 +27,7 @@ final class Outage: Sendable {
             if isNew { state.isLogged = true }
             return (state.isAwaited, isNew)
         }
-        if isNew { logger.warning("the worker of queue '\(queue)' waits for the cluster, which does not answer") }
+        if isNew { logger.warning("\(waiter) waits for the cluster, which does not answer") }
         return isAwaited
     }
 
@@ -40,6 +40,21 @@ final class Outage: Sendable {
 
     /// Gives requests their time limits back, because the worker stops.
     func giveUp() { state.withLock { $0.isAwaited = false } }
+
+    /// Runs the requests of a wait. If it is endless, they wait for the cluster until the task is cancelled.
+    static func outlasted<Value: Sendable>(
+        by timeout: Timeout, _ body: () async throws(Failure) -> Value
+    ) async throws(Failure) -> Value {
+        guard timeout == .forever, current == nil else { return try await body() }
+        let outage = Outage(queue: nil, logger: Logger(label: "starling"))
+        defer { outage.giveUp() }
+        let result = await withTaskCancellationHandler { () async -> Result<Value, Failure> in
+            do throws(Failure) { return .success(try await during(outage, body)) } catch { return .failure(error) }
+        } onCancel: {
+            outage.giveUp()
+        }
+        return try result.get()
+    }
 
     /// Runs requests that wait for this outage's end, if there is one.
     static func during<Value: Sendable>(

@@ -23,7 +23,7 @@ public struct LeasedLock: Sendable {
     }
 
     /// Holds the lock while the closure runs. If the lock is lost, or may be, the closure's task is cancelled, and this function
-    /// throws ``LockLost`` when the closure returns. It also throws ``LockLost`` if the cluster does not confirm at the end that the lock was still held.
+    /// throws ``LockLost`` when the closure returns. A release that meets an outage throws nothing: the lock is then free when its lease ends.
     ///
     /// A former holder may continue late, without knowing that it has lost the lock. So pass the token to the resource that the lock protects, and
     /// let the resource refuse a token that is lower than an earlier one.
@@ -62,25 +62,40 @@ public struct LeasedLock: Sendable {
     package func acquire(timeout: Timeout) async throws -> TupleID? {
         var deadline: ContinuousClock.Instant?
         if case .milliseconds(let time) = timeout { deadline = .now + .milliseconds(Int64(clamping: time)) }
-        let template = TypedTemplate("lock", name, .any(String.self)).template
         while true {
             try Task.checkCancellation()
-            // Subscribe before the attempt, so that no release can be missed.
-            let events = try await space.store.events(matching: template, in: space.name, after: nil)
-            let end = ContinuousClock.now + lease
-            let written = try await space.write(
-                "lock", name, holder, lease: Timeout(lease), ifAbsent: "lock", name, .any(String.self))
-            if let token = written?.id {
-                if .now < end {
-                    ends.begin(token, until: end)
-                    return token
+            do {
+                let (token, events) = try await Outage.outlasted(by: timeout) { () async throws(Failure) in
+                    try await attempt()
                 }
-                // The answer came so late that another program may have the lock.
-                _ = try? await space.remove(token)
+                if let token { return token }
+                if let deadline, deadline <= .now { return nil }
+                try await Self.untilFree(events, deadline)
+            } catch let failure as Failure where failure.code == .positionGone || failure == .expiredUnanswered {
+                // A restore or a long outage ends positions and sessions. The pause spares a server that ends the next one, too.
+                try await Task.sleep(for: Self.pauseAfterFailure)
             }
-            if let deadline, deadline <= .now { return nil }
-            try await Self.untilFree(events, deadline)
         }
+    }
+
+    private static let pauseAfterFailure = Duration.milliseconds(200)
+
+    /// Takes the lock if it is free.
+    private func attempt() async throws(Failure) -> (token: TupleID?, laterEvents: EventStream) {
+        let template = TypedTemplate("lock", name, .any(String.self)).template
+        // Subscribe before the attempt, so that no release can be missed.
+        let events = try await space.store.events(matching: template, in: space.name, after: nil)
+        let end = ContinuousClock.now + lease
+        let written = try await space.write(
+            "lock", name, holder, lease: Timeout(lease), ifAbsent: "lock", name, .any(String.self))
+        guard let token = written?.id else { return (nil, events) }
+        guard .now < end else {
+            // The answer came so late that another program may have the lock.
+            _ = try? await space.remove(token)
+            return (nil, events)
+        }
+        ends.begin(token, until: end)
+        return (token, events)
     }
 
     private static func untilFree(_ events: EventStream, _ deadline: ContinuousClock.Instant?) async throws {
@@ -103,10 +118,15 @@ public struct LeasedLock: Sendable {
         let waiting = Task { while let end = ends[token] { try await Task.sleep(until: end) } }
         // Renewals need a task of their own, because one may get no answer for longer than the lease.
         let renewing = Task {
-            while true {
-                try await Task.sleep(for: lease / 3)
+            while let end = ends[token] {
+                // Renew when a third of the lease is over. After a late answer, that is at once.
+                try await Task.sleep(until: end - lease * 2 / 3)
                 let began = ContinuousClock.now
-                guard let isPresent = try? await space.renew(token, lease: Timeout(lease)) else { continue }
+                guard let isPresent = try? await space.renew(token, lease: Timeout(lease)) else {
+                    // A refusal may come at once, and again.
+                    try await Task.sleep(for: min(lease / 10, .seconds(1)))
+                    continue
+                }
                 guard isPresent else {
                     ends.remove(token)
                     return waiting.cancel()
@@ -130,12 +150,13 @@ public struct LeasedLock: Sendable {
     /// - Returns: whether the lock was certainly held until now.
     @discardableResult
     package func release(_ token: TupleID, keeping rest: Duration = .zero) async -> Bool {
-        let wasHeld = isHeld(with: token)
+        let end = ends[token]
         ends.remove(token)
-        guard wasHeld else { return false }
+        guard let end else { return false }
         // Only the cluster knows whether somebody has removed the tuple since the last renewal.
         let wasThere = try? await rest > .zero ? space.renew(token, lease: Timeout(rest)) : space.remove(token)
-        return wasThere ?? false
+        // The lease may have ended while the release was on its way.
+        return wasThere != false || end <= .now
     }
 }
 

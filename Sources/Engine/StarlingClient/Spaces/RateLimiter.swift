@@ -35,6 +35,10 @@ public struct RateLimiter: Sendable {
                 .malformed,
                 "a limiter allows 1 to \(Self.maximumCalls) calls in a positive time, not \(calls) in \(time)")
         }
+        return try await Outage.outlasted(by: timeout) { () async throws(Failure) in try await permit(within: timeout) }
+    }
+
+    private func permit(within timeout: Timeout) async throws(Failure) -> Bool {
         let began = ContinuousClock.now
         if try await take(timeout: .none, sweeps: true) == true { return true }
         while true {

@@ -111,6 +111,27 @@ struct LockTests {
         await client.close()
     }
 
+    @Test("are awaited through an outage, and released in one without an error")
+    func outage() async throws {
+        let cluster = try TestCluster()
+        defer { cluster.stop() }
+        let settings = ExactlyOnceTests.settings { $0.operationTimeout = 500 }
+        let client = try StarlingClient(servers: cluster.endpoints, settings: settings)
+        cluster.setAll { $0.refusal = .noLeader }
+        let using = Task {
+            try await client.lock("db", holder: "me", lease: .seconds(600)).use { _ in
+                cluster.setAll { $0.refusal = .noLeader }
+                return "done"
+            }
+        }
+        // The outage must be longer than the timeout.
+        try await Task.sleep(for: .milliseconds(1_500))
+        cluster.setAll { $0.refusal = nil }
+        #expect(try await using.value == "done")
+        cluster.setAll { $0.refusal = nil }
+        await client.close()
+    }
+
     @Test("are not held if the answer takes longer than the lease")
     func lateAnswer() async throws {
         let cluster = try TestCluster()
