@@ -1,8 +1,11 @@
 import Glibc
+import Synchronization
 
 /// A command that the user gave after `--`. It shares our terminal, input and output, and gets Ctrl-C as we do.
 final class NamedCommand: Sendable {
     private let process: StartedProcess
+    private let descendants = Descendants()
+    private let isStopped = Atomic(false)
 
     /// - Parameters:
     ///   - words: the program, which is searched for as in a shell, and its arguments.
@@ -23,15 +26,45 @@ final class NamedCommand: Sendable {
         process = StartedProcess(pid)
     }
 
-    func send(_ signal: Int32) { process.send(signal) }
+    /// Signals the command and the processes that it has started.
+    func send(_ signal: Int32) {
+        // The command itself may have begun a session of its own.
+        if !descendants.send(signal).contains(process.id) { process.send(signal) }
+    }
 
     /// Waits for the end of the command. Meanwhile, it passes on the signals that ask this process to stop.
-    func exit(passing signals: StopSignals) async -> ChildExit {
-        let passing = Task {
-            // The terminal sends SIGINT to both processes.
-            for await signal in signals.requests where signal != SIGINT || !Terminal.isInForeground { send(signal) }
-        }
+    /// - Parameter waitsForAll: whether to wait for the processes that the command has started, too. After a signal, it always does.
+    func exit(passing signals: StopSignals, waitsForAll: Bool = false) async -> ChildExit {
+        let passing = Task { for await signal in signals.requests { pass(signal) } }
         defer { passing.cancel() }
-        return await process.reap()
+        let reaping = Task {
+            while true {
+                // A script that polls for the end of an orphan sees it only after this.
+                try await Task.sleep(for: .milliseconds(200))
+                descendants.reap(except: process.id)
+            }
+        }
+        let exit = await process.reap()
+        reaping.cancel()
+        if isStopped.load(ordering: .sequentiallyConsistent) || waitsForAll { await endOfDescendants() }
+        return exit
+    }
+
+    private func pass(_ signal: Int32) {
+        isStopped.store(true, ordering: .sequentiallyConsistent)
+        // A shell's background steps ignore SIGINT.
+        guard process.isRunning else { return send(SIGTERM) }
+        // The terminal sends SIGINT to the command, too.
+        if signal != SIGINT || !Terminal.isInForeground { send(signal) }
+    }
+
+    private func endOfDescendants() async {
+        for round in 0... {
+            descendants.reap(except: nil)
+            guard let id = descendants.all.first else { return }
+            if round == 10 { Terminal.complain("waiting for process \(id), which the command has left running") }
+            // No event tells that a process has left the session.
+            try? await Task.sleep(for: .milliseconds(200))
+        }
     }
 }

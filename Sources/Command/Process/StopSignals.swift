@@ -9,15 +9,17 @@ final class StopSignals: Sendable {
     // Safe: the sources are only kept alive, and nothing uses them after the initialiser.
     nonisolated(unsafe) private let sources: [any DispatchSourceSignal]
 
-    /// - Parameter hangsUp: whether to handle SIGHUP. Otherwise the caller handles it.
-    init(hangsUp: Bool = true) {
+    /// - Parameters:
+    ///   - hangsUp: whether to handle SIGHUP. Otherwise the caller handles it.
+    ///   - yieldsAll: whether later signals are requests, too, and do not end the process.
+    init(hangsUp: Bool = true, yieldsAll: Bool = false) {
         let (stream, continuation) = AsyncStream<Int32>.makeStream(bufferingPolicy: .bufferingNewest(1))
         let count = Counter()
         requests = stream
         self.continuation = continuation
         sources = ([SIGINT, SIGTERM] + (hangsUp ? [SIGHUP] : [])).map { number in
             signalSource(number) {
-                if count.next() > 1 { _exit(128 + number) }
+                if count.next() > 1, !yieldsAll { _exit(128 + number) }
                 continuation.yield(number)
             }
         }

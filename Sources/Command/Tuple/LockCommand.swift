@@ -14,6 +14,9 @@ struct LockCommand: AsyncParsableCommand {
             --lease seconds. If the cluster does not answer for that long, the command is stopped (SIGTERM), because somebody \
             else may have the lock. If you kill this program with SIGKILL, stop the command too.
 
+            Signals also reach the processes that the command has started, and the lock is held until all have ended. Start \
+            a daemon with `setsid` to leave it out.
+
             The command finds a number in FENCING_TOKEN that is higher than that of every earlier holder: the resource that the lock \
             protects can refuse any number below the highest that it has seen.
             """)
@@ -48,6 +51,8 @@ struct LockCommand: AsyncParsableCommand {
     func run() async throws {
         let timeout = try TupleArguments.timeout(timeout)
         let exit = try await connection.withClient { client in
+            // An endless wait would hide a wrong address or key.
+            if timeout == .forever { _ = try await client.status() }
             let holder = holder ?? "\(Self.machine) \(getpid())"
             return try await run(client.lock(name, holder: holder, lease: .seconds(lease)), timeout)
         }
@@ -58,7 +63,8 @@ struct LockCommand: AsyncParsableCommand {
         guard let token = try await lock.acquire(timeout: timeout) else {
             throw CLIError(.notFound, "the lock \(name) is held by somebody else")
         }
-        let signals = StopSignals()
+        // If a second signal ended this process, the command would go on without the lock.
+        let signals = StopSignals(yieldsAll: true)
         let process: NamedCommand
         do {
             process = try NamedCommand(command, environment: ["FENCING_TOKEN": token.description])
@@ -74,7 +80,7 @@ struct LockCommand: AsyncParsableCommand {
             }
             return isLost
         }
-        let exit = await process.exit(passing: signals)
+        let exit = await process.exit(passing: signals, waitsForAll: true)
         keeping.cancel()
         let isTold = await keeping.value
         let wasHeld = await lock.release(token, keeping: .seconds(keep))

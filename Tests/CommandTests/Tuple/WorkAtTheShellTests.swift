@@ -66,6 +66,22 @@ import Testing
         }
     }
 
+    @Test("A signal reaches a script's running step, and the lock is held until that step has ended")
+    func steps() async throws {
+        try await withSharedCluster { cluster in
+            // The step is still cleaning up when its script has ended.
+            let step = "trap 'sleep 1; echo cleaned; exit' TERM; sh -c 'echo begun; exec sleep 60'"
+            let holder = try RunningProgram(
+                ["lock", "steps", "--", "sh", "-c", #"sh -c "$0"; echo done"#, step], in: cluster.directory,
+                environment: cluster.environment())
+            try await holder.waitUntil(says: "begun")
+            holder.send(SIGTERM)
+            #expect(try await cluster.run(["lock", "steps", "--", "true"]).code == 0)
+            #expect(holder.said.contains("cleaned"))
+            #expect(try await holder.end() == 128 + SIGTERM)
+        }
+    }
+
     @Test("A job is gone when the command that works on it succeeds, and back when it fails")
     func jobs() async throws {
         try await withSharedCluster { cluster in
