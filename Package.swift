@@ -327,7 +327,7 @@ let engineTests = folder(
             "StarlingSockets", "ZeroMQ"),
         tests(
             "StarlingClientTests", imports: "ByteCoding", "ClientProtocol", "Queues", "Raft", "Repository",
-            "StarlingClient", "TupleSpace", "TupleStoreConformance", "ZeroMQ"),
+            "StarlingClient", "TupleSpace", "TupleStoreConformance", "Waiting", "ZeroMQ"),
         tests(
             "ClusterTests", imports: "Blobs", "ByteCoding", "ClientProtocol", "Cluster", "ClusterStatus", "InputFiles",
             "PeerTransport", "Raft", "Recipes", "Replica", "Sodium", "StarlingClient", "TestPlan", "TupleSpace",

@@ -33,7 +33,7 @@ struct QueueAddCommand: AsyncParsableCommand {
 
     func run() async throws {
         let id = try await connection.withClient { client in
-            try await client.queue(queue.name)
+            try await Queue(queue.name, of: client, admin: client)
                 .add(job, priority: priority, delay: .seconds(delay), attempts: attempts, unique: unique)
         }
         Terminal.line(id.description)
@@ -125,38 +125,6 @@ struct QueueCancelCommand: AsyncParsableCommand {
             throw CLIError(.notFound, "the job \(id) neither waits nor runs: starling queue job \(queue.name) \(id)")
         }
         Terminal.line("the job \(id) is cancelled")
-    }
-}
-
-struct QueueClearCommand: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(
-        commandName: "clear", abstract: "Delete all waiting, delayed and failed jobs, and free their unique keys.",
-        discussion: "  starling queue clear photos --yes\n\nRunning jobs, results and schedules stay.")
-
-    @OptionGroup var connection: ConnectionOptions
-    @OptionGroup var queue: QueueName
-    @Flag(help: "Delete the jobs. Without it, the command only counts them.")
-    var yes = false
-
-    func run() async throws {
-        let deleted = try await QueueAccess.use(connection) { access in
-            let actions = await access.actions(queue.name)
-            let counts = try await actions.overview()
-            guard yes else {
-                throw CLIError(
-                    .failed,
-                    "\(queue.name) has \(counts.waiting) waiting, \(counts.later) delayed and \(counts.failed) failed jobs: "
-                        + "add --yes to delete them")
-            }
-            let total = counts.waiting + UInt64(counts.later) + counts.failed
-            var shownAt = ContinuousClock.now
-            return try await actions.clear { count in
-                guard shownAt.duration(to: .now) >= .seconds(2) else { return }
-                shownAt = .now
-                Terminal.complain("deleted \(count) of \(total)")
-            }
-        }
-        Terminal.line("deleted \(Figures.count(deleted, "job"))")
     }
 }
 

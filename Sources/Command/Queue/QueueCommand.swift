@@ -65,6 +65,6 @@ struct QueueAccess {
     }
 
     func actions(_ queue: String) async -> QueueActions {
-        QueueActions(queue, of: await client(for: queue), reservations: admin)
+        QueueActions(queue, of: await client(for: queue), admin: admin)
     }
 }

@@ -44,6 +44,7 @@ public struct JobOptions: Equatable, Sendable {
 
     /// The most bytes of all names and values of a job's headers.
     package static let headerBytes = 8_192
+    package static let longestBackoff = Duration.seconds(30 * 86_400)
 
     /// - Throws: if an option is invalid for a job of this queue.
     package func validate(for spaces: QueueSpaces) throws(Failure) {
@@ -52,7 +53,7 @@ public struct JobOptions: Equatable, Sendable {
             guard let time, !(time > .zero && time <= .milliseconds(Limits.leaseMilliseconds)) else { continue }
             throw .job("'\(name)' must be more than 0 and at most \(Limits.leaseMilliseconds / 86_400_000) days")
         }
-        guard backoff.allSatisfy({ $0 >= .zero && $0 <= QueueTimes.longestBackoff }) else {
+        guard backoff.allSatisfy({ $0 >= .zero && $0 <= Self.longestBackoff }) else {
             throw .job("each pause of 'backoff' must be 0 to 30 days")
         }
         let size = headers.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count }
@@ -94,7 +95,7 @@ extension JobOptions {
         var entries = others
         if let attempts { entries.append(.init(key: "attempts", value: .int(Int64(attempts)))) }
         if !backoff.isEmpty {
-            entries.append(.init(key: "backoff", value: .list(backoff.map { .double($0 / .seconds(1)) })))
+            entries.append(.init(key: "backoff", value: .list(backoff.map { .duration($0) })))
         }
         if !headers.isEmpty {
             let texts = headers.map { Value.MapEntry(key: $0.key, value: .string($0.value)) }
@@ -102,8 +103,8 @@ extension JobOptions {
         }
         if let resultID { entries.append(.init(key: "id", value: .string(resultID))) }
         if let firstID { entries.append(.init(key: "first", value: .string(firstID.description))) }
-        if let keep { entries.append(.init(key: "keep", value: .double(keep / .seconds(1)))) }
-        if let limit { entries.append(.init(key: "limit", value: .double(limit / .seconds(1)))) }
+        if let keep { entries.append(.init(key: "keep", value: .duration(keep))) }
+        if let limit { entries.append(.init(key: "limit", value: .duration(limit))) }
         if !then.isEmpty { entries.append(.init(key: "then", value: .list(then.map { .string($0) }))) }
         if let unique { entries.append(.init(key: "unique", value: .string(unique))) }
         return Self.sorted(entries)
@@ -113,13 +114,11 @@ extension JobOptions {
         entries.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
     }
 
-    /// The options of the next job of a chain. It inherits all but the unique key.
-    package func following(_ id: TupleID) -> JobOptions {
-        var next = self
-        (next.unique, next.firstID) = (nil, nil)
-        next.then = Array(then.dropFirst())
-        next.resultID = resultID ?? id.description
-        return next
+    /// The options as arguments of the verbs `add` and `schedule`.
+    package var arguments: JobFields {
+        var arguments = JobFields(map)
+        if priority != .normal { arguments["priority"] = .string(priority.rawValue) }
+        return arguments
     }
 }
 

@@ -9,17 +9,6 @@ package struct ListedWorker: Equatable, Sendable {
 
 /// Each worker keeps `["worker", name]` in the queue's control space, so that admins also see idle ones. Jobs do not depend on these tuples.
 extension QueueActions {
-    /// The time between two reports of a worker, and the lease of a report.
-    package static let reporting: (interval: Duration, lease: Timeout) = (.seconds(20), .milliseconds(60_000))
-
-    /// Writes the worker's tuple anew, or removes it.
-    package func report(worker name: String, isPresent: Bool) async throws(Failure) {
-        let tuple = Tuple([.string("worker"), .string(name)])
-        var steps = [Transaction.Step.takeIfAny(space: spaces.control, .init(values: .string("worker"), .string(name)))]
-        if isPresent { steps.append(.write(space: spaces.control, .init(tuple), lease: Self.reporting.lease)) }
-        _ = try await store.run(Transaction([.init(.always, steps)]))
-    }
-
     /// The workers, sorted by name. Those of 0.2.0 and earlier do not report.
     package func workers() async throws(Failure) -> [ListedWorker] {
         var jobs: [String: Int] = [:]

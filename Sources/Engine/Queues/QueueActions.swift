@@ -3,33 +3,41 @@ import TupleSpace
 /// The actions of people on a queue, for the page for admins and for `starling queue`.
 public struct QueueActions: Sendable {
     let store: any TupleStore
-    /// The store for jobs that come later. Each of them is reserved for the user who has delayed it, and only
-    /// admins may end the reservations of others.
-    let reservations: any TupleStore
+    /// Set for `starling queue` and the admins' page. A delayed job is reserved for the user who has delayed it, and only admins may end the
+    /// reservations of others. This store cannot send the verbs, because the queue's policy may keep operators out.
+    let admin: (any TupleStore)?
     let spaces: QueueSpaces
 
-    public init(_ queue: String, of store: any TupleStore) { self.init(queue, of: store, reservations: store) }
+    public init(_ queue: String, of store: any TupleStore) { self.init(queue, of: store, admin: nil) }
 
-    package init(_ queue: String, of store: any TupleStore, reservations: any TupleStore) {
+    /// With `admin`, the actions also work in a cluster that is too old for verbs.
+    package init(_ queue: String, of store: any TupleStore, admin: (any TupleStore)?) {
         spaces = QueueSpaces(queue)
         self.store = store
-        self.reservations = reservations
+        self.admin = admin
+    }
+
+    /// Sends a verb that needs no session of its own.
+    @discardableResult
+    package func send(_ verb: JobVerb, _ arguments: JobFields = [:]) async throws(Failure) -> JobFields {
+        do throws(Failure) {
+            return try await spaces.request(verb, arguments).send { request throws(Failure) in
+                try await store.perform(request)
+            }
+        } catch {
+            guard error.code == .unsupported, admin != nil,
+                let reply = try await LegacyVerbs(actions: self).perform(verb, arguments)
+            else { throw error }
+            return reply
+        }
     }
 
     // MARK: - Pauses
 
     /// Stops the workers of all programs from taking jobs, until `resume`. They finish their current jobs.
-    public func pause() async throws(Failure) {
-        let write = Transaction.Step.write(
-            space: spaces.control, .init(Tuple([.string("paused")])), lease: .forever)
-        _ = try await store.run(
-            Transaction([.init(.read(space: spaces.control, .paused)), .init(.always, [write])]))
-    }
+    public func pause() async throws(Failure) { try await send(.pause) }
 
-    public func resume() async throws(Failure) {
-        let template = Template([.literal(.string("paused"))])
-        _ = try await store.takeAll(template, from: spaces.control, page: Page(limit: Limits.pageTuples))
-    }
+    public func resume() async throws(Failure) { try await send(.resume) }
 
     // MARK: - Single jobs
 
@@ -55,15 +63,9 @@ public struct QueueActions: Sendable {
     }
 
     package func retried(_ id: TupleID) async throws(Failure) -> Retried {
-        let tuple = try await tupleID(of: id)
-        let options = try await options(ofFailed: tuple)
-        let first = try await jobID(of: tuple)
-        do {
-            return try await store.run(spaces.retrying(tuple, as: first, options)).done == nil ? .isGone : .added(first)
-        } catch {
-            guard error.code == .statementFailed else { throw error }
-        }
-        return .keyIsTaken
+        let reply = try await send(.retry, ["id": .decimal(id)])
+        if reply.status == .done { return .added(try reply.requiredID("id")) }
+        return reply.status == .keyTaken ? .keyIsTaken : .isGone
     }
 
     /// - Returns: how many jobs were added, and how many were not because of their unique keys.
@@ -88,53 +90,42 @@ public struct QueueActions: Sendable {
 
     /// Deletes a job that waits, is delayed or has failed. This also frees the unique key of a job that no longer exists.
     /// - Returns: false if there is no such job, or somebody works on it.
-    public func delete(_ id: TupleID) async throws(Failure) -> Bool {
-        let id = try await tupleID(of: id)
-        let forgetting = Transaction([
-            .init(.take(space: spaces.failed, .failed(id)), [.takeIfAny(space: spaces.control, .options(id))])
-        ])
-        if try await store.run(forgetting).done != nil { return true }
-        if let waiting = try await store.take(id, from: spaces.jobs).tuple {
-            try await forget(waiting)
+    public func delete(_ id: TupleID) async throws(Failure) -> Bool { try await remove(id, by: .delete) }
+
+    /// Deletes a job that waits or is delayed, or tells the worker of a running one to end it. That job then counts as failed.
+    /// - Returns: false if the job has ended already.
+    public func cancel(_ id: TupleID) async throws(Failure) -> Bool { try await remove(id, by: .cancel) }
+
+    private func remove(_ id: TupleID, by verb: JobVerb) async throws(Failure) -> Bool {
+        do {
+            return try await send(verb, ["id": .decimal(id)]).status == .done
+        } catch {
+            guard error.code == .notAllowed, try await deleteDelayed(tupleID(of: id)) else { throw error }
+            // This frees the job's key.
+            try await send(.delete, ["id": .decimal(id)])
             return true
         }
-        // A job that comes later has a reservation. One that a worker holds has none.
-        guard let later = try await hidden(id) else {
-            try await freeKey(ofMissing: id)
-            return false
-        }
-        guard let reservation = later.reservation else { return false }
-        let (reply, _) = try await reservations.perform(.reservation(reservation, .complete), key: nil)
-        if case .noMatch = reply { return false }
-        try await forget(later.stored)
-        return true
     }
+
+    // MARK: - Delayed jobs
 
     /// Makes a job that comes later available now.
     /// - Returns: false if there is no such job.
     public func hurry(_ id: TupleID) async throws(Failure) -> Bool {
-        guard let reservation = try await hidden(tupleID(of: id))?.reservation else { return false }
-        let (reply, _) = try await reservations.perform(.reservation(reservation, .release), key: nil)
+        guard let reservation = try await reservation(of: tupleID(of: id)) else { return false }
+        let (reply, _) = try await (admin ?? store).perform(.reservation(reservation, .release), key: nil)
         return reply != .noMatch
     }
 
-    /// Frees a job's unique key, unless the job exists. Such keys remain if somebody takes jobs from their space directly.
-    func freeKey(ofMissing id: TupleID) async throws(Failure) {
-        let key = Template([.literal(.string("unique")), .type(.string), .literal(.int(Int64(clamping: id.rawValue)))])
-        guard try await store.count(key, in: spaces.control).count > 0,
-            try await store.locate(id, in: spaces.jobs).tuple == nil
-        else { return }
-        _ = try await store.takeAll(key, from: spaces.control, page: Page(limit: 1))
+    /// Lets the admin delete a delayed job's tuple.
+    /// - Returns: false if there is no such job, or no admin.
+    func deleteDelayed(_ tuple: TupleID) async throws(Failure) -> Bool {
+        guard let admin, let reservation = try await reservation(of: tuple) else { return false }
+        return try await admin.complete(reservation).isPresent
     }
 
-    private func hidden(_ id: TupleID) async throws(Failure) -> HiddenTuple? {
+    private func reservation(of id: TupleID) async throws(Failure) -> ReservationID? {
         let page = try await store.hidden(in: spaces.jobs, after: TupleID(id.rawValue - min(id.rawValue, 1)), limit: 1)
-        return page.tuples.first { $0.stored.id == id }
-    }
-
-    /// Deletes the other tuples of a job, including the key that keeps similar jobs from being added.
-    private func forget(_ job: StoredTuple) async throws(Failure) {
-        guard case .job(_, let options)? = QueuedTuple(job.tuple) else { return }
-        _ = try await store.run(Transaction([.init(.always, spaces.steps(ending: job.id, options))]))
+        return page.tuples.first { $0.stored.id == id }?.reservation
     }
 }

@@ -1,4 +1,3 @@
-import Synchronization
 import TupleSpace
 
 extension QueueActions {
@@ -16,59 +15,60 @@ extension QueueActions {
             count += deleted
             progress(count)
         }
-        let refusal = Mutex<Failure?>(nil)
-        // Delayed jobs come first, because they become waiting ones.
-        var after: TupleID?
-        repeat {
-            let page = try await store.hidden(in: spaces.jobs, after: after)
-            let delayed = page.tuples.filter { if case .job? = QueuedTuple($0.stored.tuple) { true } else { false } }
-            note(
-                try await Self.count(delayed.compactMap(\.reservation)) { reservation throws(Failure) in
-                    do throws(Failure) {
-                        return try await reservations.complete(reservation).isPresent
-                    } catch {
-                        guard error.code == .notAllowed else { throw error }
-                        refusal.withLock { $0 = error }
-                        return false
-                    }
-                })
-            after = page.more ? page.tuples.last?.stored.id : nil
-        } while after != nil
-        try await takeAll(Template([.literal(.string("job")), .type(.string)]), from: spaces.jobs, note)
-        try await takeAll(Self.optional, from: spaces.jobs, note)
-        try await takeAll(Self.given, from: spaces.failed, note)
-        try await takeAll(Template([.literal(.string("options")), .any, .any, .any, .any]), from: spaces.control) { _ in
+        let refused = try await clearPages([:], note)
+        guard refused > 0 else { return count }
+        guard let admin else {
+            throw Failure(
+                .notAllowed, "other users have delayed \(refused) of the jobs: only they and admins can delete these")
         }
-        try await freeKeysOfMissingJobs()
-        if let failure = refusal.withLock({ $0 }) { throw failure }
+        try await deleteDelayedJobs(as: admin, note)
+        // Their keys are left, and so are the jobs that have become due meanwhile.
+        _ = try await clearPages([:], note)
         return count
     }
 
-    private func takeAll(_ template: Template, from space: String, _ note: (Int) -> Void) async throws(Failure) {
-        while true {
-            let page = try await store.takeAll(template, from: space, page: Page(limit: Limits.pageTuples))
-            note(page.tuples.count)
-            guard page.more else { return }
+    /// Deletes all results, and the errors of jobs that have ended.
+    /// - Returns: the number of deleted results.
+    package func clearResults(progress: (Int) -> Void = { _ in }) async throws(Failure) -> Int {
+        var count = 0
+        _ = try await clearPages(["results": .bool(true)]) { deleted in
+            count += deleted
+            progress(count)
         }
+        return count
     }
 
-    private func freeKeysOfMissingJobs() async throws(Failure) {
-        let template = Template([.literal(.string("unique")), .type(.string), .type(.int)])
-        var page = Page(limit: Limits.pageTuples)
+    package func resultCount() async throws(Failure) -> UInt64 {
+        try await store.count(Template([.any, .any]), in: spaces.results).count
+    }
+
+    /// - Returns: the number of delayed jobs that the cluster has refused to delete.
+    private func clearPages(_ arguments: JobFields, _ note: (Int) -> Void) async throws(Failure) -> Int {
+        var (arguments, refused) = (arguments, 0)
         repeat {
-            let keys = try await store.readAll(template, from: spaces.control, page: page).tuples
-            _ = try await Self.count(keys) { key throws(Failure) in
-                guard case .int(let id)? = key.tuple.fields.last,
-                    try await store.locate(TupleID(UInt64(clamping: id)), in: spaces.jobs).tuple == nil
-                else { return false }
-                return try await store.take(key.id, from: spaces.control).tuple != nil
-            }
-            page.after = keys.last?.id
-        } while page.after != nil
+            let reply = try await send(.clear, arguments)
+            note(reply.int("deleted") ?? 0)
+            refused += reply.int("refused") ?? 0
+            arguments["after"] = reply["after"]
+        } while arguments["after"] != nil
+        return refused
+    }
+
+    private func deleteDelayedJobs(as admin: any TupleStore, _ note: (Int) -> Void) async throws(Failure) {
+        var after: TupleID?
+        repeat {
+            let page = try await store.hidden(in: spaces.jobs, after: after)
+            let jobs = page.tuples.filter { if case .job? = QueuedTuple($0.stored.tuple) { true } else { false } }
+            note(
+                try await Self.count(jobs.compactMap(\.reservation)) { reservation throws(Failure) in
+                    try await admin.complete(reservation).isPresent
+                })
+            after = page.more ? page.tuples.last?.stored.id : nil
+        } while after != nil
     }
 
     /// Calls `body` for several items at a time, and counts those for which it returns true.
-    private static func count<Item: Sendable>(
+    static func count<Item: Sendable>(
         _ items: [Item], _ body: @escaping @Sendable (Item) async throws(Failure) -> Bool
     ) async throws(Failure) -> Int {
         let results = await withTaskGroup(of: Result<Int, Failure>.self, returning: [Result<Int, Failure>].self) {

@@ -169,11 +169,6 @@ extension QueueActions {
         }
     }
 
-    /// The traceback of the last failed attempt; empty if that is not known.
-    package func traceback(of id: TupleID) async throws(Failure) -> String {
-        try await FailedAttempt.last(of: tupleID(of: id), in: spaces, of: store)?.traceback ?? ""
-    }
-
     static var given: Template { Template([.type(.string), .type(.string), .type(.string)]) }
     static var optional: Template {
         Template([.literal(.string("job")), .type(.string), .type(.string), .type(.map)])

@@ -15,3 +15,41 @@ extension QueueSpaces {
         return request
     }
 }
+
+extension JobRequest {
+    /// Sends the verb by `transport`.
+    /// - Throws: `unsupported` if the server or its cluster is too old for verbs.
+    package func send(by transport: (JobRequest) async throws(Failure) -> JobFields) async throws(Failure) -> JobFields
+    {
+        // A server closes the connection on a frame that is too large, which would look like an outage.
+        let size = arguments.value.encodedByteCount
+        guard size <= Limits.commandBytes else {
+            throw Failure(
+                .tupleTooLarge, "a job or a result has at most \(Limits.tupleBytes) bytes, and this request has \(size)"
+            )
+        }
+        do {
+            return try await transport(self)
+        } catch {
+            guard error.code == .malformed, error.message.contains(verb.isQuery ? "unknown query" : "unknown operation")
+            else { throw error }
+            throw Failure(.unsupported, "this library's queues need Starling 0.4.0 or later: upgrade all servers")
+        }
+    }
+}
+
+extension Value {
+    package static func duration(_ duration: Duration) -> Value { .double(duration / .seconds(1)) }
+}
+
+extension JobFields {
+    /// Any program may have written a job's options, so this cuts off times that a clock could not add.
+    package func duration(_ key: String) -> Duration? {
+        seconds(key).map { .microseconds(Int64((max(0, min($0, 1e9)) * 1e6).rounded())) }
+    }
+
+    package func requiredID(_ key: String) throws(Failure) -> TupleID {
+        guard let id = id(key) else { throw .unexpected(.job(self)) }
+        return id
+    }
+}

@@ -59,6 +59,12 @@ import Testing
                 shown.hasPrefix("state: delayed\nattempts: 0\njob: owl.png\n") && shown.contains("\ndue: 2"), "\(shown)"
             )
 
+            #expect(try await cluster.run(["tuple", "write", "photos results", #"["7", "small"]"#]).code == 0)
+            let counted = try await queue("clear", "--results")
+            #expect(counted.code != 0 && counted.errors.contains("has 1 result: add --yes"), "\(counted)")
+            #expect(try await queue("clear", "--results", "--yes").output == "deleted 1 result\n")
+            #expect(try await queue("job", "7").code == 3)
+
             let asked = try await queue("clear")
             #expect(asked.code != 0 && asked.errors.contains("0 waiting, 1 delayed and 0 failed jobs"), "\(asked)")
             #expect(try await queue("clear", "--yes").output == "deleted 1 job\n")

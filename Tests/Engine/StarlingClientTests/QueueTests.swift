@@ -9,10 +9,6 @@ import Testing
 struct QueueTests {
     private struct Trouble: Error {}
 
-    private final class Begun: Sendable {
-        let count = Atomic(0)
-    }
-
     private let store = InMemoryTupleStore()
     private var jobs: Queue { store.queue("jobs") }
 
@@ -159,19 +155,15 @@ struct QueueTests {
 
     /// Lets a worker take a job and die.
     private func loseWorker() async throws {
-        let begun = Begun()
-        let worker = Task {
-            try await jobs.work { _ in
-                begun.count.add(1, ordering: .relaxed)
-                return try await forever()
-            }
+        var header = CommandHeader(session: SessionID(.random(in: 1..<UInt64.max)), sequence: 0)
+        _ = try await store.perform(.openSession(timeoutMilliseconds: 30_000), under: header)
+        // The first take may only count an earlier death.
+        while await store.heldCount == 0 {
+            header.sequence += 1
+            _ = try await store.perform(
+                .job(JobRequest(.take, queue: "jobs", ["worker": .string("oak 1")])), under: header)
         }
-        while begun.count.load(ordering: .relaxed) == 0 { await Task.yield() }
-        // As if the worker were gone: nobody says a word in its session.
         await store.pass(milliseconds: 60_000)
-        while await store.heldCount > 0 { await Task.yield() }
-        worker.cancel()
-        _ = await worker.result
     }
 
     private func forever() async throws -> String {
@@ -207,8 +199,12 @@ struct QueueTests {
     @Test("loses no job whose end the cluster refuses", arguments: [true, false])
     func refusedEnd(succeeds: Bool) async throws {
         let id = try await jobs.add("report", unique: "today")
-        let refusing = RefusingStore(base: store, spaces: ["jobs results", "jobs failed"])
-        let done = try await refusing.queue("jobs").work(timeout: .milliseconds(1), attempts: 1) { _ in
+        for space in ["jobs results", "jobs failed"] {
+            _ = try await store.acting(as: .operator).setPolicy(Policy(write: Rule([[.user("ann")]])), of: space)
+        }
+        let jobs = store.acting(as: .user("ann")).queue("jobs")
+        let done = try await store.acting(as: .user("bob")).queue("jobs").work(timeout: .milliseconds(1), attempts: 1) {
+            _ in
             guard succeeds else { throw Trouble() }
             return "refused"
         }
@@ -218,24 +214,6 @@ struct QueueTests {
         #expect(try await jobs.work(timeout: .milliseconds(1)) { _ in "done" } == 1)
         #expect(try await jobs.result(of: id) == "done")
         #expect(try await count("control", 3) == 0)
-    }
-
-    /// A cluster that refuses to write to some spaces. Even so, it acknowledges the command that the client has finished.
-    private struct RefusingStore: TupleStoreWrapper {
-        let base: any TupleStore
-        let spaces: Set<String>
-
-        func perform(
-            _ operation: TupleSpace.Operation, under header: CommandHeader
-        ) async throws(Failure) -> (reply: Reply, position: Position) {
-            guard case .statement(let transaction) = operation,
-                transaction.alternatives.flatMap(\.steps).contains(where: { step in
-                    if case .write(let space, _, _) = step { spaces.contains(space) } else { false }
-                })
-            else { return try await base.perform(operation, under: header) }
-            _ = try await base.perform(.statement(Transaction([.init(.always)])), under: header)
-            throw Failure(.notAllowed, "a test")
-        }
     }
 
     @Test("passes results on, and files the last one under the first job's id")
@@ -312,8 +290,10 @@ struct QueueTests {
 
     @Test("gives up a job whose result is too large for the next queue")
     func largeResultOfChain() async throws {
-        let id = try await jobs.add("large", attempts: 1, then: ["second"])
-        let done = try await jobs.work(timeout: .milliseconds(1)) { _ in String(repeating: "x", count: 600_000) }
+        // The next job has the headers, too.
+        let headers = ["trace": String(repeating: "x", count: 8_000)]
+        let id = try await jobs.add("large", attempts: 1, then: ["second"], headers: headers)
+        let done = try await jobs.work(timeout: .milliseconds(1)) { _ in String(repeating: "x", count: 1_045_000) }
         #expect(done == 0)
         #expect(try await jobs.actions.failed().map(\.id) == [id])
     }

@@ -108,10 +108,10 @@ struct QueuePageTests {
             let tuples: [(space: String, fields: [Value])] = [
                 ("photos failed", ["1", "cat", "error"]), ("photos failed", ["2", "dog", "error"]),
                 ("photos control", ["options", 2, "normal", options, "report"]),
-                ("photos control", ["unique", "report", 3]),
             ]
             let program = store.acting(as: .user("alice"))
             for (space, fields) in tuples { _ = try await program.write(Tuple(fields), to: space, key: nil) }
+            _ = try await program.perform(JobRequest(.add, queue: "photos", ["job": "owl", "unique": "report"]))
 
             let (path, form) = ("/admin/queues/photos/retry", [("token", try await alice.token())])
             let reason = "Another job with the same key is waiting or running."

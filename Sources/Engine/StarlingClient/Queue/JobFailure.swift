@@ -34,7 +34,7 @@ public struct JobFailure: Sendable {
         for (name, value) in job.headers { metadata["header.\(name)"] = "\(value)" }
         logger.log(
             level: retryIn == nil ? .error : .warning,
-            "job \(job.id) of queue '\(queue)' failed in attempt \(attempt), and \(outcome): \(error)",
+            "\(job.label) failed in attempt \(attempt), and \(outcome): \(error)",
             metadata: metadata)
     }
 }
@@ -47,6 +47,9 @@ struct TookTooLong: Error, CustomStringConvertible {
 struct JobCancelled: Error, CustomStringConvertible {
     var description: String { "it was cancelled" }
 }
+
+/// The worker can no longer end the job, usually because another one has it.
+struct JobLost: Error {}
 
 struct WorkerDied: Error, CustomStringConvertible {
     var description: String { "its worker died" }

@@ -12,12 +12,15 @@ import TupleSpace
 public struct Queue: Sendable {
     let store: any TupleStore
     let spaces: QueueSpaces
+    private let admin: (any TupleStore)?
 
     public var name: String { spaces.name }
 
-    init(_ name: String, of store: any TupleStore) {
+    /// - Parameter admin: see `QueueActions`.
+    package init(_ name: String, of store: any TupleStore, admin: (any TupleStore)? = nil) {
         spaces = QueueSpaces(name)
         self.store = store
+        self.admin = admin
     }
 
     // MARK: - Jobs
@@ -45,31 +48,9 @@ public struct Queue: Sendable {
         let options = JobOptions(
             priority: priority, attempts: attempts, limit: limit, keep: keep, unique: unique, then: then,
             backoff: backoff, headers: headers)
-        try options.validate(for: spaces)
-        let write = step(writing: job, options, delay, time)
-        var alternatives = [Transaction.Alternative(.always, [write])]
-        if let unique {
-            let key = Transaction.TemplateExpression([
-                .plain(.literal(.string("unique"))), .plain(.literal(.string(unique))), .plain(.type(.int)),
-            ])
-            let mark = Transaction.TupleExpression([
-                .value(.string("unique")), .value(.string(unique)), .id(ofStep: 1),
-            ])
-            alternatives = [
-                .init(.read(space: spaces.control, key)),
-                .init(.always, [write, .write(space: spaces.control, mark, lease: .forever)]),
-            ]
-        }
-        let done = try await store.run(Transaction(alternatives)).done
-        switch (done?.results.first, done?.results.dropFirst().first) {
-        case (.found(let stored, _)?, _):
-            if case .int(let id)? = stored.tuple.fields.last {
-                return try await actions.jobID(of: TupleID(UInt64(clamping: id)))
-            }
-        case (_, .written(let id, _)?): return id
-        default: break
-        }
-        throw Failure(.malformed, "the server sent an unexpected reply to a write")
+        var arguments = try arguments(options, delay: delay, at: time)
+        arguments["job"] = .string(job)
+        return try await actions.send(.add, arguments).requiredID("id")
     }
 
     /// Adds many jobs with few requests. Each request adds its jobs atomically.
@@ -83,23 +64,27 @@ public struct Queue: Sendable {
         let options = JobOptions(
             priority: priority, attempts: attempts, limit: limit, keep: keep, then: then, backoff: backoff,
             headers: headers)
-        try options.validate(for: spaces)
-        let extra = Value.map(options.map).encodedByteCount
-        return try await store.writeAll(jobs.map { (step(writing: $0, options, delay, time), $0.utf8.count + extra) })
+        var arguments = try arguments(options, delay: delay, at: time)
+        let extra = arguments.value.encodedByteCount
+        var ids: [TupleID] = []
+        for batch in jobs.writeBatches(bytes: { $0.utf8.count + extra }) {
+            arguments["jobs"] = .list(batch.map(Value.string))
+            ids += try await actions.send(.add, arguments).ids("ids")
+        }
+        return ids
     }
 
-    private func step(
-        writing job: String, _ options: JobOptions, _ delay: Duration, _ time: Date?
-    ) -> Transaction.Step {
-        let tuple = Transaction.TupleExpression(QueuedTuple.job(job, options).tuple)
+    private func arguments(_ options: JobOptions, delay: Duration = .zero, at time: Date? = nil) throws(Failure)
+        -> JobFields
+    {
+        try options.validate(for: spaces)
+        var arguments = options.arguments
         if let time {
-            let milliseconds = UInt64(max(0, min(time.timeIntervalSince1970, 1e12) * 1_000))
-            return .writeHidden(
-                space: spaces.jobs, tuple, lease: .forever, until: .at(milliseconds: milliseconds))
+            arguments["at"] = .double(max(0, min(time.timeIntervalSince1970, 1e12)))
+        } else if delay > .zero {
+            arguments["delay"] = .duration(delay)
         }
-        guard delay > .zero else { return .write(space: spaces.jobs, tuple, lease: .forever) }
-        return .writeHidden(
-            space: spaces.jobs, tuple, lease: .forever, until: .after(milliseconds: delay.wholeMilliseconds))
+        return arguments
     }
 
     /// Adds a job, and waits for its result. A program that runs `work` has to do the job.
@@ -133,13 +118,7 @@ public struct Queue: Sendable {
 
     /// The latest progress that the worker has reported for a job, or nil if nobody works on it.
     public func progress(of id: TupleID) async throws(Failure) -> String? {
-        let template = Template([
-            .literal(.job(try await actions.tupleID(of: id))), .type(.string), .type(.string), .type(.string),
-        ])
-        let found = try await store.read(
-            template, from: spaces.running, timeout: .none, consistency: .linearizable)
-        if case .string(let progress)? = found.tuple?.tuple.fields.last { return progress }
-        return nil
+        try await state(of: id).progress
     }
 
     /// Whether a job is waiting, delayed, running, done or failed, with its attempts, times and last error.
@@ -163,23 +142,26 @@ public struct Queue: Sendable {
         let options = JobOptions(
             priority: priority, attempts: attempts, limit: limit, keep: keep, unique: unique, then: then,
             backoff: backoff, headers: headers)
-        try options.validate(for: spaces)
-        try await QueueSchedules(spaces, of: store)
-            .set(QueueSchedule(name: name, cron: cron, zone: zone, text: job, options: options))
+        var arguments = try arguments(options)
+        for (key, text) in [("name", name), ("cron", cron), ("zone", zone), ("job", job)] {
+            arguments[key] = .string(text)
+        }
+        try await actions.send(.schedule, arguments)
     }
 
     /// - Returns: false if there is no such schedule.
     @discardableResult
     public func unschedule(_ name: String) async throws(Failure) -> Bool {
-        try await QueueSchedules(spaces, of: store).remove(name)
+        try await actions.send(.unschedule, ["name": .string(name)]).status == .done
     }
 
     public func schedules() async throws(Failure) -> [QueueSchedule] {
-        try await QueueSchedules(spaces, of: store).all().map(\.schedule)
+        let template = Template([.literal(.string("schedule")), .any, .any, .any, .any, .any])
+        return try await store.readAllPages(template, from: spaces.control).compactMap { QueueSchedule($0.tuple) }
     }
 
     /// The actions of admins: pause, resume, retry, delete, clear, and lists of jobs.
-    public var actions: QueueActions { QueueActions(name, of: store) }
+    public var actions: QueueActions { QueueActions(name, of: store, admin: admin) }
 }
 
 /// The error of a call that waited for a failed job.

@@ -94,7 +94,7 @@ final class QueuePages: Sendable {
         let admin = store.acting(as: .operator)
         let own = store.acting(as: .user(user.name.text))
         let mayRead = (try? await own.count(Template([.any]), in: QueueSpaces(queue).jobs, consistency: .local)) != nil
-        return QueueActions(queue, of: mayRead ? own : admin, reservations: admin)
+        return QueueActions(queue, of: mayRead ? own : admin, admin: admin)
     }
 
     private func isOpenToMembers(_ queue: String) async throws(Failure) -> Bool {
@@ -133,11 +133,11 @@ final class QueuePages: Sendable {
         let waiting = try await actions.waiting(limit: Self.shownJobs)
         var failed: [QueuesView.Job] = []
         for job in try await actions.failed(Page(limit: Self.shownJobs, order: .newest)) {
-            let traceback = try await actions.traceback(of: job.id)
+            let traceback = try await actions.state(of: job.id).traceback
             failed.append(
                 .init(
                     id: job.id.description, text: job.text.clipped(to: 500), state: job.error,
-                    traceback: traceback.isEmpty ? nil : traceback))
+                    traceback: traceback))
         }
         let finished = try await actions.finished(limit: Self.shownJobs).map { job in
             QueuesView.Job(

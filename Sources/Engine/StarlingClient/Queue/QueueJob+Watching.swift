@@ -1,11 +1,12 @@
 import Queues
 import Timeouts
+import TupleSpace
 
-extension TakenJob {
+extension QueueJob {
     /// The time between two checks whether a running job was cancelled.
     private static let pauseBetweenChecks = Duration.seconds(1)
 
-    /// Waits for the job's function. Cancels it if it takes longer than the limit, or somebody cancels the job. It may ignore that.
+    /// Waits for the job's function. Cancels it if it takes longer than the limit, or the job is cancelled or lost. It may ignore that.
     func result(of running: Task<String, any Error>, within limit: Duration?) async -> Result<String, any Error> {
         let first = min(limit ?? Self.pauseBetweenChecks, Self.pauseBetweenChecks)
         if let result = await running.result(within: first) { return result }
@@ -20,17 +21,35 @@ extension TakenJob {
                 source.yield(.failure(TookTooLong(limit: limit)))
             },
             Task<Void, any Error> {
-                while (try? await queue.actions.isCancelled(tuple: id)) != true {
+                while true {
+                    if let error = await interruption() {
+                        source.yield(.failure(error))
+                        return
+                    }
                     try await Task.sleep(for: Self.pauseBetweenChecks)
                 }
-                source.yield(.failure(JobCancelled()))
             },
         ]
         defer { for rival in rivals { rival.cancel() } }
         for await end in ends {
-            if case .failure(let error) = end, error is TookTooLong || error is JobCancelled { running.cancel() }
+            if case .failure(let error) = end, error is TookTooLong || error is JobCancelled || error is JobLost {
+                running.cancel()
+            }
             return end
         }
         return await running.result
+    }
+
+    /// Why the function must end; nil if it may go on. An expired session is no reason, because the ticket outlives it.
+    private func interruption() async -> (any Error)? {
+        do {
+            switch try await queue.actions.send(.check, ["ticket": ticket]).status {
+            case .cancelled?: return JobCancelled()
+            case .lost?: return JobLost()
+            default: return nil
+            }
+        } catch {
+            return error == .closed ? JobLost() : nil
+        }
     }
 }

@@ -3,20 +3,14 @@ import TupleSpace
 /// The record of a failed attempt: `[job's id, number, error, traceback]` in the queue's space of errors.
 ///
 /// A second tuple, `[job's id, error]`, is for workers of earlier releases, which count those. The number is stored because older records expire.
-package struct FailedAttempt: Equatable, Sendable {
+struct FailedAttempt: Equatable, Sendable {
     /// From 1.
-    package var number: Int
-    package var error: String
-    package var traceback: String
-
-    package init(number: Int, error: String, traceback: String) {
-        self.number = number
-        self.error = error
-        self.traceback = traceback
-    }
+    var number: Int
+    var error: String
+    var traceback: String
 
     /// - Returns: nil if no attempt of the job has failed.
-    package static func last(
+    static func last(
         of id: TupleID, in spaces: QueueSpaces, of store: any TupleStore
     ) async throws(Failure) -> FailedAttempt? {
         let job = TemplateField.literal(.string(id.description))
@@ -35,15 +29,5 @@ package struct FailedAttempt: Equatable, Sendable {
         }
         guard case .string(let error)? = try await newest(short).last else { return nil }
         return FailedAttempt(number: count, error: error, traceback: "")
-    }
-
-    /// - Parameter pause: the milliseconds until the retry, or nil if there is none.
-    package func steps(recording id: TupleID, in spaces: QueueSpaces, pause: UInt64?) -> [Transaction.Step] {
-        let lease = pause.map { Timeout.milliseconds($0 + QueueTimes.errorMilliseconds) } ?? QueueTimes.failed
-        let job = Value.string(id.description)
-        let tuples = [
-            Tuple([job, .string(error)]), Tuple([job, .int(Int64(number)), .string(error), .string(traceback)]),
-        ]
-        return tuples.map { .write(space: spaces.errors, .init($0), lease: lease) }
     }
 }

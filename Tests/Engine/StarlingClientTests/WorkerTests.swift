@@ -1,0 +1,119 @@
+import Queues
+import StarlingClient
+import Synchronization
+import Testing
+import Waiting
+
+@testable import TupleSpace
+
+@Suite("A worker", .timeLimit(.minutes(2)))
+struct WorkerTests {
+    private final class Notes: Sendable {
+        private let texts = Mutex<[String]>([])
+
+        func add(_ text: String) { texts.withLock { $0.append(text) } }
+        func count(_ part: String) -> Int { texts.withLock { $0.count { $0.contains(part) } } }
+        func wait(for part: String) async throws { try await eventually(part) { count(part) > 0 } }
+    }
+
+    private let store = InMemoryTupleStore()
+    private let notes = Notes()
+    private var jobs: Queue { store.queue("jobs") }
+
+    @Test("sends one command for each job while it is busy")
+    func oneCommand() async throws {
+        try await jobs.addAll(["a", "b", "c"])
+        let counting = VerbScreeningStore(base: store) { verb in
+            notes.add(verb.rawValue)
+            return nil
+        }
+        #expect(try await counting.queue("jobs").work(timeout: .none) { $0.text } == 3)
+        #expect(notes.count("take") == 1 && notes.count("finish") == 3)
+    }
+
+    @Test("keeps a result for which there is no memory, until other results are cleared")
+    func fullMemory() async throws {
+        var machine = StateMachine()
+        (machine.featureLevel, machine.memoryLimit) = (FeatureLevels.highest, 100_000)
+        let jobs = InMemoryTupleStore(holding: machine).queue("jobs")
+        let ids = try await jobs.addAll(["a", "b"], attempts: 1)
+        let worker = jobs.worker(timeout: .none, log: { notes.add($0.text) }) { _ in
+            notes.add("begun")
+            return String(repeating: "x", count: 70_000)
+        }
+        async let done = worker.run()
+        try await notes.wait(for: "--results")
+        #expect(try await jobs.actions.clearResults() == 1)
+        let count = try await done
+        #expect(count == 2 && notes.count("begun") == 2 && notes.count("--results") == 1)
+        #expect(try await jobs.state(of: ids[1]).status == .done)
+    }
+
+    @Test("stores a result after its sessions have expired", arguments: [1, 2])
+    func lateResult(concurrency: Int) async throws {
+        let id = try await jobs.add("charge", attempts: 1)
+        let worker = jobs.worker(concurrency: concurrency, log: { notes.add($0.text) }) { _ in
+            notes.add("begun")
+            guard notes.count("begun") == 1 else { return "twice" }
+            if concurrency > 1 { try await eventually("the idle place's take") { await store.waiterCount > 0 } }
+            await store.pass(milliseconds: 60_000)
+            // The idle place gets time to take this job, which it must not do.
+            try await Task.sleep(for: .milliseconds(200))
+            return "once"
+        }
+        async let done = worker.run()
+        #expect(try await jobs.result(of: id, timeout: .milliseconds(60_000)) == "once")
+        worker.stop()
+        let count = try await done
+        #expect(count == 1 && notes.count("begun") == 1 && notes.count("died") == 0)
+    }
+
+    @Test("cancels a function whose job has passed to another worker")
+    func lostJob() async throws {
+        let id = try await jobs.add("long")
+        let worker = jobs.worker(timeout: .none, log: { notes.add($0.text) }) { _ in
+            notes.add("begun")
+            // Only a cancellation ends this.
+            try await Task.sleep(for: .seconds(3_600))
+            return "first"
+        }
+        async let done = worker.run()
+        try await notes.wait(for: "begun")
+        worker.stop()
+        await store.pass(milliseconds: 60_000)
+        try await jobs.work(timeout: .none, log: { _ in }) { "attempt \(try await $0.attempt())" }
+        let count = try await done
+        #expect(count == 0 && notes.count("passed to another worker") == 1 && notes.count("ignores") == 0)
+        #expect(try await jobs.result(of: id) == "attempt 2")
+    }
+
+    @Test("returns the job that it was fetching when it was stopped, without using an attempt")
+    func stopWhileFetching() async throws {
+        try await jobs.addAll(["a", "b"], attempts: 1)
+        let current = Mutex<QueueWorker?>(nil)
+        let stopping = VerbScreeningStore(base: store) { verb in
+            if verb == .finish { current.withLock { $0 }?.stop() }
+            return nil
+        }
+        let worker = stopping.queue("jobs").worker { $0.text }
+        current.withLock { $0 = worker }
+        #expect(try await worker.run() == 1)
+        #expect(try await jobs.work(timeout: .none) { $0.text } == 1)
+    }
+
+    @Test("waits for the upgrade of an older server, and says why")
+    func olderServer() async throws {
+        try await jobs.add("a")
+        let older = VerbScreeningStore(base: store) {
+            notes.count("is new") == 0 ? VerbScreeningStore.unknown($0) : nil
+        }
+        let failure = await #expect(throws: Failure.self) { try await older.queue("jobs").add("b") }
+        #expect(failure?.code == .unsupported)
+        let worker = older.queue("jobs").worker(timeout: .none, concurrency: 2, log: { notes.add($0.text) }) { $0.text }
+        async let done = worker.run()
+        try await notes.wait(for: "upgrade all servers")
+        notes.add("the server is new")
+        let count = try await done
+        #expect(count == 1 && notes.count("upgrade all servers") == 1)
+    }
+}
