@@ -51,6 +51,17 @@ struct JobScheduleTests {
         }
     }
 
+    @Test("whose tick was lost runs again when it changes")
+    func lostTick() {
+        var q = TestQueue()
+        q.schedule("old")
+        q.pass(seconds: 10)
+        q.test.send(.take("tick", .any, .any, in: "q jobs", holds: false), session: 2)
+        q.schedule("new")
+        q.pass(seconds: 10)
+        #expect(q.work() == ["new"])
+    }
+
     @Test("ignores a next run whose time has passed")
     func outdated() {
         var q = TestQueue()

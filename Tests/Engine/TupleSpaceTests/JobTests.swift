@@ -69,6 +69,30 @@ struct JobTests {
         #expect(q.send(.release, ["ticket": ticket, "delay": 0]).status == .failed)
     }
 
+    @Test("does not begin again if it is cancelled and its worker stops")
+    func cancelledAndReleased() {
+        var q = TestQueue()
+        let id = q.add("a")
+        q.take()
+        q.send(.cancel, ["id": id])
+        #expect(q.send(.release).status == .done)
+        #expect(q.take(in: 2).status == .nothing)
+        #expect(q.status(id) == .failed)
+    }
+
+    @Test("does not stay set aside for a worker that may not begin it")
+    func refusedBeginning() {
+        var q = TestQueue()
+        q.test.setPolicy(Policy(write: Rule([[.user("bob")]])), of: "q running")
+        q.caller = "ann"
+        q.take(in: 2, timeout: .null)
+        q.add("a")
+        #expect(q.take(in: 2).status == .again)
+        #expect(q.take(in: 2)["refused"] == "not-allowed")
+        q.caller = "bob"
+        #expect(q.take(in: 3).status == .job)
+    }
+
     @Test("can be finished after its session, until another take reaches it")
     func lateResults() {
         var q = TestQueue()

@@ -247,7 +247,7 @@ extension Failure {
         )
     }
 
-    static let jobsFillMemory = Failure(
+    package static let jobsFillMemory = Failure(
         .limitReached,
         "The memory for tuples is full, including the reserve for jobs. Delete some, for example with `starling queue clear QUEUE --results`."
     )

@@ -60,10 +60,9 @@ struct JobEnding: JobRule {
             return .reply(.done)
         }
         guard let job = try job(ofTicket: ticket) else { return .reply(.lost) }
-        if delay != nil {
-            if let reply = try endIfCancelled(job) { return reply }
-            noteReturn(of: job)
-        }
+        // A cancelled job must not return: the next worker would begin it, and finish it before it checks.
+        if let reply = try endIfCancelled(job) { return delay == nil ? .reply(.done) : reply }
+        if delay != nil { noteReturn(of: job) }
         try queue.removeRunningTuple(of: job.tuple)
         draft.putBack(job.tuple, after: delay ?? 0)
         return .reply(.done)

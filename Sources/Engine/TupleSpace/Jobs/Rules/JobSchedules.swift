@@ -24,6 +24,14 @@ struct JobSchedules: JobRule {
         }
     }
 
+    private enum TickState {
+        case due, later
+        /// The tick is postponed, or with a worker of an earlier release. That worker drops it when it sees that the schedule has changed.
+        case dueButHidden
+        /// A worker of an earlier release loses a tick if the memory is full.
+        case lost
+    }
+
     private static let defaultZone = "UTC"
 
     let queue: StoredQueue
@@ -44,9 +52,10 @@ struct JobSchedules: JobRule {
             let oldFields = try draft.fields(of: old)
             guard oldFields != fields else { return .reply(.done) }
             if !draft.mutations.contains(.schedulesDropDueRuns) {
-                if try hasHiddenDueTick(old) {
+                let tick = try tick(of: old)
+                if tick == .dueButHidden {
                     due = draft.now
-                } else if try hasVisibleTick(old) || oldFields[2...3] == fields[2...3] {
+                } else if tick == .due || tick == .later && oldFields[2...3] == fields[2...3] {
                     // The tuple keeps its id, so its tick stays valid.
                     try draft.replace(old, in: queue.control, with: fields)
                     return .reply(.done)
@@ -64,18 +73,17 @@ struct JobSchedules: JobRule {
         return .reply(found.isEmpty ? .unknown : .done)
     }
 
-    private func hasVisibleTick(_ schedule: TupleID) throws(Failure) -> Bool {
-        try draft.first([.word("tick"), .number(of: schedule), .type(.int)], in: queue.jobs) != nil
-    }
-
-    /// Whether a due tick is postponed, or with a worker of an earlier release. That worker drops it when it sees that the schedule has changed.
-    private func hasHiddenDueTick(_ schedule: TupleID) throws(Failure) -> Bool {
+    private func tick(of schedule: TupleID) throws(Failure) -> TickState {
+        if try draft.first([.word("tick"), .number(of: schedule), .type(.int)], in: queue.jobs) != nil { return .due }
         for tick in try draft.hiddenTicks(in: queue.jobs) {
             let fields = try draft.fields(of: tick)
             guard fields[0] == .string("tick"), fields[1].asID == schedule else { continue }
-            if try draft.place(of: tick, in: queue.jobs) == .held || fields[2].asCount <= draft.now { return true }
+            let isDue = try draft.place(of: tick, in: queue.jobs) == .held || fields[2].asCount <= draft.now
+            return isDue ? .dueButHidden : .later
         }
-        return false
+        // Behind so many delayed jobs, the search may have missed it.
+        let delayed = try draft.delayed(in: queue.jobs, after: TupleID(0), limit: JobLimits.examined)
+        return delayed.count < JobLimits.examined ? .lost : .later
     }
 
     // MARK: - Running

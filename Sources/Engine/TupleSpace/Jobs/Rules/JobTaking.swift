@@ -34,9 +34,13 @@ struct JobTaking: JobRule {
         let mustRest = try queue.isPaused || draft.load(of: worker).jobsAlone > 0
         if let held = draft.seat.job {
             guard held.ticket == nil else { throw .sessionHasJob }
-            if !mustRest, try draft.place(of: held.tuple, in: queue.jobs) != nil, let reply = try begin(held.tuple) {
+            if !mustRest, try draft.place(of: held.tuple, in: queue.jobs) != nil, let reply = try? begin(held.tuple),
+                draft.shortage == nil
+            {
                 return .replies(reply)
             }
+            // A refusal would leave the job hidden from workers that can begin it. The next take meets it without a job.
+            draft.discard()
             draft.putBack(held.tuple, after: 0)
             return .replies(.reply(.again))
         }
