@@ -32,6 +32,7 @@ def computing_jobs() -> list[Job]:
     commands = {
         "simulations/seeds": f"{PROGRAM} simulate --start {quick_plan.SEEDS + 1} --seeds {seeds}",
         "simulations/small": f"{PROGRAM} simulate --start 1000000 --seeds {max(1, seeds // 8)} --small",
+        "simulations/workers": f"{PROGRAM} simulate --certain workers --seeds {max(1, seeds // 4)}",
         "simulations/mutations": f"{PROGRAM} simulate --mutations --seeds 40 --check",
         "no-copies": f"script/support/no-copies {PROGRAM}",
     }

@@ -1,4 +1,3 @@
-import ByteCoding
 import TupleSpace
 
 /// The state machine's decisions about limits during one command, or during the expiries before an entry's first command.
@@ -14,29 +13,26 @@ package struct LimitReport {
     let memory: (before: Int, after: Int, limit: Int)
 
     /// Applies a batch command by command. The first report is that of the expiries.
-    package static func all(applying batch: [UInt8], at index: UInt64, to machine: inout StateMachine) -> [Self] {
+    /// - Parameter observe: gets each command, and the state after it.
+    package static func all(
+        applying batch: [UInt8], at index: UInt64, to machine: inout StateMachine,
+        observe: (AppliedCommand, StateMachine) -> Void
+    ) -> [Self] {
         var (reports, offset) = ([Self](), 0)
         repeat {
             var applied = Applied()
-            let (before, count) = (machine.memoryUse, reports.isEmpty ? 0 : 1)
+            let (before, start, count) = (machine.memoryUse, offset, reports.isEmpty ? 0 : 1)
             batch.withUnsafeBytes { machine.apply($0, at: index, from: &offset, atMost: count, into: &applied) }
+            // Each command follows its length.
+            let command = AppliedCommand(count == 0 ? [] : batch[start + 4..<offset], applied)
+            observe(command, machine)
+            var refusals: [NaiveModel.CommandName: Failure] = [:]
+            for case (let name, .failed(let failure)) in command.replies where codes.contains(failure.code) {
+                refusals[name] = failure
+            }
             let memory = (before, machine.memoryUse, Int(clamping: machine.memoryLimit))
-            reports.append(Self(refusals: refusals(in: applied), work: applied.work, memory: memory))
+            reports.append(Self(refusals: refusals, work: applied.work, memory: memory))
         } while offset < batch.count
         return reports
-    }
-
-    private static func refusals(in applied: Applied) -> [NaiveModel.CommandName: Failure] {
-        var refusals: [NaiveModel.CommandName: Failure] = [:]
-        for outcome in applied.outcomes {
-            applied.bytes.bytes[outcome.range].withUnsafeBytes { bytes in
-                var reader = ByteReader(bytes)
-                guard case .failed(let failure)? = try? Reply(from: &reader), codes.contains(failure.code) else {
-                    return
-                }
-                refusals[.init(session: outcome.session, sequence: outcome.sequence)] = failure
-            }
-        }
-        return refusals
     }
 }

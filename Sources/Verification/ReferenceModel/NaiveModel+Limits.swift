@@ -27,6 +27,8 @@ extension NaiveModel {
             if case .write = operation, waiters.isEmpty { audit?.notePlainWrite() }
             return false
         }
+        // The model knows exactly how much memory a verb needs.
+        if case .job = operation, failure.code == .limitReached { return false }
         audit?.judge(failure, of: [operation], hasWaited: false, among: items)
         refuse(name, failure, hasWaited: false)
         return true

@@ -23,7 +23,7 @@ extension NaiveModel {
         // This works only for the present state, because the model does not remember earlier holders.
         case .held(let space, let id):
             return judge.who.isAdmin ? .count(UInt64(heldSlots(in: space, before: id).count)) : .refused
-        case .job: return .failed(Failure(.unsupported, "the model has no jobs"))
+        case .job(let request): return answer(request, judge.who)
         case .hidden(let space, _, _), .nextToAppear(let space, _), .heldBySessions(let space, _), .counts(let space),
             .locate(let space, _):
             if judge.isForbidden(NaiveJudge.reading, space) { return .refused }
@@ -75,7 +75,7 @@ extension NaiveModel {
                 item.stored, caller: reservation.caller, reservation: reservation.id,
                 milliseconds: rest(of: reservation))
         }
-        let session = sessions.values.first { $0.held.values.contains(item.id) }
+        let session = sessions.values.first { $0.held.values.contains(item.id) || $0.seat.job?.tuple == item.id }
         return HiddenTuple(item.stored, caller: session?.caller ?? "")
     }
 

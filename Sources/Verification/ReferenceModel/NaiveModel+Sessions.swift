@@ -35,15 +35,20 @@ extension NaiveModel {
             ended[session] = index
             waiters.removeAll { $0.session == session }
             held += state.held.values.map { ($0, state.caller) }
+            if let job = state.seat.job { held.append((job.tuple, state.caller)) }
             if areDead, let lastWill = state.lastWill { left.append(lastWill) }
         }
         giveBack(held)
         for lastWill in left { deposit(lastWill) }
     }
 
-    /// - Parameter delay: in ms. Until then, the tuple is reserved for its former holder.
     mutating func release(_ session: SessionID, _ sequence: UInt64, after delay: UInt64, _ who: NaiveRights.Who) {
         guard let id = sessions[session]?.held.removeValue(forKey: sequence) else { return }
+        giveBack(id, after: delay, who)
+    }
+
+    /// - Parameter delay: in ms. Until then, the tuple is reserved for its former holder.
+    mutating func giveBack(_ id: TupleID, after delay: UInt64, _ who: NaiveRights.Who) {
         if delay == 0 { return giveBack([(id, who.name)]) }
         lastID = nextID
         reservations.append(
@@ -71,7 +76,7 @@ extension NaiveModel {
         }
         // If the command had an idempotency key, nothing was done under it, so it is free again.
         let waiter = waiters.remove(at: place)
-        settle(waiter.session, waiter.sequence, .noMatch)
+        settle(waiter.session, waiter.sequence, waiter.emptyReply)
     }
 
     // MARK: - Answers

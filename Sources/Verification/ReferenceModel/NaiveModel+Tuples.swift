@@ -175,7 +175,7 @@ extension NaiveModel {
             .sorted { (waiters[$0].deadline ?? 0, $0) < (waiters[$1].deadline ?? 0, $1) }
         let overdue = due.map { waiters[$0] }
         for place in due.sorted(by: >) { waiters.remove(at: place) }
-        for waiter in overdue { finish(waiter, .noMatch) }
+        for waiter in overdue { finish(waiter, waiter.emptyReply) }
         // Held tuples stay until they are given back.
         let ended = items.indices.filter { items[$0].standing == .visible && hasEnded(items[$0]) }
             .sorted { (items[$0].leaseEnd ?? 0, $0) < (items[$1].leaseEnd ?? 0, $1) }

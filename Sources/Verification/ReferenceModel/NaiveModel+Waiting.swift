@@ -27,6 +27,7 @@ extension NaiveModel {
             case .done(let alternative, let effects):
                 return finish(waiter, perform(effects, of: transaction, alternative, for: waiter))
             }
+        case .job(let request): return perform(request, for: waiter, who)
         default: return
         }
         if waiter.transaction == nil {
@@ -41,7 +42,7 @@ extension NaiveModel {
         wait(waiter, for: operation.timeout ?? .none)
     }
 
-    private mutating func wait(_ waiter: Waiter, for timeout: Timeout) {
+    mutating func wait(_ waiter: Waiter, for timeout: Timeout) {
         if timeout == .none { return finish(waiter, .noMatch) }
         var waiter = waiter
         if case .milliseconds(let time) = timeout { waiter.deadline = leaseTime + time }
@@ -86,7 +87,8 @@ extension NaiveModel {
                 finish(waiter, .failed(Failure(code, "")))
             case .take:
                 waiters.remove(at: next)
-                return hand(place, to: waiter)
+                guard let jobs = waiter.jobs else { return hand(place, to: waiter) }
+                if wake(waiter, for: place, asideUntil: jobs.asideUntil) { return }
             case .perform(let transaction, let alternative, let effects):
                 waiters.remove(at: next)
                 let id = items[place].id
@@ -133,13 +135,19 @@ extension NaiveModel {
     // MARK: - Transactions
 
     private var seen: [NaiveTransaction.Seen] {
-        items.lazy.filter { $0.standing == .visible }.map { .init(id: $0.id, space: $0.space, tuple: $0.tuple) }
+        items.lazy.filter { $0.standing == .visible }.map(\.seen)
     }
 
     private mutating func perform(
         _ effects: [NaiveTransaction.Effect], of transaction: Transaction, _ alternative: Int, for waiter: Waiter
     ) -> Reply {
         audit?.noteCompleted(transaction.alternatives[alternative].steps, among: items)
+        let results = make(effects, for: waiter, isUnique: transaction.alternatives[alternative].makesUnique)
+        return .statement(alternative: alternative, results: results)
+    }
+
+    /// - Parameter isUnique: whether the effect with this number writes a tuple that must not be written again.
+    mutating func make(_ effects: [NaiveTransaction.Effect], for waiter: Waiter, isUnique: (Int) -> Bool) -> [Reply] {
         let caller = waiter.caller
         var results: [Reply] = []
         var offered: [Int] = []
@@ -157,7 +165,7 @@ extension NaiveModel {
                 results.append(take(place, holds: true, by: caller))
                 sessions[waiter.session]?.held[waiter.sequence] = seen.id
             case .write(_, let space, let tuple, let lease, let appearance):
-                if transaction.alternatives[alternative].makesUnique(number) { noteWritten(tuple, space) }
+                if isUnique(number) { noteWritten(tuple, space) }
                 let (id, position) = enter(space, tuple, lease, by: caller)
                 let delay = delay(until: appearance)
                 if lease != .none, delay == 0 { offered.append(items.count - 1) }
@@ -166,14 +174,14 @@ extension NaiveModel {
                 results.append(.written(id: id, position: position))
             case .replace(let seen, let tuple):
                 guard let place = place(of: seen.id) else { continue }
-                if transaction.alternatives[alternative].makesUnique(number) { noteWritten(tuple, seen.space) }
+                if isUnique(number) { noteWritten(tuple, seen.space) }
                 offered.append(place)
                 results.append(.written(id: seen.id, position: replace(place, tuple, by: caller)))
             }
         }
         for (place, delay, isByClock) in hidden { _ = reserve(place, for: delay, caller, isByClock: isByClock) }
         offer(offered)
-        return .statement(alternative: alternative, results: results)
+        return results
     }
 
     /// The milliseconds for which to hide a tuple.

@@ -1,8 +1,8 @@
 import ByteCoding
 import TupleSpace
 
-/// The simplest possible tuplespace, made of lists that are scanned. It shares only the types of values, the matching of templates, and the format of
-/// commands with the state machine.
+/// The simplest possible tuplespace, made of lists that are scanned. It shares only the types of values, the matching of templates, the format of
+/// commands and the rules of jobs with the state machine.
 ///
 /// It never forgets a tuple, and remembers the log indices between which each was visible, so that it can answer a read at any index.
 package struct NaiveModel {
@@ -32,6 +32,7 @@ package struct NaiveModel {
 
         func tuple(at index: UInt64) -> Tuple? { versions.first { $0.from <= index && index < $0.to }?.tuple }
         var stored: StoredTuple { StoredTuple(id: id, tuple: tuple) }
+        var seen: NaiveTransaction.Seen { .init(id: id, space: space, tuple: tuple) }
     }
 
     struct Waiter {
@@ -45,14 +46,18 @@ package struct NaiveModel {
         var reservation: UInt64?
         /// Not nil for a transaction, which looks for the tuples that its guards match.
         var transaction: Transaction?
+        /// Not nil for the take of a queue.
+        var jobs: (templates: [Template], asideUntil: UInt64)?
         /// The credential in the command. The caller's rights are checked again when there is a tuple for them.
         var credential = ""
         var caller = ""
         var key: Key?
 
+        var emptyReply: Reply { jobs == nil ? .noMatch : .job(.reply(.nothing)) }
+
         func wants(_ item: Item) -> Bool {
             transaction.map { !$0.naiveAlternatives(for: item).isEmpty }
-                ?? (space == item.space && template.matches(item.tuple))
+                ?? (space == item.space && (jobs?.templates ?? [template]).contains { $0.matches(item.tuple) })
         }
     }
 
@@ -65,6 +70,7 @@ package struct NaiveModel {
         var replies: [UInt64: Reply?] = [:]
         /// The held tuples, by the sequence numbers of their takes.
         var held: [UInt64: TupleID] = [:]
+        var seat = JobSeat()
 
         func isAcknowledged(_ sequence: UInt64) -> Bool { sequence < floor || acknowledged.contains(sequence) }
     }
@@ -141,6 +147,9 @@ package struct NaiveModel {
     /// The committed feature level, and the one that the leader has sent to the state machine.
     package var level: UInt32 = 0
     private(set) var toldLevel: UInt32 = 0
+    private(set) var memoryLimit: UInt64 = 0
+    /// A fault in the rules of jobs would be in the model, too. So it gets the planted ones, and only `JobLedger` can find them.
+    package var jobMutations: TupleMutations = []
     /// The number of written failure tuples.
     package internal(set) var deposited = 0
 
@@ -195,6 +204,7 @@ package struct NaiveModel {
     private mutating func leadersOwn(_ operation: Operation) {
         switch operation {
         case .expireSessions(let list): end(list, areDead: true)
+        case .limitMemory(let bytes): memoryLimit = bytes
         case .raiseLevel(let told):
             toldLevel = max(toldLevel, told)
             if told > level { noteTooEarly(CommandName(session: SessionID(0), sequence: UInt64(told))) }
@@ -245,7 +255,7 @@ package struct NaiveModel {
     private mutating func perform(_ operation: Operation, _ header: CommandHeader, _ who: NaiveRights.Who) {
         if let answer = changed(by: operation, who) { return reply(header, answer) }
         switch operation {
-        case .take, .reserve, .statement: begin(operation, header, who, nil)
+        case .take, .reserve, .statement, .job: begin(operation, header, who, nil)
         case .leave(let tuples): reply(header, leave(tuples, header, who))
         case .cancel(let sequence):
             cancel(header.session, sequence)
@@ -303,6 +313,7 @@ extension TupleSpace.Operation {
         switch self {
         case .take(_, _, _, let holds): !holds
         case .statement(let transaction): !transaction.holds
+        case .job(let request): !request.needsSession
         case .openSession, .endSession, .expireSessions, .raiseLevel, .limitMemory, .limitDisk, .cancel, .release,
             .releaseLater,
             .leave, .acknowledge, .keyed:
@@ -317,6 +328,7 @@ extension TupleSpace.Operation {
         case .setPolicy(_, let policy?): policy.looksAtFolded ? 6 : 0
         case .dropHeld: 7
         case .releaseLater: 8
+        case .job: 11
         case .statement(let transaction): transaction.isExtended ? 8 : 0
         case .keyed(_, _, let inner): inner.neededLevel
         default: 0

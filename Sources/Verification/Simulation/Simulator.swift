@@ -27,7 +27,7 @@ package enum Simulator {
     }
 
     private static func runRandomFaults(_ cluster: SimulatedCluster, _ options: SimulationOptions) {
-        cluster.addClients()
+        if cluster.faults.contains(.workers) { cluster.addWorkers() } else { cluster.addClients() }
         cluster.beginFaults()
         let isOverloaded = cluster.faults.contains(.overload)
         if isOverloaded { cluster.beginSteadyLoad(bytes: cluster.random.pick([2_000, 5_000, 10_000]) ?? 5_000) }
@@ -65,7 +65,7 @@ package enum Simulator {
                 "command \(name.sequence) of session \(name.session) was refused as certainly not done: \(answer.reply)"
             )
         }
-        guard options.isSmallHistory else { return }
+        guard options.isSmallHistory, !cluster.faults.contains(.workers) else { return }
         let operations = cluster.history.operations()
         if LinearizabilityChecker.check(operations, from: SequentialSpace()) == .notLinearizable {
             cluster.checker.report("linearizable (Wing & Gong)", "\(operations.count) operations: \(operations)")

@@ -33,9 +33,9 @@ struct SafetyChecker {
 
     init(
         _ first: Configuration, _ mutations: TupleMutations = [], rule: DiskRule = .standard,
-        reachesLimits: Bool = false
+        reachesLimits: Bool = false, queues: [String] = []
     ) {
-        reference = ReferenceState(mutations, rule: rule, reachesLimits: reachesLimits)
+        reference = ReferenceState(mutations, rule: rule, reachesLimits: reachesLimits, queues: queues)
         configurations = [PlacedConfiguration(index: .zero, configuration: first)]
     }
 
@@ -200,12 +200,7 @@ struct SafetyChecker {
         committed.append(own)
         committedIn.append(max(term, committedIn.last ?? .zero))
         reference.apply(own.entry, level: self.configuration.featureLevel)
-        if let finding = reference.model.brokenLimit {
-            report("limits hold, and refuse nobody without need", "in entry \(own.entry.index), \(finding)")
-        }
-        if let difference = reference.difference() {
-            report("the state is that of the one order", "after entry \(own.entry.index) it has \(difference)")
-        }
+        if let (invariant, details) = reference.violation() { report(invariant, details) }
         guard let configuration = Configuration(own.entry) else { return }
         configurations.append(PlacedConfiguration(index: own.entry.index, configuration: configuration))
         // The configuration has been in force since it was appended, and must be committed before the next one.

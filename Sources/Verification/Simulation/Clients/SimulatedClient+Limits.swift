@@ -22,7 +22,7 @@ extension SimulatedClient {
     /// Gives up a command that has been refused several times, because a share of work returns only long after a run.
     /// - Returns: whether it did.
     func losesPatience(_ index: Int, after failure: Failure, in cluster: SimulatedCluster) -> Bool {
-        guard cluster.faults.reachesLimits, failure.code.isPassing, operations[index].attempts >= 3,
+        guard cluster.faults.reachesLimits, programUser == nil, failure.code.isPassing, operations[index].attempts >= 3,
             case .command = operations[index].kind
         else { return false }
         let operation = operations.remove(at: index)

@@ -7,7 +7,9 @@ extension SimulatedClient {
         guard !isDead, id == session, state != .none else { return }
         cluster.plan(.sessionPulse(client: number, id), after: sessionTimeout / 4 * 1_000_000)
         let server = cluster.anyServer(&random)
-        guard state == .open, let delay = cluster.network.clientDelay(server: server) else { return }
+        guard state == .open, cluster.now >= silentUntil, let delay = cluster.network.clientDelay(server: server) else {
+            return
+        }
         cluster.plan(.keepAlive(server: server, id), after: delay)
     }
 

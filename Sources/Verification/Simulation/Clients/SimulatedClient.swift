@@ -25,7 +25,11 @@ package final class SimulatedClient {
     var random: SeededRandom
     let think: ClosedRange<UInt64>
     let maximumOutstanding: Int
-    let sessionTimeout: UInt64
+    var sessionTimeout: UInt64
+    /// The user of a client that a `ProgramSession` controls.
+    var programUser: String?
+    /// The client sends no keep-alives before this time.
+    var silentUntil: UInt64 = 0
     /// How often the client uses the same server again, in percent.
     private let loyalty: Int
     private var favourite = 0
@@ -96,7 +100,7 @@ package final class SimulatedClient {
     }
 
     /// The user's name, for which the servers vouch. This works at every feature level.
-    var ownName: Credential { isOperator ? .anonymous : .user("user\(number)") }
+    var ownName: Credential { isOperator ? .anonymous : .user(programUser ?? "user\(number)") }
 
     /// Opens a session if there is none.
     /// - Returns: whether the session is open.

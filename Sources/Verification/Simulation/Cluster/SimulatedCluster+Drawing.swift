@@ -5,7 +5,7 @@ import Replica
 extension SimulatedCluster {
     static func drawFaults(_ options: SimulationOptions, _ seed: UInt64, _ random: inout SeededRandom) -> Faults {
         var drawn: Faults = []
-        let drawnApart: Faults = [.oldCopies, .overload, .tupleFiles, .limits]
+        let drawnApart: Faults = [.oldCopies, .overload, .tupleFiles, .limits, .workers]
         for (fault, _) in Faults.names where !drawnApart.contains(fault) && !fault.isLasting {
             // Draw even if the fault is not allowed, so that this does not change the other draws.
             let isDrawn = random.chance(percent: 55)
@@ -26,10 +26,17 @@ extension SimulatedCluster {
         if isUniform { drawn.remove(.upgrades) }
         drawn.formUnion(options.certainFaults.intersection(options.allowedFaults))
         if let lasting = drawLastingFault(options, seed) { return lasting }
+        if drawn.contains(.workers) { return faultsForWorkers(drawn, options, seed) }
         if drawsOverload(options, seed) { return drawn.union(.overload).subtracting(.notWithOverload) }
         if drawsTupleFiles(options, seed) { drawn.formUnion([.tupleFiles, .snapshots]) }
         drawn.formUnion(drawLimits(options, seed).intersection(options.allowedFaults))
         return drawsOldCopies(options, seed) ? drawn.union(.oldCopies).subtracting(.notWithOldCopies) : drawn
+    }
+
+    /// Two runs in three have little memory. Distant servers would not drain a queue in the time for recovery.
+    private static func faultsForWorkers(_ drawn: Faults, _ options: SimulationOptions, _ seed: UInt64) -> Faults {
+        let memory = seed % 3 == 0 ? [] : options.allowedFaults.intersection(.smallMemories)
+        return drawn.union(memory).subtracting([.distance, .overload])
     }
 
     /// Draws from a separate stream, so that seeds without old copies give the same runs as before this fault existed.
@@ -59,7 +66,7 @@ extension SimulatedCluster {
     /// It differs for each server, and the leader tells all servers the smallest value. Only `smallMemories` leaves less than a run needs.
     func memoryForTuples(of server: SimulatedServer) -> UInt64 {
         guard faults.contains(.smallMemories) else { return 1 << 30 + server.id.rawValue << 26 }
-        return 16 << 10 + server.id.rawValue % (48 << 10)
+        return (16 << 10 + server.id.rawValue % (48 << 10)) / (faults.contains(.workers) ? 2 : 1)
     }
 
     private static func drawLastingFault(_ options: SimulationOptions, _ seed: UInt64) -> Faults? {
@@ -128,7 +135,7 @@ extension SimulatedCluster {
         settings.clusterTimeoutMilliseconds = random.pick([500, 2_000, 10_000]) ?? 2_000
         settings.voteRepairMilliseconds = 1_000
         settings.mutations = options.replicaMutations
-        if faults.contains(.overload) || faults.reachesLimits { widenForLargeTuples(&settings) }
+        if !faults.isDisjoint(with: [.overload, .limits, .workers]) { widenForLargeTuples(&settings) }
         return settings
     }
 

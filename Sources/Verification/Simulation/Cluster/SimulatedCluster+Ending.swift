@@ -8,10 +8,8 @@ extension SimulatedCluster {
     /// The reason why the cluster has not recovered completely, or nil if it has.
     package func unhealed() -> String? {
         if let reason = unhealedMembers() ?? unhealedSubscription() { return reason }
-        if let item = checker.reference.model.leased { return "tuple \(item.id) has not gone, and its lease is short" }
-        if !options.isSmallHistory, let one = checker.reference.model.reservations.first {
-            return "reservation \(one.id) has not ended"
-        }
+        // The records of jobs last for days.
+        if let reason = faults.contains(.workers) ? undrained() : unexpired() { return reason }
         for client in clients where !client.isIdle { return "client \(client.number) waits: \(client.whatItWaitsFor)" }
         for session in checker.reference.machine.sessions where !clients.contains(where: { $0.lives(session.id) }) {
             return "session \(session.id) of a dead client has not ended"
@@ -23,6 +21,12 @@ extension SimulatedCluster {
             return "\(name(server)) has uncommitted entries"
         }
         return unrepaired()
+    }
+
+    private func unexpired() -> String? {
+        if let item = checker.reference.model.leased { return "tuple \(item.id) has not gone, and its lease is short" }
+        guard !options.isSmallHistory, let one = checker.reference.model.reservations.first else { return nil }
+        return "reservation \(one.id) has not ended"
     }
 
     /// The members in the latest committed configuration.

@@ -61,9 +61,10 @@ extension SimulatedCluster {
         check(image, recovered, report, of: server)
         settings.raft.supportedFeatureLevel = server.featureLevel
         settings.memoryForTuples = memoryForTuples(of: server)
-        let replica = Replica(
+        var replica = Replica(
             id: server.id, cluster: clusterID, recovered: recovered, machine: machine, settings: settings,
             now: server.clock(now), seed: server.random.next())
+        replica.calendar = PeriodicCalendar.self
         return ServerProcess(
             replica: replica, log: log, states: states, fileFailure: failure, directory: directory, issued: image)
     }

@@ -35,6 +35,8 @@ package final class SimulatedCluster {
     var load: SteadyLoad?
     var servers: [SimulatedServer]
     var clients: [SimulatedClient] = []
+    /// Empty without `Faults.workers`.
+    var programs: [ProgramSession] = []
     var simulatedOperator: SimulatedOperator
     /// The positions of nodes in `servers`, without nodes whose disk was wiped. Never iterate over this
     /// dictionary: its order is not the same in every run.
@@ -95,7 +97,8 @@ package final class SimulatedCluster {
         }
         network = SimulatedNetwork(servers: count + spares, random: random.fork())
         checker = SafetyChecker(
-            first, options.tupleMutations, rule: Self.diskRule(self.faults), reachesLimits: self.faults.reachesLimits)
+            first, options.tupleMutations, rule: Self.diskRule(self.faults), reachesLimits: self.faults.reachesLimits,
+            queues: self.faults.contains(.workers) ? Self.queues : [])
         trace = TraceLog(lines: options.traceLines)
         recorder = options.isRecorded ? Recorder() : nil
         faultRandom = random.fork()
@@ -215,6 +218,7 @@ package final class SimulatedCluster {
             if process(number, life) != nil { loadSnapshot(servers[number], metadata) }
         case .reply(let client, let operation, let attempt, let reply):
             clients[client].receive(reply, operation: operation, attempt: attempt, in: self)
+        case .programWakes(let number): wakeProgram(number)
         case .loadWakes: load?.wake(in: self)
         case .clientWakes(let client): clients[client].wake(in: self)
         case .attemptOverdue(let client, let operation, let attempt):

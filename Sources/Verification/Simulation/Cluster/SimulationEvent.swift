@@ -26,6 +26,7 @@ enum SimulationEvent {
     case reply(client: Int, operation: UInt64, attempt: UInt64, Reply)
     case clientWakes(Int)
     case loadWakes
+    case programWakes(Int)
     case attemptOverdue(client: Int, operation: UInt64, attempt: UInt64)
     case sessionPulse(client: Int, SessionID)
     case decideHeld(client: Int, sequence: UInt64, SessionID)

@@ -101,6 +101,8 @@ struct Hunt: Sendable {
     static let costlyTupleFiles = Hunt(
         certain: [.costlyCommands, .tupleFiles, .snapshots, .crashes], allowed: [], servers: 3
     ).drawingAll()
+    static let workers = Hunt(certain: [.workers], allowed: [], servers: 3, clients: 2).drawingAll()
+    static let fullQueues = Hunt(certain: [.workers, .smallMemories], allowed: [], servers: 3, clients: 2).drawingAll()
     static let oldCopies = Hunt(certain: [.oldCopies, .crashes], allowed: [.partitions, .pauses], milliseconds: 3_000)
     static let overload = Hunt(
         certain: [.overload], allowed: [], servers: 3, clients: 1, milliseconds: 4_000, calm: nil)

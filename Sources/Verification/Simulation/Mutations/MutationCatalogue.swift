@@ -88,6 +88,7 @@ package struct KnownMutation: Sendable {
 
     package static let all =
         consensus + members + leadership + replica + storage + tuples + rights + lastingFaults + tupleFiles + work
+        + jobs
 
     static let consensus: [KnownMutation] = [
         .init("ackBeforeDurable", 1, .ackBeforeDurable, .powerLoss),
@@ -260,6 +261,13 @@ package struct KnownMutation: Sendable {
         .init("wokenWorkIsFree", .wokenWorkIsFree, .costly),
         .init("pricesDependOnPlace", .pricesDependOnPlace, .costlyTupleFiles),
         .init("snapshotsForgetDebts", .snapshotsForgetDebts, .costlyTupleFiles.from(13)),
+    ]
+
+    static let jobs: [KnownMutation] = [
+        .init("refusedEndingsLoseJobs", .refusedEndingsLoseJobs, .fullQueues),
+        .init("takesNeedMemory", .takesNeedMemory, .fullQueues),
+        .init("orphansStopWorkers", .orphansStopWorkers, .workers),
+        .init("schedulesDropDueRuns", .schedulesDropDueRuns, .workers),
     ]
 
     static let storage: [KnownMutation] = [

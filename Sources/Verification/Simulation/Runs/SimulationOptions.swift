@@ -63,10 +63,13 @@ package struct Faults: OptionSet, Sendable, Hashable {
     package static let smallMemories = Faults(rawValue: 1 << 26)
     static let limits: Faults = [.costlyCommands, .smallMemories]
 
+    /// The clients are workers of queues, which die, stall and repeat requests. No seed draws this: it must be among the certain faults.
+    package static let workers = Faults(rawValue: 1 << 27)
+
     /// The cluster must work while one of these faults lasts, so a run with one of them has no other fault.
     static let lasting: [Faults] = [.slowMachines, .floods, .newVolumes]
 
-    package static let all = Faults(rawValue: (1 << 27) - 1)
+    package static let all = Faults(rawValue: (1 << 28) - 1)
     package static let none: Faults = []
 
     /// With these faults, a restored server might not soon hear what it had.
@@ -86,7 +89,7 @@ package struct Faults: OptionSet, Sendable, Hashable {
         (.members, "members"), (.transfers, "transfers"), (.upgrades, "upgrades"),
         (.oldCopies, "old copies"), (.overload, "overload"), (.slowMachines, "slow machines"), (.floods, "floods"),
         (.newVolumes, "new volumes"), (.tupleFiles, "tuple files"), (.costlyCommands, "costly commands"),
-        (.smallMemories, "small memories"),
+        (.smallMemories, "small memories"), (.workers, "workers"),
     ]
 
     /// The name on a command line, without spaces.
