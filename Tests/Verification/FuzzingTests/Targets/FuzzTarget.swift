@@ -50,7 +50,7 @@ public struct FuzzTarget: Sendable {
     public static let all: [FuzzTarget] =
         [
             bytes, consensus, replicas, tuples, machines, clients, logs, servers, gateways, pictures, pages, federation,
-            richText, keys, certificates, http, webSockets, yaml, disks,
+            richText, keys, certificates, http, webSockets, yaml, disks, jobs,
         ].flatMap { $0 }
 }
 

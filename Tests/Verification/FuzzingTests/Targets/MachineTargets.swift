@@ -16,7 +16,8 @@ extension FuzzTarget {
                 "TupleSpace.StateBuild.readPolicy(_:)", "TupleSpace.StateBuild.readToken(_:)",
                 "TupleSpace.StateBuild.readReservation(_:)", "TupleSpace.StateBuild.readFailureTuples(_:)",
                 "TupleSpace.StateBuild.requireAscending(_:after:upTo:at:)", "TupleSpace.StateBuild.finish(_:)",
-                "TupleSpace.SnapshotTuples.consume(_:_:)",
+                "TupleSpace.SnapshotTuples.consume(_:_:)", "TupleSpace.StateBuild.readSeat(_:)",
+                "TupleSpace.JobSeat.init(from:)",
             ],
             // A snapshot says how many tuples will come, and room for so many is made at once, at most for 4,194,304.
             factor: 2_048, base: 512 << 20, seeds: imageSeeds, check: checkImage),
@@ -178,6 +179,9 @@ extension FuzzTarget {
             batch.withUnsafeBytes { machine.apply($0, at: UInt64(number), into: &applied) }
             seeds.append([UInt8(number)] + image(of: machine))
         }
+        var working = StateMachine()
+        Samples.batch(Samples.verbs).withUnsafeBytes { working.apply($0, at: 1, into: &applied) }
+        seeds.append([5] + image(of: working))
         var ended = machine
         Samples.batch([.endSession], from: 90).withUnsafeBytes { ended.apply($0, at: 90, into: &applied) }
         return seeds + [[9] + image(of: ended)]

@@ -130,6 +130,14 @@ enum Samples {
         .dropHeld(space: "s", before: TupleID(9)),
         .raiseLevel(4), .limitMemory(1 << 30), .limitDisk(1 << 40), .clear(user: "ann"), .dropHidden(user: "ann"),
     ]
+    /// They leave a waiting take, and a running job that has returned once.
+    static let verbs: [TupleSpace.Operation] = [
+        JobRequest(.take, queue: "idle", ["worker": .string("w"), "timeout": .null]),
+        JobRequest(.add, queue: "q", ["job": .string("a"), "unique": .string("u")]),
+        JobRequest(.take, queue: "q", ["worker": .string("w")]), JobRequest(.release, queue: "q", ["delay": .int(0)]),
+        JobRequest(.take, queue: "q", ["worker": .string("w"), "concurrency": .int(2)]),
+        JobRequest(.finish, queue: "q", ["ticket": .string("5")], steps: [.absent(space: "s", .init([.plain(.any)]))]),
+    ].map { .job($0) }
     static let policy = Policy(
         write: Rule([[.signedIn], [.fieldIsCaller(0), .role("moderator")]]),
         read: Rule([[.exists(space: "t", [.value(.string("read")), .field(1), .caller]), .user("ann")]]),
@@ -155,6 +163,7 @@ enum Samples {
             page: Page(limit: 10, order: .newest, after: TupleID(1), before: TupleID(1 << 40))),
         .memory(of: ["ann", "ben"]), .hidden(space: "s", after: nil, limit: 5), .counts(space: "s"),
         .locate(space: "s", id: TupleID(5)), .nextToAppear(space: "s", limit: 5), .heldBySessions(space: "s", limit: 5),
+        .job(JobRequest(.state, queue: "q", ["id": .string("5")])),
     ]
     static let failure = Failure(.busy, "Too much at once.")
     static let position = Position(index: 9, ordinal: 1)
@@ -166,6 +175,7 @@ enum Samples {
         .found(StoredTuple(id: TupleID(5), tuple: tuples[1]), position: position),
         .tuples(
             [StoredTuple(id: TupleID(5), tuple: tuples[2]), StoredTuple(id: TupleID(6), tuple: tuples[0])], more: true),
+        .job(.reply(.added, ["id": .string("5")])),
     ]
     static let events = [Event.Kind.write, .take, .giveBack, .expire, .replace].map {
         Event(

@@ -21,8 +21,10 @@ extension FuzzTarget {
                 "TupleSpace.Transaction.init(from:extended:)", "TupleSpace.ReservationAction.init(from:)",
                 "TupleSpace.FailureTuple.init(from:)", "TupleSpace.Policy.init(from:)",
                 "TupleSpace.TokenRecord.init(from:)", "TupleSpace.TokenDigest.init(from:)",
+                "TupleSpace.JobRequest.init(from:asQuery:)", "TupleSpace.JobFields.init(from:)",
+                "TupleSpace.NextRun.init(from:)",
             ],
-            seeds: { Samples.operations.map { Samples.encoded($0) } }
+            seeds: { (Samples.operations + Samples.verbs).map { Samples.encoded($0) } }
         ) { bytes, tamper in
             let verdict = try roundTrip(bytes, tamper) {
                 try Operation(from: &$0)
