@@ -1,5 +1,5 @@
 import { isCode, StarlingError } from "./errors.js";
-import { PASSING } from "./replies.js";
+import { isAnswer } from "./session.js";
 import { encodeTransaction } from "./transactions.js";
 import { encodeTuple } from "./values.js";
 
@@ -116,7 +116,7 @@ export class Held {
                 // The cluster acknowledges the take before it checks whether the steps are allowed. If it has not done so, the next request does. A repeated
                 // request gets the same reply, so a failed step was not done by an earlier attempt either.
                 const isUndone = error instanceof StarlingError && (!error.mayBeDone || isCode(error, "statement-failed"));
-                const isRefused = isUndone && error.status !== undefined && !PASSING.has(error.status) && !isCode(error, "session-expired", ...done);
+                const isRefused = isUndone && isAnswer(error) && !isCode(error, "session-expired", ...done);
                 if (isRefused) await this.putBack((method, path, body) => session.change(method, path, body, { finishing: sequence }), error);
                 throw error;
             }

@@ -71,7 +71,8 @@ export class Keeper {
     keep(lease) {
         const id = ++this.#last;
         this.#kept.set(id, lease);
-        this.#thread?.post({ add: { id, ...lease.renewal, every: Math.min(lease.seconds / 3, LONGEST), state: lease.state } });
+        const hasPosition = this.#servers.position !== "";
+        this.#thread?.post({ add: { id, ...lease.renewal, every: Math.min(lease.seconds / 3, LONGEST), state: lease.state, hasPosition } });
         if (!this.#timer) {
             this.#timer = setInterval(() => this.#look(), LOOK * 1000);
             this.#timer.unref?.(); // The timer must not keep Node running.

@@ -1,6 +1,7 @@
 import { backoff } from "./backoff.js";
 import { now, pause, since } from "./clock.js";
 import { isCode, isOutage, retryAfterOf } from "./errors.js";
+import { FULL } from "./replies.js";
 
 /** @typedef {import("./servers.js").Servers} Servers */
 
@@ -79,7 +80,7 @@ export async function outlast(servers, { wait, signal }, step) {
         try {
             return await step();
         } catch (error) {
-            if (!isOutage(error) && !isCode(error, "busy", "too-many", "disk-full", "session-expired")) throw error;
+            if (!isOutage(error) && !isCode(error, "busy", "too-many", "disk-full", "session-expired", ...FULL)) throw error;
             if (isFirst) servers.logger.warn(`starling: this program waits for the cluster: ${/** @type {Error} */ (error).message}`);
             await pause(next(retryAfterOf(error)), signal);
         }

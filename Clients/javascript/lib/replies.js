@@ -5,6 +5,8 @@ import { texts } from "./signals.js";
 
 /** Statuses after which the same request may succeed, perhaps at another server. */
 export const PASSING = new Set([408, 429, 502, 503, 504]);
+/** Refusals for lack of room. They have the status 503, but a session remembers them, so only a request with a new number can succeed. */
+export const FULL = ["limit-reached", "too-many-spaces", "too-many-waiters"];
 
 /**
  * @param {Response} response

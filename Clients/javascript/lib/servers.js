@@ -6,7 +6,7 @@ import { isCode, StarlingError } from "./errors.js";
 import { greet } from "./greeting.js";
 import { Keeper } from "./keeper.js";
 import { Machines } from "./machines.js";
-import { isLater, PASSING, read, said } from "./replies.js";
+import { FULL, isLater, PASSING, read, said } from "./replies.js";
 import { Semaphore } from "./semaphore.js";
 import { texts, unlessAborted } from "./signals.js";
 
@@ -206,9 +206,10 @@ export class Servers {
             const outcome = await (left > 0 ? this.#waiting.take(send, signal) : send());
             const { reply, isLate, isSilent } = outcome;
             if (reply && isLater(reply.position, this.#position)) this.#position = reply.position;
-            if (reply && this.#isFinal(reply)) {
+            const isRemembered = content.headers?.["Starling-Sequence"] !== undefined && FULL.includes(reply?.json?.code);
+            if (reply && (isRemembered || this.#isFinal(reply))) {
                 outage?.ends();
-                return this.#accepted(reply, machine.address, mayBeDone);
+                return this.#accepted(reply, machine.address, mayBeDone && !isRemembered);
             }
             this.machines.leave(machine);
             mayBeDone ||= outcome.mayBeDone && method !== "GET";

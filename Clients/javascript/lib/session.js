@@ -2,7 +2,7 @@ import { backoff } from "./backoff.js";
 import { now, pause } from "./clock.js";
 import { isCode, retryAfterOf, StarlingError } from "./errors.js";
 import { Lease } from "./lease.js";
-import { PASSING } from "./replies.js";
+import { FULL, PASSING } from "./replies.js";
 import { encode, encodeTuple } from "./values.js";
 
 /** @typedef {import("./servers.js").Servers} Servers */
@@ -268,7 +268,7 @@ const isExpired = (error) => isCode(error, "session-expired");
  * Whether the error is the cluster's final answer, so that the request's outcome is known.
  * @param {unknown} error
  */
-export const isAnswer = (error) => error instanceof StarlingError && error.status !== undefined && !PASSING.has(error.status);
+export const isAnswer = (error) => error instanceof StarlingError && error.status !== undefined && (!PASSING.has(error.status) || FULL.includes(error.code));
 
 /**
  * @param {string} message

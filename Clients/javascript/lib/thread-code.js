@@ -3,7 +3,8 @@
 /**
  * A lease to renew: the path and body for `POST`, the interval, and the error code which means that the lease is gone. `state` has the send time of the last
  * renewal (the two numbers of a `Moment`), then whether the lease is gone, and until when this thread retries.
- * @typedef {{ id: number, path: string, body?: string, every: number, gone: string, state: Float64Array }} Renewed
+ * `hasPosition`: the cluster's replies have a position, so one without it comes from a proxy.
+ * @typedef {{ id: number, path: string, body?: string, every: number, gone: string, state: Float64Array, hasPosition: boolean }} Renewed
  * @typedef {{ machines?: { address: string, ip?: string }[], headers?: Record<string, string>, add?: Renewed, remove?: number, limit?: { id: number, seconds: number } }} Order
  * @typedef {{ address: string, ip?: string, fetch: import("./direct.js").Fetch, failed: number }} Machine `failed`: when it last failed
  */
@@ -38,7 +39,7 @@ export function renewer(steady, waitFor, fetchAt) {
          * @param {number} milliseconds the timeout
          * @returns {Promise<{ isDone?: boolean, isAnswered?: boolean, isLate?: boolean, retryAfter?: number }>}
          */
-        async attempt({ path, body, gone, state }, milliseconds) {
+        async attempt({ path, body, gone, state, hasPosition }, milliseconds) {
             const machine = machines.reduce((best, other) => (other.failed < best.failed ? other : best));
             const { address, fetch } = machine;
             const [sent, stop] = [[Date.now(), steady()], new AbortController()];
@@ -47,7 +48,7 @@ export function renewer(steady, waitFor, fetchAt) {
                 const init = { method: "POST", body, headers: { ...headers, ...(body && { "Content-Type": "application/json" }) } };
                 const response = await fetch(address + path, { ...init, signal: stop.signal, redirect: "error" });
                 const answer = await response.json().catch(() => undefined);
-                if (answer && response.ok) state.set(sent);
+                if (answer && response.ok && (!hasPosition || response.headers.get("Starling-Position"))) state.set(sent);
                 else if (answer?.code === gone) state[2] = 1;
                 else {
                     machine.failed = steady();
