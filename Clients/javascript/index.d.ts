@@ -347,7 +347,7 @@ export type JobId = bigint | string;
 /** Where a job stands. `JSON.stringify` writes its id as a string. */
 export interface JobState {
     readonly id: bigint;
-    /** `delayed` includes the wait for a retry. A job is `unknown` if it never existed, was deleted or retried, or if its result has expired. */
+    /** `delayed` includes the wait for a retry. A job is `unknown` if it never existed, was deleted, or if its result has expired. */
     readonly status: "waiting" | "delayed" | "running" | "done" | "failed" | "unknown";
     /** The attempts so far, including a running or successful one. */
     readonly attempts: number;
@@ -401,11 +401,11 @@ export interface Schedule {
 
 /** A job that this program is working on. */
 export interface HeldJob extends Held<[string, Pattern<string>]> {
-    /** The number of this attempt, starting at 1. Only `work` sets it. */
+    /** The number of this attempt, starting at 1. */
     readonly attempt: number;
     /** The headers that the job was added with. */
     readonly headers: { readonly [name: string]: string };
-    /** Aborted when another worker has the job, or the job has exceeded its `limit`. In that case the result will be discarded. */
+    /** Aborted when another worker has the job, or the job is cancelled or has exceeded its `limit`. Outside of `work`: when its session has expired. */
     readonly signal: AbortSignal;
     /** Reports the job's progress, which `queue.progress` returns. */
     readonly progress: (text: string) => Promise<void>;
@@ -426,7 +426,10 @@ export interface WorkOptions extends Waiting {
     onFailure?: (failure: JobFailure) => unknown;
 }
 
-/** A work queue whose jobs are done even if workers or servers die. Jobs and results are strings; use JSON for structured data. */
+/**
+ * A work queue whose jobs are done even if workers or servers die. Jobs and results are strings; use JSON for structured data.
+ * With servers before 0.4.0, methods throw `unsupported`, and `work` waits for the upgrade.
+ */
 export interface Queue {
     /**
      * Adds a job. If a job with the same `unique` key is waiting or running, it adds nothing, and returns that job's id.
@@ -478,7 +481,7 @@ export interface Queue {
     failed(): Promise<FailedJob[]>;
     /**
      * Adds a failed job again, with its options.
-     * @returns its new id, or null if there is no such job, or if another job with the same `unique` key is waiting or running
+     * @returns its id, or null if there is no such job, or if another job with the same `unique` key is waiting or running
      */
     retry(id: JobId): Promise<bigint | null>;
     /** Deletes a waiting, delayed or failed job. Resolves to false if there is no such job, or if it is running. */
@@ -493,7 +496,7 @@ export interface Queue {
      * timeout.
      */
     take(options?: Waiting): Promise<HeldJob | null>;
-    /** Atomically stores the result and ends the job. Resolves to false if the job already has a result, or has returned to the queue. */
+    /** Atomically stores the result and ends the job. Resolves to false if the job already has a result, or another worker has reached it. */
     finish(job: Held<[string, Pattern<string>]>, result?: string): Promise<boolean>;
     /**
      * Records a failed attempt. The job is retried later, unless it has failed `attempts` times or the error is a `PermanentError`. If `signal`

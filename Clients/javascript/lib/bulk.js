@@ -5,17 +5,17 @@ import { decodeResults, encodeStep } from "./transactions.js";
 const MOST_TUPLES = 1000;
 const MOST_BYTES = 900_000;
 
-/** @typedef {{ lease?: number, delay?: number, at?: Date | number, signal?: AbortSignal, atOnce?: number }} Options */
+/** @typedef {{ lease?: number, delay?: number, at?: Date | number, signal?: AbortSignal }} Options */
 
 /**
  * Writes many tuples in order, with few requests.
  * @param {import("./store.js").Store} store
  * @param {string} space
  * @param {readonly (readonly unknown[])[]} tuples
- * @param {Options} options `atOnce`: the maximum number of tuples in one transaction
+ * @param {Options} options
  * @returns {Promise<{ id: bigint, position: string }[]>}
  */
-export async function writeAll(store, space, tuples, { signal, atOnce = MOST_TUPLES, ...when } = {}) {
+export async function writeAll(store, space, tuples, { signal, ...when } = {}) {
     if (!Array.isArray(tuples)) throw new StarlingError("malformed", `writeAll takes an array of tuples, not ${typeof tuples}`);
     // Encode all tuples first, so that an invalid one is reported before any is written.
     const steps = Array.from(tuples, (tuple, index) => {
@@ -26,7 +26,7 @@ export async function writeAll(store, space, tuples, { signal, atOnce = MOST_TUP
         }
     });
     const written = [];
-    for (const piece of pieces(steps, atOnce)) {
+    for (const piece of pieces(steps)) {
         const { json } = await store.change("POST", "/v1/statements", `{"alternatives":[{"steps":[${piece.join()}]}]}`, { signal });
         written.push(...decodeResults(json).results.slice(1));
     }
@@ -34,20 +34,20 @@ export async function writeAll(store, space, tuples, { signal, atOnce = MOST_TUP
 }
 
 /**
- * Splits the steps into batches of at most `most` steps and `MOST_BYTES` bytes. A larger step gets its own batch.
- * @param {string[]} steps
- * @param {number} most
+ * Splits steps or jobs into batches of at most `MOST_TUPLES` and `MOST_BYTES`. A larger one gets its own batch.
+ * @param {readonly string[]} texts
+ * @param {(text: string) => string} encoded returns the form whose size counts
  */
-function* pieces(steps, most) {
+export function* pieces(texts, encoded = (text) => text) {
     const encoder = new TextEncoder();
     let [piece, size] = [/** @type {string[]} */ ([]), 0];
-    for (const step of steps) {
-        const length = encoder.encode(step).length;
-        if (piece.length === most || (piece.length && size + length > MOST_BYTES)) {
+    for (const text of texts) {
+        const length = encoder.encode(encoded(text)).length;
+        if (piece.length === MOST_TUPLES || (piece.length && size + length > MOST_BYTES)) {
             yield piece;
             [piece, size] = [[], 0];
         }
-        piece.push(step);
+        piece.push(text);
         size += length;
     }
     if (piece.length) yield piece;

@@ -1,96 +1,94 @@
-import { attemptSteps, describe, lastFailedAttempt, LONGEST_PAUSE, pauseAfter } from "./attempts.js";
 import { later, now, since } from "./clock.js";
 import { isCode, StarlingError } from "./errors.js";
-import { Held } from "./held.js";
-import { failureSteps, readJob, resultSteps, traces, withJSON } from "./job.js";
+import { cancellation, describe, tracebackOf } from "./failures.js";
+import { withJSON } from "./job.js";
 import { promptSignal } from "./lease.js";
+import { FULL } from "./replies.js";
+import { isAnswer } from "./session.js";
 import { onAbort } from "./signals.js";
-import { any, bind, bound, idOf } from "./templates.js";
-import { encodeTransaction } from "./transactions.js";
+import { encodeStep } from "./transactions.js";
+import { whole } from "./values.js";
 
-/** @typedef {import("./attempts.js").JobFailure} JobFailure */
-/** @typedef {import("./job.js").Spaces} Spaces */
 /** @typedef {import("./transactions.js").Step} Step */
+/** @typedef {import("./verbs.js").Fields} Fields */
 
-/** The end of the name of a worker that runs several jobs at once. */
-export const AT_ONCE = " at once)";
 /** Seconds between two checks of whether a running job was cancelled. */
 const WATCHING = 1;
+/** The delay of a job whose failure the cluster refuses to record, in seconds. */
+const REFUSED = 300;
 
-/** A job that this program is working on. Every way of ending it also removes its record in `NAME running`. */
-export class HeldJob extends Held {
-    #client;
-    #spaces;
-    /** @type {AbortSignal | undefined} */
-    #limited;
-    /** Whether the final steps are the queue's own, rather than steps that the program passed to `finish`. */
-    #isOurs = false;
-    /** The number of this attempt, starting at 1. */
-    attempt = 1;
+const loss = () => new StarlingError("session-expired", "the job has returned to its queue, because its session has ended");
+
+/**
+ * Whether the cluster would always refuse this ending of a job, but may accept another.
+ * @param {unknown} error
+ */
+const isFinalRefusal = (error) => isAnswer(error) && !isCode(error, ...FULL);
+
+/** A job that this program is working on. */
+export class HeldJob {
+    #place;
+    #session;
+    #ticket;
+    #hasDroppedProgress = false;
+    /** The cluster's reply to the job's ending, once that has begun. */
+    ending = /** @type {Promise<Fields> | undefined} */ (undefined);
 
     /**
-     * @param {import("./client.js").Tuplespace} client
-     * @param {import("./store.js").Hold} hold
-     * @param {Spaces} spaces
-     * @param {{ id: string, tuple: any[] }} found
-     * @param {string} [lostWorker] the name of the job's previous worker, if it died while it held the job
+     * @param {import("./place.js").Place} place
+     * @param {Fields} taken the reply of a take
+     * @param {import("./session.js").Session} session the one that holds the job
      */
-    constructor(client, hold, spaces, found, lostWorker) {
-        super(client.store, hold, `/v1/spaces/${encodeURIComponent(spaces.name("jobs"))}`, found, found.tuple);
-        this.#client = client;
-        this.#spaces = spaces;
-        this.job = readJob(found.tuple);
-        /** The headers that the job was added with, such as the id of a trace. */
-        this.headers = this.job.headers;
-        /** The job's records name its tuple. Programs know a retried job by the id of its first one. */
-        this.tupleId = this.id;
-        this.id = this.job.first ?? this.id;
-        this.hasDied = lostWorker !== undefined;
-        /** Whether that worker ran no other job. Only then may this one be to blame. */
-        this.hasDiedAlone = this.hasDied && !lostWorker?.endsWith(AT_ONCE);
+    constructor(place, { ticket, id, job, priority, options, attempt }, session = /** @type {any} */ (place.session)) {
+        this.#place = place;
+        this.#session = session;
+        this.#ticket = ticket;
+        this.id = BigInt(id);
+        this.fields = /** @type {any} */ (options ? ["job", job, priority, options] : ["job", job]);
+        this.attempt = /** @type {number} */ (attempt);
+        this.headers = /** @type {Record<string, string>} */ (Object.fromEntries(Object.entries(options?.headers ?? {}).filter(([, text]) => typeof text === "string")));
+        this.signal = session.lost;
     }
 
-    /** Aborted when another worker has the job, or the job is cancelled or has exceeded its time limit. In that case the result will be discarded. */
-    get signal() {
-        return this.#limited ?? super.signal;
+    /** Whether the job's session may have expired. Any take could then reach the job, and count a death. */
+    get isExposed() {
+        return !this.#session.isFresh;
     }
 
     /**
-     * Aborts the signal if the job is cancelled, or takes longer than its limit.
-     * @param {number} [seconds]
+     * From now on, aborts the signal if the job is cancelled, late or with another worker, or if the client is closed.
+     * @param {number} [seconds] the time limit
      * @returns {() => void} to call when the attempt is over
      */
     watch(seconds = Infinity) {
-        const began = now();
-        const lost = super.signal;
-        const end = () => controller.abort(lost.aborted ? lost.reason : new StarlingError("job-late", `it took longer than its limit of ${seconds} s`));
+        const [began, session] = [now(), this.#session];
+        const end = () => controller.abort(new StarlingError("job-late", `it took longer than its limit of ${seconds} s`));
         const controller = promptSignal(() => {
-            if (lost.aborted || since(began) > seconds) end();
+            if (since(began) > seconds) end();
         });
-        this.#limited = controller.signal;
+        this.signal = controller.signal;
         // The timer keeps Node running, because the job may wait for something that never happens. It may fire slightly early, and nothing checks again later,
         // so it ends the attempt without reading the clocks.
-        const [forget, stop] = [onAbort(lost, end), seconds < Infinity ? later(seconds, end) : () => {}];
+        const stop = later(seconds, end);
+        const forget = onAbort(session.lost, () => session.isEnded && !this.ending && controller.abort(loss()));
         let isWatched = true;
         const look = async () => {
-            if (await this.isCancelled().catch(() => false)) controller.abort(new StarlingError("job-cancelled", "it was cancelled"));
-            else if (isWatched) stopLooking = later(WATCHING, look);
+            const reply = await this.#place.verbs.send("check", { ticket: this.#ticket }).catch(() => undefined);
+            if (!isWatched || this.ending) return;
+            if (reply?.status === "cancelled") controller.abort(cancellation());
+            else if (reply?.status === "lost") controller.abort(loss());
+            else stopLooking = later(WATCHING, look);
         };
         let stopLooking = later(WATCHING, look);
         // If this thread is blocked forever, the session expires and the job returns.
-        if (seconds < Infinity) this.hold.session.keepFor(seconds);
+        if (seconds < Infinity) session.keepFor(seconds);
         return () => {
             isWatched = false;
             forget();
             stop();
             stopLooking();
-            if (seconds < Infinity) this.hold.session.keepFor(Infinity);
+            if (seconds < Infinity) session.keepFor(Infinity);
         };
-    }
-
-    /** Whether somebody has cancelled the job. */
-    async isCancelled() {
-        return (await this.#client.space(this.#spaces.name("control")).count(["cancel", this.tupleId])) > 0;
     }
 
     /**
@@ -98,9 +96,15 @@ export class HeldJob extends Held {
      * @param {string} text
      */
     progress = async (text) => {
-        const template = [this.tupleId, bind("worker"), bind("what"), any];
-        const replace = { step: 0, tuple: [this.tupleId, bound("worker"), bound("what"), text] };
-        await this.#client.run([{ guard: { read: { space: this.#spaces.name("running"), template } }, steps: [{ replace }] }]);
+        const { verbs } = this.#place;
+        try {
+            await verbs.send("progress", { ticket: this.#ticket, progress: whole(String(text)) });
+        } catch (error) {
+            // The jobs of a queue that has filled the memory must not fail for this.
+            if (!isCode(error, ...FULL)) throw error;
+            if (!this.#hasDroppedProgress) verbs.logger.warn(`starling: the progress of job ${this.id} is not stored: ${describe(error)}`);
+            this.#hasDroppedProgress = true;
+        }
     };
 
     async acknowledge() {
@@ -109,157 +113,114 @@ export class HeldJob extends Held {
 
     /** @param {...Step} steps */
     async finish(...steps) {
-        await super.finish(...steps, ...this.#traces);
+        await this.#finish(steps, []);
     }
 
     /** @param {...Step} steps */
     async finishUnlessDone(...steps) {
-        const isFirst = await super.finishUnlessDone(...steps, ...this.#traces);
-        // Another worker finished first, so the transaction did nothing. Remove the job's records.
-        if (!isFirst) await this.#client.run([{ steps: this.#traces }]);
-        return isFirst;
-    }
-
-    get #traces() {
-        return traces(this.#spaces, this.tupleId, this.job);
-    }
-
-    /** Puts the job back after `delay` seconds. This does not count as a failed attempt. */
-    async release(delay = 0) {
-        await this.#releaseAfter(delay);
-    }
-
-    /** @param {number} delay */
-    async #releaseAfter(delay) {
-        // The running record now belongs to the job's new worker.
-        if (this.isLost) return await this.releaseAfter(0);
-        // Keep the unique key, because the job will be waiting again.
-        const running = traces(this.#spaces, this.tupleId, { ...this.job, unique: undefined });
-        await this.releaseAfter(delay, () => this.hold.session.change("POST", "/v1/statements", encodeTransaction([{ steps: running }])));
+        return await this.#finish(steps, ["statement-failed"]);
     }
 
     /**
-     * Ends the job, and stores its result.
-     * @param {unknown} result
+     * @param {Step[]} steps
+     * @param {string[]} done codes of errors after which the job ends without its steps
+     */
+    async #finish(steps, done) {
+        const fields = { steps: steps.map(encodeStep) };
+        const { status, refusal } = await this.#end(() =>
+            this.#send("finish", fields).catch(async (refusal) => {
+                if (!isCode(refusal, ...done)) throw refusal;
+                return { ...(await this.#send("finish", { steps: [] })), refusal };
+            }),
+        );
+        if (status === "lost") throw loss();
+        return !refusal;
+    }
+
+    /**
+     * Puts the job back. This does not count as a failed attempt.
+     * @param {number} [delay] seconds
+     */
+    async release(delay) {
+        await this.#end(() => this.#send("release", { delay }));
+    }
+
+    /**
+     * Ends the job, and stores its result. If the cluster refuses that for good, the job fails, and the reply has that `refusal`.
+     * @param {string} result
      * @param {number} [keep] seconds for which the result stays
-     * @returns {Promise<boolean>} false if the job already had a result
-     * @throws {TypeError | RangeError | StarlingError} `invalid-tuple` if the result cannot be stored; then the job is still held
+     * @param {() => Fields | undefined} [next] returns the arguments of a take to send with it
      */
-    async store(result, keep) {
-        const steps = resultSteps(this.#spaces, this.tupleId, this.job, result, keep);
-        this.#isOurs = true;
-        return await this.finishUnlessDone(...steps);
+    async store(result, keep, next) {
+        return await this.#end(() =>
+            this.#send("finish", { result, keep }, next).catch(async (refusal) => {
+                if (!isFinalRefusal(refusal)) throw refusal;
+                return { ...(await this.#fail(refusal, { permanent: true })), refusal };
+            }),
+        );
     }
 
     /**
-     * Like `store`, but also takes the next job, if there is one, in the same request.
-     * @param {string} result must be short, because the request repeats it for each kind of job
-     * @param {number | undefined} keep
-     * @param {import("./taker.js").Taker} taker
-     * @returns {Promise<{ isFirst: boolean, next: HeldJob | null }>}
-     */
-    async storeAndTake(result, keep, taker) {
-        const steps = [...resultSteps(this.#spaces, this.tupleId, this.job, result, keep), ...this.#traces];
-        this.#isOurs = true;
-        const hold = await this.finishAndHold([...taker.urgent().map((kind) => ({ ...kind, steps: [...(kind.steps ?? []), ...steps] })), { steps }]);
-        if (hold) return { isFirst: true, next: await taker.received(hold) };
-        // The job already has a result, or the next job is too large for the same transaction.
-        try {
-            await this.#client.run([{ steps }]);
-            return { isFirst: true, next: null };
-        } catch (error) {
-            if (!isCode(error, "statement-failed")) throw error;
-            await this.#client.run([{ steps: this.#traces }]);
-            return { isFirst: false, next: null };
-        }
-    }
-
-    /**
-     * Marks the job as failed, because its result would be refused again. If that is refused too, retries the job much later.
-     * @param {(method: string, path: string, body: string) => Promise<unknown>} change
+     * Counts a failed attempt. If the cluster refuses that for good, the job returns much later, and the reply has that `refusal`.
      * @param {unknown} error
+     * @param {Fields} fields more arguments of `fail`
      */
-    async putBack(change, error) {
-        if (!this.#isOurs) return await super.putBack(change, error);
-        const { what, priority, options, unique } = this.job;
-        const again = { space: this.#spaces.name("jobs"), tuple: ["job", what, priority, { id: `${this.tupleId}`, ...options }], delay: LONGEST_PAUSE };
-        try {
-            await change("POST", "/v1/statements", encodeTransaction([{ steps: this.#failure(describe(error)) }]));
-        } catch (problem) {
-            if (!isCode(problem, "not-allowed", "limit-reached")) throw problem;
-            const key = { write: { space: this.#spaces.name("control"), tuple: ["unique", unique, idOf(1)] } };
-            const steps = [{ write: again }, ...this.#traces, ...(unique === undefined ? [] : [key])];
-            await change("POST", "/v1/statements", encodeTransaction([{ steps }]));
-        }
+    async fail(error, fields) {
+        return await this.#end(() => this.#fail(error, fields));
     }
 
     /**
-     * Counts a failed attempt. The job is retried later, unless it has used all its attempts.
      * @param {unknown} error
-     * @param {number} attempts
-     * @param {readonly number[]} backoff the pauses before retries
+     * @param {Fields} fields
      */
-    async fail(error, attempts, backoff = this.job.backoff) {
-        const failure = await this.#count(error, attempts, backoff);
-        if (failure.retryIn !== null) await this.#releaseAfter(failure.retryIn);
-        return failure;
-    }
-
-    /**
-     * Counts the death of the previous worker as a failed attempt. The job is still held, unless that was its last attempt.
-     * @param {number} attempts
-     */
-    async countDeath(attempts) {
-        return await this.#count("its worker died", attempts, [0]);
-    }
-
-    /** Sets `attempt` from the number of failed attempts. */
-    async countAttempts() {
-        this.attempt = 1 + ((await lastFailedAttempt(this.#client, this.#spaces, this.tupleId))?.number ?? 0);
+    async #fail(error, fields) {
+        try {
+            return await this.#send("fail", { error: describe(error), traceback: tracebackOf(error), ...fields });
+        } catch (refusal) {
+            if (!isFinalRefusal(refusal)) throw refusal;
+            this.#place.verbs.logger.error(`starling: the failure of job ${this.id} cannot be recorded: ${describe(refusal)}`);
+            const reply = await this.#send("release", { delay: REFUSED });
+            return reply.status === "done" ? { status: "retry", retry_in: REFUSED, refusal } : reply;
+        }
     }
 
     /**
      * Describes the failure of this attempt.
      * @param {unknown} error
-     * @param {number | null} retryIn
-     * @returns {JobFailure}
+     * @param {Fields} reply of `fail`
+     * @returns {import("./failures.js").JobFailure}
      */
-    failure(error, retryIn) {
-        return withJSON({ queue: this.#spaces.queue, id: this.id, job: this.job.what, headers: this.headers, attempt: this.attempt, error, retryIn });
+    failure(error, { attempt = this.attempt, retry_in: retryIn = null, cancelled }) {
+        const { id, fields, headers } = this;
+        return withJSON({ queue: this.#place.verbs.queue, id, job: fields[1], headers, attempt, error: cancelled ? cancellation() : error, retryIn });
     }
 
     /**
-     * Records a failed attempt, and marks the job as failed if that was its last one.
-     * @param {unknown} error
-     * @param {number} attempts
-     * @param {readonly number[]} backoff
+     * @param {string} verb
+     * @param {Fields} [fields]
+     * @param {() => Fields | undefined} [next]
      */
-    async #count(error, attempts, backoff) {
-        let failure;
+    #send(verb, fields, next) {
+        return this.#place.end(verb, { ticket: this.#ticket, ...fields }, next);
+    }
+
+    /**
+     * Ends the job, unless that has begun already. The place is free afterwards, even after an error.
+     * @param {() => Promise<Fields>} send
+     * @returns {Promise<Fields>}
+     */
+    async #end(send) {
+        if (this.ending) return {};
+        this.ending = send().catch(async (error) => {
+            // A refused verb leaves the job with its session. After an outage or a full memory, the next take counts a death, so that no run is free.
+            if (isFinalRefusal(error)) await this.#send("release").catch(() => this.#place.discard());
+            else this.#place.discard();
+            throw error;
+        });
         try {
-            await this.countAttempts();
-            failure = this.failure(error, this.attempt < attempts ? pauseAfter(this.attempt, backoff) : null);
-            // If this session has expired, the next worker counts the attempt.
-            await this.hold.session.change("POST", "/v1/statements", encodeTransaction([{ steps: attemptSteps(this.#spaces, failure) }]));
-        } catch (problem) {
-            // Otherwise the job would stay hidden for as long as this program runs.
-            await this.release().catch(() => {});
-            throw problem;
+            return await this.ending;
+        } finally {
+            if (!this.#place.isOfWorker) this.#place.leave();
         }
-        if (failure.retryIn === null) await this.#giveUp(describe(error));
-        return failure;
-    }
-
-    /** @param {string} reason */
-    async #giveUp(reason) {
-        // The cluster would acknowledge the largest jobs, but refuse their records, which also contain the id. So these jobs return instead.
-        if (new TextEncoder().encode(this.job.what).length > 2 ** 20 - 32) return await this.#releaseAfter(LONGEST_PAUSE);
-        this.#isOurs = true;
-        await super.finish(...this.#failure(reason));
-    }
-
-    /** @param {string} reason */
-    #failure(reason) {
-        return failureSteps(this.#spaces, this.tupleId, this.job, reason);
     }
 }

@@ -34,34 +34,12 @@ export class Held {
 
     /** Removes the tuple permanently. */
     async acknowledge() {
-        await this.#end(() => this.hold.session.acknowledge(this.hold.sequence));
+        await this.end(() => this.hold.session.acknowledge(this.hold.sequence));
     }
 
     /** Puts the tuple back in its place in the space. */
     async release() {
-        await this.releaseAfter(0);
-    }
-
-    /**
-     * Puts the tuple back after a delay, even if this program ends before that.
-     * @param {number} delay seconds
-     * @param {() => Promise<unknown>} [first] runs before the release
-     */
-    async releaseAfter(delay, first) {
-        await this.#end(async () => {
-            await first?.();
-            await this.hold.session.release(this.hold.sequence, delay);
-        });
-    }
-
-    /** Whether the session has expired, so that another client may have the tuple. */
-    get isLost() {
-        return this.hold.session.lost.aborted;
-    }
-
-    /** Whether the tuple was acknowledged, finished or released. */
-    get isOver() {
-        return this.#isOver;
+        await this.end(() => this.hold.session.release(this.hold.sequence));
     }
 
     /**
@@ -69,7 +47,7 @@ export class Held {
      * @param {...import("./transactions.js").Step} steps
      */
     async finish(...steps) {
-        await this.#finish([{ steps }], []);
+        await this.#finish(steps, []);
     }
 
     /**
@@ -78,7 +56,7 @@ export class Held {
      */
     async finishUnlessDone(...steps) {
         try {
-            await this.#finish([{ steps }], ["statement-failed"]);
+            await this.#finish(steps, ["statement-failed"]);
             return true;
         } catch (error) {
             if (isCode(error, "statement-failed")) return false;
@@ -87,63 +65,37 @@ export class Held {
     }
 
     /**
-     * Like `finishUnlessDone`, for a transaction that may hold another tuple. That tuple then takes over the session.
-     * @param {import("./transactions.js").Alternative[]} alternatives the last one must have no guard
-     * @returns {Promise<import("./store.js").Hold | null>} null if the work was already done, or a step failed for another reason
-     */
-    async finishAndHold(alternatives) {
-        try {
-            return (await this.#finish(alternatives, ["statement-failed"], true)) ?? null;
-        } catch (error) {
-            if (isCode(error, "statement-failed")) return null;
-            throw error;
-        }
-    }
-
-    /**
-     * @param {import("./transactions.js").Alternative[]} alternatives
+     * @param {import("./transactions.js").Step[]} steps
      * @param {string[]} done codes of errors after which the tuple is not put back
-     * @param {boolean} mayHold whether this may hold another tuple
      */
-    async #finish(alternatives, done, mayHold = false) {
-        const body = encodeTransaction(alternatives);
+    async #finish(steps, done) {
+        const body = encodeTransaction([{ steps }]);
         const { session, sequence } = this.hold;
-        return await this.#end(async () => {
+        await this.end(async () => {
             try {
-                if (mayHold) return { session, .../** @type {any} */ (await session.hold("/v1/statements", body, { finishing: sequence })) };
                 await session.change("POST", "/v1/statements", body, { finishing: sequence });
             } catch (error) {
                 // The cluster acknowledges the take before it checks whether the steps are allowed. If it has not done so, the next request does. A repeated
                 // request gets the same reply, so a failed step was not done by an earlier attempt either.
                 const isUndone = error instanceof StarlingError && (!error.mayBeDone || isCode(error, "statement-failed"));
                 const isRefused = isUndone && isAnswer(error) && !isCode(error, "session-expired", ...done);
-                if (isRefused) await this.putBack((method, path, body) => session.change(method, path, body, { finishing: sequence }), error);
+                if (isRefused) await session.change("POST", `${this.#path}/tuples`, `{"tuple":${encodeTuple(this.#tuple)}}`, { finishing: sequence });
                 throw error;
             }
         });
     }
 
     /**
-     * Writes the tuple again, because it was acknowledged although the steps were refused.
-     * @param {(method: string, path: string, body: string) => Promise<unknown>} change
-     * @param {unknown} _error why the steps were refused
-     * @returns {Promise<unknown>}
-     */
-    async putBack(change, _error) {
-        return await change("POST", `${this.#path}/tuples`, `{"tuple":${encodeTuple(this.#tuple)}}`);
-    }
-
-    /**
      * @template Result
-     * @param {() => Promise<Result>} last ends the hold. If it returns a new hold, the session stays in use
+     * @param {() => Promise<Result>} last ends the hold, unless it has ended already
      */
-    async #end(last) {
+    async end(last) {
         if (this.#isOver) return;
         this.#isOver = true;
         const { session } = this.hold;
         try {
             const result = await last();
-            if (!result) this.#store.giveBack(session);
+            this.#store.giveBack(session);
             return result;
         } catch (error) {
             // Release the tuple if the session still holds it.

@@ -1,36 +1,33 @@
-import { logFailure } from "./attempts.js";
-import { writeAll } from "./bulk.js";
-import { clear, deleteJob } from "./deleting.js";
+import { pieces } from "./bulk.js";
 import { isCode, PermanentError, StarlingError } from "./errors.js";
+import { logFailure, tellNotice } from "./failures.js";
 import { HeldJob } from "./held-job.js";
-import { locate } from "./hidden.js";
-import { jobOf, jobsByTuple, retrying, tupleOf } from "./job-ids.js";
-import { countsOf, stateOf } from "./job-state.js";
-import { JOB_OPTIONS, jobId, jobTuple, KEPT, Spaces, withJSON } from "./job.js";
+import { checkedJob, checkedOptions, checkedResult, JOB_OPTIONS, jobId, withJSON } from "./job.js";
 import { checkOptions } from "./options.js";
 import { Outage } from "./outage.js";
-import { Schedules } from "./schedules.js";
-import { Taker } from "./taker.js";
-import { any, idOf } from "./templates.js";
+import { Place, workerName } from "./place.js";
+import { encodeSeconds } from "./session.js";
+import { any } from "./templates.js";
 import { untilTerminated } from "./termination.js";
+import { checkedLater } from "./transactions.js";
+import { Verbs } from "./verbs.js";
 import { Work } from "./work.js";
 
-/** @typedef {import("./held.js").Held} Held */
+/** @typedef {import("./held.js").Held | HeldJob} Held */
+/** @typedef {import("./verbs.js").Fields} Fields */
 /** @typedef {{ timeout?: number, signal?: AbortSignal }} Waiting */
 /** @typedef {{ delay?: number, at?: Date | number }} Later */
 /** @typedef {import("./job.js").JobOptions & Later} Options */
 
-/** The maximum number of jobs in one transaction. */
-const AT_ONCE = 500;
+/** The attempts of a job that is taken by hand, and has no limit of its own. */
+const UNLIMITED = 2 ** 31 - 1;
 const ADDING = [...JOB_OPTIONS, "delay", "at"];
 const WAITING = ["timeout", "signal"];
 
-/** A work queue that loses no job when a worker or server dies. `job.js` describes its tuples, and index.d.ts documents its methods. */
+/** A work queue that loses no job when a worker or server dies. index.d.ts documents its methods. */
 export class Queue {
     #client;
-    #spaces;
-    #schedules;
-    #taker;
+    #verbs;
     #works = /** @type {Set<Work>} */ (new Set());
 
     /**
@@ -39,16 +36,14 @@ export class Queue {
      */
     constructor(client, name) {
         this.#client = client;
-        this.#spaces = new Spaces(name);
-        this.#schedules = new Schedules(client, this.#spaces);
-        this.#taker = new Taker(client, this.#spaces, this.#schedules);
+        this.#verbs = new Verbs(client, name);
         this.jobs = this.#space("jobs");
         this.results = this.#space("results");
     }
 
-    /** @param {import("./job.js").Part} part */
+    /** @param {string} part */
     #space(part) {
-        return this.#client.space(this.#spaces.name(part));
+        return this.#client.space(`${this.#verbs.queue} ${part}`);
     }
 
     // MARK: Adding
@@ -59,22 +54,8 @@ export class Queue {
      */
     async add(job, { delay, at, ...options } = {}) {
         checkOptions("add", options, ADDING);
-        const write = { write: { space: this.jobs, tuple: jobTuple(this.#spaces.queue, job, options), delay, at } };
-        if (options.unique === undefined) return await this.#written([{ steps: [write] }]);
-        const space = this.#spaces.name("control");
-        const there = { guard: { read: { space, template: ["unique", options.unique, any(BigInt)] } } };
-        return await this.#written([there, { steps: [write, { write: { space, tuple: ["unique", options.unique, idOf(1)] } }] }]);
-    }
-
-    /**
-     * Runs the transaction. Returns the id of the new job, or of the job that already has the unique key.
-     * @param {import("./transactions.js").Alternative[]} alternatives
-     * @returns {Promise<bigint>}
-     */
-    async #written(alternatives) {
-        const done = await this.#client.run(alternatives);
-        const [guard, job] = done?.results ?? [];
-        return guard ? await jobOf(this.#client, this.#spaces, BigInt(guard.fields[2])) : job.id;
+        const fields = { job: checkedJob(job), ...checkedOptions(this.#verbs.queue, options), ...checkedLater({ delay, at }) };
+        return BigInt((await this.#verbs.send("add", fields)).id);
     }
 
     /**
@@ -85,8 +66,13 @@ export class Queue {
         checkOptions("addAll", options, ADDING);
         if (!Array.isArray(jobs)) throw new StarlingError("malformed", `addAll takes an array of jobs, not ${typeof jobs}`);
         if (options.unique !== undefined) throw new StarlingError("malformed", "jobs that are added at once cannot have the same unique key: add them one by one");
-        const written = await writeAll(this.#client.store, this.jobs.name, jobs.map((job) => jobTuple(this.#spaces.queue, job, options)), { delay, at, atOnce: AT_ONCE });
-        return written.map(({ id }) => id);
+        const fields = { ...checkedOptions(this.#verbs.queue, options), ...checkedLater({ delay, at }) };
+        const ids = /** @type {bigint[]} */ ([]);
+        // The cluster stores the options with each job.
+        for (const piece of pieces(Array.from(jobs, checkedJob), (job) => JSON.stringify([job, fields]))) {
+            ids.push(...(await this.#verbs.send("add", { jobs: piece, ...fields })).ids.map(BigInt));
+        }
+        return ids;
     }
 
     /**
@@ -96,9 +82,9 @@ export class Queue {
      */
     async ask(job, { timeout = 60, signal, ...others } = {}) {
         checkOptions("ask", others, WAITING);
-        const { id } = await this.jobs.writeTuple(jobTuple(this.#spaces.queue, job), { lease: timeout, signal });
+        const { id } = await this.jobs.writeTuple(["job", checkedJob(job)], { lease: timeout, signal });
         const answered = { guard: { take: { space: this.results, template: [`${id}`, any(String)] } } };
-        const givenUp = { guard: { read: { space: this.#spaces.name("failed"), template: [`${id}`, any(String), any(String)] } } };
+        const givenUp = { guard: { read: { space: this.#space("failed"), template: [`${id}`, any(String), any(String)] } } };
         const done = await this.#client.run([answered, givenUp], { timeout, signal });
         const fields = done?.results[0].fields;
         if (done?.alternative === 1) throw new StarlingError("job-failed", fields[2]);
@@ -113,7 +99,7 @@ export class Queue {
      * @returns {Promise<string | null>}
      */
     async result(id, options) {
-        return (await this.results.read([`${jobId(id)}`, any(String)], options))?.[1] ?? null;
+        return (await this.results.read([jobId(id), any(String)], options))?.[1] ?? null;
     }
 
     /**
@@ -121,28 +107,31 @@ export class Queue {
      * @returns {Promise<string | null>}
      */
     async progress(id) {
-        return (await this.#space("running").read([await this.#tuple(id), any(String), any(String), any(String)]))?.[3] ?? null;
+        return (await this.state(id)).progress ?? null;
     }
 
-    /** @param {bigint | string} id */
+    /**
+     * @param {bigint | string} id
+     * @returns {Promise<import("../index.js").JobState>}
+     */
     async state(id) {
-        return await stateOf(this.#client, this.#spaces, jobId(id));
+        const { status, attempts, added_at, started_at, finished_at, due_in, ...texts } = await this.#verbs.send("state", { id: jobId(id) });
+        const dueAt = due_in === undefined ? undefined : this.#client.store.servers.wallClock() / 1000 + due_in;
+        const times = Object.entries({ addedAt: added_at, startedAt: started_at, finishedAt: finished_at, dueAt }).filter(([, time]) => time !== undefined);
+        const dates = Object.fromEntries(times.map(([name, time]) => [name, new Date(Math.round(time * 1000))]));
+        return withJSON({ ...texts, id: BigInt(id), status, attempts, ...dates });
     }
 
     async counts() {
-        return await countsOf(this.#client, this.#spaces);
+        const { waiting, delayed, running, failed, paused } = await this.#verbs.send("counts");
+        return { waiting, delayed, running, failed, isPaused: paused };
     }
 
     /** Returns the jobs that have used all their attempts, the oldest first. */
     async failed() {
         const found = [];
-        const jobs = await jobsByTuple(this.#client, this.#spaces);
-        for (let after = /** @type {bigint | undefined} */ (undefined); ; ) {
-            const page = await this.#space("failed").readAll([any(String), any(String), any(String)], { after });
-            for (const { fields } of page) found.push(withJSON({ id: jobs.get(BigInt(fields[0])) ?? BigInt(fields[0]), job: fields[1], error: fields[2] }));
-            if (page.next === undefined) return found;
-            after = page.next;
-        }
+        for await (const { jobs } of this.#verbs.pages("failed")) for (const { id, job, error } of jobs) found.push(withJSON({ id: BigInt(id), job, error }));
+        return found;
     }
 
     /**
@@ -150,35 +139,25 @@ export class Queue {
      * @returns {Promise<bigint | null>}
      */
     async retry(id) {
-        const { first, again } = await retrying(this.#client, this.#spaces, jobId(id));
-        try {
-            return (await this.#client.run(again)) && first;
-        } catch (error) {
-            if (isCode(error, "statement-failed")) return null;
-            throw error;
-        }
+        const reply = await this.#verbs.send("retry", { id: jobId(id) });
+        return reply.status === "done" ? BigInt(reply.id) : null;
     }
 
     /** @param {bigint | string} id */
     async delete(id) {
-        return await deleteJob(this.#client, this.#spaces, await this.#tuple(id));
+        return (await this.#verbs.send("delete", { id: jobId(id) })).status === "done";
     }
 
     /** @param {bigint | string} job */
     async cancel(job) {
-        const id = await this.#tuple(job);
-        if (!(await locate(this.#client.store, this.#spaces.name("jobs"), id))) return false;
-        if (!(await deleteJob(this.#client, this.#spaces, id))) await this.#space("control").writeTuple(["cancel", id], { lease: KEPT.running });
-        return true;
-    }
-
-    /** @param {bigint | string} id */
-    async #tuple(id) {
-        return await tupleOf(this.#client, this.#spaces, jobId(id));
+        return (await this.#verbs.send("cancel", { id: jobId(job) })).status === "done";
     }
 
     async clear() {
-        return await clear(this.#client, this.#spaces);
+        let [deleted, refused] = [0, 0];
+        for await (const page of this.#verbs.pages("clear")) [deleted, refused] = [deleted + page.deleted, refused + page.refused];
+        if (refused) throw new StarlingError("not-allowed", `other users have delayed ${refused} of the jobs: ask an admin to run \`starling queue clear\``, { status: 403 });
+        return deleted;
     }
 
     // MARK: Schedules and pauses
@@ -191,24 +170,30 @@ export class Queue {
      */
     async schedule(name, cron, job, options) {
         checkOptions("schedule", options, [...JOB_OPTIONS, "zone"]);
-        await this.#schedules.set(name, cron, job, options);
+        await this.#verbs.send("schedule", { name, cron: String(cron), zone: options?.zone, job: checkedJob(job), ...checkedOptions(this.#verbs.queue, options) });
     }
 
     /** @param {string} name */
     async unschedule(name) {
-        return await this.#schedules.remove(name);
+        return (await this.#verbs.send("unschedule", { name })).status === "done";
     }
 
     async schedules() {
-        return await this.#schedules.all();
+        const found = [];
+        for (let after = /** @type {bigint | undefined} */ (undefined); ; ) {
+            const page = await this.#space("control").readAll(["schedule", any(String), any(String), any(String), any(String), any(Object)], { after });
+            for (const { id, fields: [, name, cron, zone, job, options] } of page) found.push(withJSON({ id, name, cron, zone, job, options }));
+            if (page.next === undefined) return found;
+            after = page.next;
+        }
     }
 
     async pause() {
-        await this.#space("control").writeIfAbsent(["paused"], ["paused"]);
+        await this.#verbs.send("pause");
     }
 
     async resume() {
-        await this.#space("control").takeAll(["paused"]);
+        await this.#verbs.send("resume");
     }
 
     // MARK: Working
@@ -216,11 +201,23 @@ export class Queue {
     /** @param {Waiting} [options] */
     async take(options) {
         checkOptions("take", options, WAITING);
-        while (true) {
-            const held = await this.#taker.take(options);
-            if (held?.hasDiedAlone && held.job.attempts) logFailure(this.#client.logger, await held.countDeath(held.job.attempts));
-            if (!held?.isOver) return held;
+        const { timeout = Infinity, signal } = options ?? {};
+        encodeSeconds("timeout", timeout);
+        const [place, fields] = [new Place(this.#verbs), { worker: await workerName(), attempts: UNLIMITED }];
+        const left = place.countDown(timeout);
+        try {
+            for (let reply = /** @type {Fields} */ ({}); reply.status !== "none" || left(); ) {
+                reply = await place.take(fields, { wait: left(), previous: reply, signal });
+                signal?.throwIfAborted();
+                if (reply.status === "job") return new HeldJob(place, reply);
+                if (reply.notice) await tellNotice(this.#verbs, reply.notice, (failure) => logFailure(this.#client.logger, failure));
+            }
+        } catch (error) {
+            place.abandon();
+            throw error;
         }
+        place.leave();
+        return null;
     }
 
     /**
@@ -228,14 +225,13 @@ export class Queue {
      * @param {string} [result]
      */
     async finish(job, result) {
-        const held = this.#ours(job);
         try {
-            return await held.store(result);
+            result = checkedResult(result);
         } catch (error) {
-            if (held.isLost) return false;
-            if (!held.isOver) await held.release().catch(() => {});
+            await job.release().catch(() => {});
             throw error;
         }
+        return (await this.#end(job, (held) => held.store(result ?? ""))) === "done";
     }
 
     /**
@@ -245,22 +241,37 @@ export class Queue {
      * @param {AbortSignal} [signal]
      */
     async fail(job, error, attempts, signal) {
-        const held = this.#ours(job);
+        const most = attempts > 1 ? Math.min(Math.ceil(attempts), UNLIMITED) : 1;
+        const fields = { attempts: most, permanent: error instanceof PermanentError, delay: signal?.aborted ? 0 : undefined };
+        return (await this.#end(job, (held) => held.fail(error, fields))) !== "failed";
+    }
+
+    /**
+     * Ends a job that was taken by hand, and returns the reply's status.
+     * @param {Held} job
+     * @param {(held: HeldJob) => Promise<Fields>} end
+     */
+    async #end(job, end) {
         try {
-            const most = error instanceof PermanentError ? 1 : (held.job.attempts ?? attempts);
-            return (await held.fail(error, most, signal?.aborted ? [0] : undefined)).retryIn !== null;
-        } catch (problem) {
-            if (held.isLost) return true;
-            throw problem;
+            const reply = await (job instanceof HeldJob ? end(job) : job.end(() => this.#adopt(job, end)));
+            if (reply?.refusal) throw reply.refusal;
+            return reply?.status;
+        } catch (error) {
+            if (isCode(error, "session-expired")) return "lost";
+            throw error;
         }
     }
 
     /**
-     * Wraps a job as a `HeldJob`, because the program may have taken it directly from the space.
-     * @param {Held} job
+     * Begins and ends a job that the program has taken directly from its space.
+     * @param {import("./held.js").Held} job
+     * @param {(held: HeldJob) => Promise<Fields>} end
      */
-    #ours(job) {
-        return job instanceof HeldJob ? job : new HeldJob(this.#client, job.hold, this.#spaces, { id: `${job.id}`, tuple: job.fields });
+    async #adopt({ id, hold: { session, sequence } }, end) {
+        const taken = await this.#verbs.send("adopt", { id: `${id}`, worker: await workerName() }, (path, body) => session.change("POST", path, body));
+        if (taken.status !== "job") throw new StarlingError("malformed", `tuple ${id} is no job of queue "${this.#verbs.queue}"`);
+        session.forget(sequence);
+        return await end(new HeldJob(new Place(this.#verbs), taken, session));
     }
 
     /**
@@ -270,9 +281,9 @@ export class Queue {
     async work(make, rules = {}) {
         checkOptions("work", rules, [...WAITING, "attempts", "concurrency", "limit", "keep", "backoff", "onFailure"]);
         const { logger, store } = this.#client;
-        const outage = new Outage((problem) => logger.warn(`starling: the worker of queue "${this.#spaces.queue}" waits for the cluster: ${problem}`));
+        const outage = new Outage((problem) => logger.warn(`starling: the worker of queue "${this.#verbs.queue}" waits for the cluster: ${problem}`));
         const client = this.#client.during(outage);
-        const work = new Work(new Taker(client, this.#spaces, new Schedules(client, this.#spaces), rules.concurrency), make, rules, logger, outage);
+        const work = new Work(new Verbs(client, this.#verbs.queue), make, rules, outage);
         this.#works.add(work);
         const close = async () => {
             work.stop();

@@ -27,6 +27,8 @@ export class Session {
     #lease;
     /** @type {ReturnType<import("./keeper.js").Keeper["keep"]> | undefined} */
     #kept;
+    /** Whether this program has ended the session. */
+    isEnded = false;
 
     /**
      * @param {Servers} servers
@@ -94,6 +96,19 @@ export class Session {
     }
 
     /**
+     * Sends a request in a session that has only one at a time. The next one acknowledges it even without a reply, so that it cannot take effect later.
+     * @param {string} path
+     * @param {string} body
+     * @param {Waiting} waiting
+     */
+    supersede(path, body, waiting = {}) {
+        const sequence = this.#next++;
+        const reply = this.#send(sequence, "POST", path, body, waiting);
+        this.#needed.delete(sequence);
+        return reply;
+    }
+
+    /**
      * Returns the next sequence number. If `finishing` is given, the request with that number acknowledges the held tuple.
      * @param {number} finishing
      */
@@ -110,16 +125,15 @@ export class Session {
      * an error the session may hold a tuple, until `withdraw` or `end`.
      * @param {string} path
      * @param {string} body
-     * @param {Waiting & { finishing?: number }} options as for `change`
+     * @param {Waiting} waiting
      */
-    async hold(path, body, { finishing = 0, ...waiting }) {
-        const sequence = this.#nextAfter(finishing);
+    async hold(path, body, waiting) {
+        const sequence = this.#next++;
         try {
             return { sequence, reply: await this.#send(sequence, "POST", path, body, waiting) };
         } catch (error) {
             if (!isAnswer(error)) this.#unclear.set(sequence, () => this.#send(sequence, "POST", path, body, {}));
             else this.#needed.delete(sequence);
-            if (finishing) this.#needed.add(finishing);
             if (isCode(error, "no-match")) return null;
             throw error;
         }
@@ -151,22 +165,14 @@ export class Session {
     /**
      * Puts a held tuple back in its place.
      * @param {number} sequence the number that `hold` returned
-     * @param {number} delay seconds until the tuple is visible again
      */
-    async release(sequence, delay = 0) {
-        const release = (/** @type {string} */ later) => this.change("POST", `${this.#path}/release`, `{"sequence":${sequence}${later}}`);
-        try {
-            await release(delay ? encodeSeconds("delay", delay) : "");
-        } catch (error) {
-            // The servers may be too old for a delay, or have too many delayed tuples. The tuple must not stay hidden.
-            if (!delay || !isAnswer(error) || isExpired(error)) throw error;
-            await release("");
-        }
+    async release(sequence) {
+        await this.change("POST", `${this.#path}/release`, `{"sequence":${sequence}}`);
         this.#needed.delete(sequence);
     }
 
     /**
-     * Forgets a request that could have taken a tuple, but did not.
+     * Forgets a take that no longer holds its tuple.
      * @param {number} sequence the number that `hold` returned
      */
     forget(sequence) {
@@ -215,6 +221,7 @@ export class Session {
 
     /** Ends the session: its waiting requests find nothing, and its held tuples return. */
     async end() {
+        this.isEnded = true;
         this.letGo();
         try {
             await this.#ask("DELETE", this.#path);

@@ -159,6 +159,15 @@ export class Store {
         if (this.#busy.delete(session)) this.cleanUp(() => session.end());
     }
 
+    /**
+     * Ends a session after its last request.
+     * @param {Session} session
+     * @param {Promise<unknown>} request
+     */
+    discardAfter(session, request) {
+        this.cleanUp(() => request.finally(() => this.#busy.delete(session) && session.end()));
+    }
+
     /** @param {AbortSignal} [signal] */
     #open(signal) {
         return Session.open(this.servers, this.sessionTimeout, [], signal);

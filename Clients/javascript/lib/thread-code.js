@@ -110,6 +110,8 @@ export function renewAll(steady, backoff, cluster, listen, tell) {
             retryFor(milliseconds + 1);
             await new Promise((resolve) => setTimeout(resolve, Math.min(milliseconds, 2 ** 31 - 1)));
         }
+        // A worker keeps its session after a job that was late, and lifts the limit.
+        if (timers.has(id)) timers.set(id, setTimeout(() => renew(thing), every * 1000));
     }
 
     listen((order) => {

@@ -36,15 +36,23 @@ function encodeWhere({ space, template }) {
 const encodeExpression = (tuple) => `[${tuple.map((field, index) => (field instanceof Pattern ? field.json : encode(field, `field ${index}`))).join()}]`;
 
 /**
- * Encodes the delay or the time until which a new tuple is hidden.
+ * Returns the delay or the time until which a new tuple is hidden, in seconds. Throws if it is invalid.
  * @param {{ delay?: number, at?: Date | number }} later
  */
-function encodeLater({ delay, at }) {
+export function checkedLater({ delay, at }) {
     const seconds = at instanceof Date ? at.getTime() / 1000 : at;
     if (seconds !== undefined && !Number.isFinite(seconds)) throw new StarlingError("malformed", `at must be a Date, or a number of seconds since 1970, not ${String(at)}`);
     if (typeof at === "number" && at > 1e11) throw new StarlingError("malformed", `at is in seconds since 1970, and ${at} looks like milliseconds: pass a Date`);
     if (delay === Infinity) throw new StarlingError("malformed", "delay must be a number of seconds, up to 366 days");
-    return `${encodeSeconds("delay", delay)}${encodeSeconds("at", seconds)}`;
+    encodeSeconds("delay", delay);
+    encodeSeconds("at", seconds);
+    return { delay, at: seconds };
+}
+
+/** @param {{ delay?: number, at?: Date | number }} later */
+function encodeLater(later) {
+    const { delay, at } = checkedLater(later);
+    return `${encodeSeconds("delay", delay)}${encodeSeconds("at", at)}`;
 }
 
 /** @param {Step} step */
@@ -57,28 +65,11 @@ export function encodeStep(step) {
 }
 
 /**
- * Encodes a guard. A holding guard is internal, because its caller must end the hold. Programs use `space.hold` instead.
- * @param {Step} guard
- */
-const encodeGuard = (guard) => (guard instanceof Holding ? `{"hold":${encodeWhere(guard.hold)}}` : encodeStep(guard));
-
-/** A guard whose tuple is hidden until its session acknowledges or releases it. */
-export class Holding {
-    /**
-     * @param {SpaceName} space
-     * @param {readonly unknown[]} template
-     */
-    constructor(space, template) {
-        this.hold = { space, template };
-    }
-}
-
-/**
  * @param {readonly Alternative[]} alternatives
  * @param {number} [timeout] seconds
  */
 export function encodeTransaction(alternatives, timeout) {
-    const texts = alternatives.map(({ guard, steps = [] }) => `{${guard ? `"guard":${encodeGuard(guard)},` : ""}"steps":[${steps.map(encodeStep).join()}]}`);
+    const texts = alternatives.map(({ guard, steps = [] }) => `{${guard ? `"guard":${encodeStep(guard)},` : ""}"steps":[${steps.map(encodeStep).join()}]}`);
     return `{"alternatives":[${texts.join()}]${encodeSeconds("timeout", timeout)}}`;
 }
 

@@ -16,15 +16,21 @@ const INTEGERS = { least: -(2n ** 63n), most: 2n ** 63n - 1n };
 const invalid = (place, problem) => new StarlingError("invalid-tuple", `${place}: ${problem}`);
 
 /**
- * Encodes a string as JSON.
+ * Throws unless UTF-8 can encode the string.
  * @param {string} text
  * @param {string} place its name in error messages
  */
-export function encodeText(text, place) {
+export function checkedText(text, place) {
     const half = text.search(HALF);
     if (half >= 0) throw invalid(place, `the character at ${half} is a lone surrogate, as text.slice() can leave. Cut by whole characters, as in [...text].slice(0, 100).join("")`);
-    return JSON.stringify(text);
+    return text;
 }
+
+/**
+ * Encodes a string as JSON.
+ * @type {(text: string, place: string) => string}
+ */
+export const encodeText = (text, place) => JSON.stringify(checkedText(text, place));
 
 /**
  * Replaces the lone surrogates in a text.

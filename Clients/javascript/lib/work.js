@@ -1,22 +1,26 @@
-import { logFailure, LONGEST_PAUSE } from "./attempts.js";
-import { now, since } from "./clock.js";
-import { isCode, isOutage, PermanentError, RetryLater, StarlingError } from "./errors.js";
-import { checkCount, checkKeep, checkSeconds, pauses } from "./job.js";
-import { encodeSeconds } from "./session.js";
+import { now, pause, since } from "./clock.js";
+import { isCode, PermanentError, RetryLater, StarlingError } from "./errors.js";
+import { logFailure, tellNotice } from "./failures.js";
+import { HeldJob } from "./held-job.js";
+import { checkCount, checkedResult, checkKeep, checkSeconds, pauses } from "./job.js";
+import { Place, workerName } from "./place.js";
+import { FULL } from "./replies.js";
+import { keepReporting } from "./reporting.js";
+import { encodeSeconds, isAnswer } from "./session.js";
 import { onAbort, unlessAborted } from "./signals.js";
 
-/** The minimum seconds that an idle slot waits while other slots are busy, because their jobs may fail and return. */
+/** The minimum seconds that an idle place waits while other places are busy, because their jobs may fail and return. */
 const OTHERS_BUSY = 0.25;
-/** The maximum length of a result whose request also takes the next job. */
-const SHORT = 4096;
 /** Seconds by which a failed job may return later than planned. */
 const LATE = 1;
-/** The attempts of a job that has no limit. Each failure of such a job ends a worker. */
-const DEFAULT_ATTEMPTS = 5;
+/** The longest delay of a returning job for which a worker with a timeout waits, in seconds. */
+const SOON = 300;
+/** Seconds between two requests that the cluster refuses for now, and the seconds without such a refusal after which the next one is logged again. */
+const REFUSED = 1;
+const SETTLING = 60;
 
-const cancellation = () => new StarlingError("job-cancelled", "it was cancelled");
-
-/** @typedef {import("./held-job.js").HeldJob} HeldJob */
+/** @typedef {import("./verbs.js").Fields} Fields */
+/** @typedef {{ error: unknown, permanent: boolean }} Failed */
 /** @typedef {(job: string, held: HeldJob) => unknown} Make */
 /**
  * @typedef {object} Rules
@@ -27,35 +31,35 @@ const cancellation = () => new StarlingError("job-cancelled", "it was cancelled"
  * @property {number} [limit] seconds that one attempt may take
  * @property {number} [keep] seconds for which results stay
  * @property {number | readonly number[]} [backoff] seconds before retries
- * @property {(failure: import("./attempts.js").JobFailure) => unknown} [onFailure]
+ * @property {(failure: import("./failures.js").JobFailure) => unknown} [onFailure]
  */
 
 /** Takes and runs the jobs of a queue, several at a time, until none arrives or it is stopped. */
 export class Work {
-    #taker;
+    #verbs;
     #make;
     #rules;
     #logger;
     #stopping = new AbortController();
     #done = 0;
-    #busy = 0;
     #outage;
-    /** The attempts that are running, and the end of the last one that must run alone. */
-    #running = /** @type {Set<Promise<unknown>>} */ (new Set());
-    #alone = /** @type {Promise<unknown> | undefined} */ (undefined);
+    #running = /** @type {Set<HeldJob>} */ (new Set());
+    /** The arguments of each take. */
+    #taking = /** @type {Fields} */ ({});
+    /** @type {import("./clock.js").Moment | undefined} */
+    #refused;
     /** The time of the last failure, and the seconds from then until all failed jobs have returned. */
     #resting = { from: now(), seconds: 0 };
     /** @type {{ error: unknown } | undefined} */
     #failure;
 
     /**
-     * @param {import("./taker.js").Taker} taker
+     * @param {import("./verbs.js").Verbs} verbs
      * @param {Make} make
      * @param {Rules} rules
-     * @param {import("./client.js").Logger} logger
      * @param {import("./outage.js").Outage} outage
      */
-    constructor(taker, make, { timeout = Infinity, concurrency = 1, ...rules }, logger, outage) {
+    constructor(verbs, make, { timeout = Infinity, concurrency = 1, ...rules }, outage) {
         if (typeof make !== "function") throw new StarlingError("malformed", `work takes a function that returns a job's result, not ${typeof make}`);
         encodeSeconds("timeout", timeout);
         checkCount("attempts", rules.attempts);
@@ -63,9 +67,9 @@ export class Work {
         checkSeconds("limit", rules.limit);
         checkKeep(rules.keep);
         if (rules.onFailure !== undefined && typeof rules.onFailure !== "function") throw new StarlingError("malformed", "onFailure must be a function");
-        this.#logger = logger;
+        this.#logger = verbs.logger;
         this.#outage = outage;
-        this.#taker = taker;
+        this.#verbs = verbs;
         this.#make = make;
         this.#rules = { ...rules, timeout, concurrency, backoff: pauses(rules.backoff) };
     }
@@ -78,19 +82,21 @@ export class Work {
 
     /** @returns {Promise<number>} the number of stored results */
     async run() {
-        const { signal, concurrency } = this.#rules;
+        const { signal, concurrency, attempts, limit } = this.#rules;
+        this.#taking = { worker: await workerName(), concurrency, attempts, limit };
         signal?.throwIfAborted();
         const forget = onAbort(signal, () => this.#fail(signal?.reason));
         const ended = new AbortController();
-        const reporting = this.#taker.keepReporting(ended.signal);
+        const reporting = keepReporting(this.#verbs, this.#taking.worker, ended.signal);
         try {
             await Promise.all(Array.from({ length: concurrency }, () => this.#workUntilStopped()));
         } finally {
             forget();
             ended.abort();
         }
+        this.#verbs.store.cleanUp(() => reporting);
         // Wait for aborted takes, so that no job stays hidden if the program exits now.
-        await this.#taker.settle(reporting);
+        await this.#verbs.store.settle();
         if (this.#failure) throw this.#failure.error;
         return this.#done;
     }
@@ -105,202 +111,178 @@ export class Work {
     }
 
     async #workUntilStopped() {
+        const place = new Place(this.#verbs, this.#patience());
         try {
-            for (let job = await this.#next(); job; job ??= await this.#next()) {
-                this.#busy++;
-                try {
-                    job = await this.#do(job);
-                } catch (error) {
-                    // The client's other session may learn first that this worker was silent.
-                    if (!job || !(job.isLost || isCode(error, "session-expired"))) throw error;
-                    this.#logLoss(job);
-                    await job.release().catch(() => {});
-                    job = null;
-                } finally {
-                    this.#busy--;
-                }
-            }
+            for (let taken = await this.#next(place); taken; ) taken = await this.#next(place, await this.#do(new HeldJob(place, taken), taken));
+            place.leave();
         } catch (error) {
+            place.abandon();
             this.#fail(error);
         }
     }
 
-    /** @returns {Promise<HeldJob | null>} null if the work is over */
-    async #next() {
-        const stopping = this.#stopping.signal;
-        while (!stopping.aborted) {
-            const rest = this.#resting.seconds - since(this.#resting.from);
-            // Keep waiting while jobs are running or awaiting a retry, because they may return to the queue.
-            const timeout = Math.max(this.#rules.timeout, rest, this.#busy ? OTHERS_BUSY : 0);
-            try {
-                const job = await this.#taker.take({ timeout, signal: stopping });
-                if (job && !stopping.aborted) return job;
-                await job?.release();
-            } catch (error) {
-                // A job or tick whose session has expired is back in its place.
-                if (isCode(error, "session-expired")) continue;
-                if (!stopping.aborted) throw error;
+    /**
+     * Lets a place wait for free memory, or for the upgrade of old servers. After `stop`, it waits only for the usual timeout.
+     * @returns {import("./place.js").Patience}
+     */
+    #patience() {
+        let left = this.#verbs.store.servers.requestTimeout;
+        return async (error, signal) => {
+            if (!isCode(error, "unsupported", ...FULL) || (this.#stopping.signal.aborted && (left -= REFUSED) < 0)) return false;
+            const isNews = !this.#refused || since(this.#refused) > SETTLING;
+            this.#refused = now();
+            if (isNews) this.#logger.warn(`starling: the worker of queue "${this.#verbs.queue}" waits: ${/** @type {Error} */ (error).message}`);
+            // Nothing announces free memory, or the end of an upgrade.
+            await pause(REFUSED, signal);
+            return true;
+        };
+    }
+
+    /** False while a take could reach one of this worker's own jobs, and count its death. */
+    get #mayTake() {
+        return !this.#stopping.signal.aborted && ![...this.#running].some((held) => held.isExposed);
+    }
+
+    /**
+     * @param {Place} place
+     * @param {Fields} reply of the take that came with the last result
+     * @returns {Promise<Fields | null>} the reply with a job, or null if the work is over
+     */
+    async #next(place, reply = { status: "again" }) {
+        const { signal } = this.#stopping;
+        // Keep waiting while jobs are running or awaiting a retry, because they may return to the queue.
+        const expected = () => Math.max(this.#resting.seconds - since(this.#resting.from), this.#running.size ? OTHERS_BUSY : 0);
+        try {
+            for (let left = place.countDown(this.#rules.timeout); reply.status !== "job"; ) {
+                if (reply.notice) await tellNotice(this.#verbs, reply.notice, (failure) => this.#report(failure));
+                if (reply.status === "none" && !left()) {
+                    if (!expected()) return null;
+                    left = place.countDown(this.#rules.timeout);
+                }
+                // The last take may have set a job aside.
+                if (!this.#mayTake) place.abandon();
+                // Another place must deliver its job first. That is so rare that it needs no signal.
+                while (!this.#mayTake) await pause(OTHERS_BUSY, signal);
+                reply = await place.take(this.#taking, { wait: Math.max(left(), expected()), previous: reply, signal });
             }
-            if (!this.#busy && since(this.#resting.from) >= this.#resting.seconds) return null;
+            return reply;
+        } catch (error) {
+            if (!signal.aborted) throw error;
+            place.abandon();
+            return null;
         }
-        return null;
-    }
-
-    /**
-     * @param {HeldJob} held
-     * @returns {Promise<HeldJob | null>} the next job, if the same request has taken one
-     */
-    async #do(held) {
-        if (held.hasDied && !(await this.#survives(held))) return null;
-        if (this.#rules.concurrency === 1) return await this.#attempt(held);
-        while (this.#alone) await this.#alone;
-        // The job may have killed its worker. It runs alone, so that another death can be blamed on it.
-        const attempt = held.hasDied ? this.#attemptAlone(held, [...this.#running]) : this.#attempt(held);
-        const ended = attempt.catch(() => {}).then(() => {
-            this.#running.delete(ended);
-            if (this.#alone === ended) this.#alone = undefined;
-        });
-        this.#running.add(ended);
-        if (held.hasDied) this.#alone = ended;
-        return await attempt;
-    }
-
-    /**
-     * Counts a death against a job that was alone with its worker.
-     * @param {HeldJob} held
-     * @returns {Promise<boolean>} whether the job runs again
-     */
-    async #survives(held) {
-        if (await held.isCancelled()) await this.#failed(held, cancellation(), 1);
-        else if (held.hasDiedAlone) await this.#report(await held.countDeath(held.job.attempts ?? this.#rules.attempts ?? DEFAULT_ATTEMPTS));
-        if (!held.isOver) this.#logger.warn(`starling: job ${held.id} of queue "${this.#taker.queue}" runs again, because its worker died`);
-        return !held.isOver;
-    }
-
-    /**
-     * @param {HeldJob} held
-     * @param {Promise<unknown>[]} others
-     */
-    async #attemptAlone(held, others) {
-        await Promise.all(others);
-        await this.#taker.beginAlone(held);
-        return await this.#attempt(held);
     }
 
     /**
      * Calls the function, and ends the job.
      * @param {HeldJob} held
-     * @returns {Promise<HeldJob | null>} the next job, if the same request has taken one
+     * @param {Fields} taken
+     * @returns {Promise<Fields | undefined>} the reply of the next take, if one came with the result
      */
-    async #attempt(held) {
-        const attempts = held.job.attempts ?? this.#rules.attempts;
-        const end = held.watch(held.job.limit ?? this.#rules.limit);
+    async #do(held, { attempts, limit }) {
+        if (this.#stopping.signal.aborted) return void (await held.release());
+        this.#running.add(held);
+        try {
+            const outcome = await this.#call(held, limit);
+            if (held.ending) await this.#awaitOwnEnding(held, outcome, attempts);
+            else if ("result" in outcome) return await this.#store(held, outcome.result);
+            else if (outcome.error instanceof RetryLater) await this.#putOff(held, outcome.error);
+            else await this.#countFailure(held, outcome, attempts);
+            return undefined;
+        } finally {
+            this.#running.delete(held);
+        }
+    }
+
+    /**
+     * @param {HeldJob} held
+     * @param {number} [limit] seconds
+     * @returns {Promise<{ result: string } | Failed>}
+     */
+    async #call(held, limit) {
+        const end = held.watch(limit);
         let hasReturned = false;
         try {
-            // Save the request if the function takes only the job's text.
-            if (this.#make.length !== 1) await held.countAttempts();
-            const { signal } = held;
-            const making = (async () => await this.#make(held.job.what, held))();
             // A function cannot be cancelled. But its attempt ends, so that other jobs get their turn.
-            const result = await unlessAborted(making, signal);
-            signal.throwIfAborted();
+            const result = await unlessAborted((async () => await this.#make(held.fields[1], held))(), held.signal);
+            held.signal.throwIfAborted();
             hasReturned = true;
-            return await this.#store(held, result ?? "");
+            return { result: held.ending ? "" : checkedResult(result) };
         } catch (error) {
             // If the function has done its work, another attempt would give an invalid result again.
-            const isLast = error instanceof PermanentError || isCode(error, "job-cancelled") || (hasReturned && !held.isOver);
-            if (isLast || held.isOver || held.isLost) await this.#failed(held, error, isLast ? 1 : attempts);
-            else await this.#endWithoutResult(held, error, attempts);
+            return { error, permanent: hasReturned || error instanceof PermanentError || isCode(error, "job-cancelled") };
         } finally {
             end();
         }
-        return null;
     }
 
     /**
-     * Ends the attempt of a function that has thrown, and that may run again.
+     * Goes on after a function that has finished or released its job itself.
      * @param {HeldJob} held
-     * @param {unknown} error
-     * @param {number | undefined} attempts
+     * @param {{ result: string } | Failed} outcome
+     * @param {number} [attempts]
      */
-    async #endWithoutResult(held, error, attempts) {
-        // A short attempt ends before the first check.
-        if (await held.isCancelled()) return await this.#failed(held, cancellation(), 1);
-        if (!(error instanceof RetryLater)) return await this.#failed(held, error, attempts);
-        const { seconds } = error;
-        await held.release(seconds);
-        this.#taker.notePutBack(held);
-        this.#expectBack(seconds);
+    async #awaitOwnEnding(held, outcome, attempts) {
+        const reply = await held.ending?.catch(() => undefined);
+        if (reply?.status === "lost") return this.#logLoss(held);
+        if ("result" in outcome) return void this.#done++;
+        // A job whose ending was refused has returned to the queue.
+        await this.#report(held.failure(outcome.error, reply ?? { retry_in: 0 }));
+        if (!attempts || !(isAnswer(outcome.error) || isCode(outcome.error, "job-late"))) throw outcome.error;
     }
 
     /**
      * @param {HeldJob} held
-     * @param {unknown} result
-     * @returns {Promise<HeldJob | null>} the next job, if the same request has taken one
+     * @param {string} result
      */
     async #store(held, result) {
-        const { keep } = this.#rules;
-        if (held.isOver) this.#done++;
-        else if (this.#stopping.signal.aborted || typeof result !== "string" || result.length > SHORT) {
-            this.#count(held, await held.store(result, keep));
-        } else {
-            const { isFirst, next } = await held.storeAndTake(result, keep, this.#taker);
-            this.#count(held, isFirst);
-            if (!this.#stopping.signal.aborted) return next;
-            await next?.release();
-        }
-        return null;
-    }
-
-    /**
-     * @param {HeldJob} held
-     * @param {boolean} isStored false if there was a result with the same id
-     */
-    #count(held, isStored) {
-        if (isStored) this.#done++;
+        const reply = await held.store(result, this.#rules.keep, () => (this.#mayTake ? this.#taking : undefined));
+        if (reply.status === "done") this.#done++;
+        else if (reply.status === "lost") this.#logLoss(held);
+        else if (reply.refusal) await this.#report(held.failure(reply.refusal, reply));
         else this.#logger.warn(`starling: the result of job ${held.id} is dropped, because its id already has a result`);
+        return reply.next;
     }
 
     /**
      * @param {HeldJob} held
-     * @param {unknown} error
-     * @param {number | undefined} attempts
+     * @param {RetryLater} later
      */
-    async #failed(held, error, attempts) {
-        if (held.isLost) {
-            this.#logLoss(held);
-            return await held.release().catch(() => {});
-        }
-        if (held.isOver) {
-            // The worker has stopped during an outage, which is no failure of the job.
-            if (isOutage(error)) throw error;
-            // The result was refused, and the job was marked as failed.
-            const isRefused = error instanceof StarlingError && !error.mayBeDone;
-            await held.countAttempts().catch(() => {});
-            await this.#report(held.failure(error, isRefused ? null : 0));
-            if (isRefused && attempts) return;
-            throw error;
-        }
-        const backoff = attempts === undefined ? [0] : this.#rules.backoff;
-        const failure = await held.fail(error, attempts ?? DEFAULT_ATTEMPTS, held.job.backoff.length ? held.job.backoff : backoff);
-        if (failure.retryIn !== null) this.#taker.notePutBack(held);
-        this.#expectBack(failure.retryIn);
-        await this.#report(failure);
-        if (attempts === undefined) this.#fail(error);
+    async #putOff(held, later) {
+        await held.release(later.seconds);
+        const reply = await held.ending;
+        if (reply?.status === "lost") this.#logLoss(held);
+        else if (reply?.cancelled) await this.#report(held.failure(later, reply));
+        else this.#expectBack(later.seconds);
+    }
+
+    /**
+     * @param {HeldJob} held
+     * @param {Failed} outcome
+     * @param {number} [attempts] the job's limit, or else the worker's. Without one, an error that is not permanent ends the work
+     */
+    async #countFailure(held, { error, permanent }, attempts) {
+        const reply = await held.fail(error, { permanent, attempts, backoff: this.#rules.backoff });
+        if (reply.status === "lost") return this.#logLoss(held);
+        const isLast = permanent || reply.cancelled;
+        // A job whose failure cannot be recorded returns, too. The worker does not wait for that.
+        if (reply.status === "retry" && !isLast && reply.attempt < (attempts ?? 0)) this.#expectBack(reply.retry_in);
+        if (!attempts && !isLast) this.#fail(error);
+        await this.#report(held.failure(error, reply));
     }
 
     /**
      * Notes that a job returns. A worker with a timeout waits only for those that come soon.
-     * @param {number | null} seconds
+     * @param {number} seconds
      */
     #expectBack(seconds) {
-        if (seconds === null || seconds > LONGEST_PAUSE) return;
+        if (seconds > SOON) return;
         this.#resting = { from: now(), seconds: Math.max(seconds && seconds + LATE, this.#resting.seconds - since(this.#resting.from)) };
     }
 
     /**
      * Logs a failed attempt, and calls the program's hook.
-     * @param {import("./attempts.js").JobFailure} failure
+     * @param {import("./failures.js").JobFailure} failure
      */
     async #report(failure) {
         logFailure(this.#logger, failure);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 
-import { Cron } from "../lib/cron.js";
+import { Cron } from "../lib/testing/cron.js";
 
 test("schedules are due when all languages say so", async () => {
     const cases = JSON.parse(await readFile(new URL("../../../Tests/Clients/cron.json", import.meta.url), "utf8"));

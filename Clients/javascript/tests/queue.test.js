@@ -6,6 +6,7 @@ import { after, before, test } from "node:test";
 
 import { any, connect } from "../index.js";
 import { Demo } from "./demo.js";
+import { CASES, replay } from "./job-cases.js";
 
 /** Every job ends, and blocks no other. */
 let demo, client;
@@ -38,6 +39,8 @@ async function traces(name) {
     const counts = Object.entries(templates).flatMap(([part, all]) => all.map((template) => client.space(`${name} ${part}`).count(template)));
     return (await Promise.all(counts)).reduce((sum, count) => sum + count, 0);
 }
+
+for (const each of CASES) test(`verbs: ${each.name}`, () => replay(client, each));
 
 test("the urgent comes first, and later what is for later", async () => {
     const queue = client.queue("order");

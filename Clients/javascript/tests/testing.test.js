@@ -4,6 +4,7 @@ import { runInNewContext } from "node:vm";
 
 import { any, between, PermanentError, prefix } from "../index.js";
 import { connect } from "../testing.js";
+import { CASES, replay } from "./job-cases.js";
 
 /** The client for tests, which needs no server. */
 async function quiet(context) {
@@ -12,6 +13,8 @@ async function quiet(context) {
     context.after(() => client.close());
     return { client, lines, queue: client.queue("mail") };
 }
+
+for (const each of CASES) test(`verbs: ${each.name}`, async (context) => await replay((await quiet(context)).client, each));
 
 test("delays, retries and schedules follow the clock of the test", async (context) => {
     const { client, queue } = await quiet(context);

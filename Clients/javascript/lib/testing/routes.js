@@ -18,18 +18,14 @@ import { found } from "./tuples.js";
 export function respond(tuples, method, [kind, name, action, id, more], body, holder) {
     if (kind === "statements") {
         for (const [alternative, each] of body.alternatives.entries()) {
-            const results = tuples.transact(each, holder);
+            const results = tuples.transact(each);
             if (results) return { alternative, results };
         }
         return undefined;
     }
-    // A delayed tuple's id is also the number of its reservation.
-    const entry = tuples.entries.get(kind === "reservations" ? name : id);
-    if (kind === "reservations") return entry && entry.since > tuples.now ? tuples.take(entry) : undefined;
+    const entry = tuples.entries.get(id);
     if (id === undefined) return inSpace(tuples, name, action, body, holder);
-    if (entry?.space !== name) return undefined;
-    if (method === "GET") return located(tuples, entry);
-    if (!tuples.shows(entry)) return undefined;
+    if (entry?.space !== name || !tuples.shows(entry)) return undefined;
     if (more !== "renew") return method === "PUT" ? tuples.put("replace", { ...entry, tuple: normal(body.tuple) }) : tuples.take(entry);
     tuples.entries.set(id, { ...entry, end: tuples.now + (body.lease ?? Infinity) });
     return {};
@@ -43,7 +39,6 @@ export function respond(tuples, method, [kind, name, action, id, more], body, ho
  * @param {Holder} [holder]
  */
 function inSpace(tuples, space, action, body, holder) {
-    const all = () => [...tuples.entries.values()].filter((entry) => entry.space === space);
     switch (action) {
         case "tuples":
             return tuples.write({ ...body, space });
@@ -58,10 +53,6 @@ function inSpace(tuples, space, action, body, holder) {
             return page([...tuples.matching(space, body.template)], body, found);
         case "take-all":
             return page([...tuples.matching(space, body.template)], body, (entry) => tuples.take(entry));
-        case "hidden":
-            return page(all().filter((entry) => !tuples.shows(entry)), body, (entry) => located(tuples, entry));
-        case "counts":
-            return counts(tuples, all());
         default:
             throw new StarlingError("unsupported", `a tuplespace in memory has no ${action}`, { status: 501 });
     }
@@ -76,27 +67,4 @@ function page(entries, { limit, order, after, before }, convert) {
     const within = entries.filter(({ id }) => (after === undefined || BigInt(id) > BigInt(after)) && (before === undefined || BigInt(id) < BigInt(before)));
     if (order === "newest") within.reverse();
     return { tuples: within.slice(0, limit).map(convert), more: within.length > limit };
-}
-
-/**
- * @param {Tuples} tuples
- * @param {Entry} entry
- */
-function located(tuples, entry) {
-    if (tuples.shows(entry)) return found(entry);
-    return { ...found(entry), caller: "", ...(!entry.holder && { reservation: entry.id, until: entry.since - tuples.now }) };
-}
-
-/**
- * @param {Tuples} tuples
- * @param {Entry[]} entries
- */
-function counts(tuples, entries) {
-    const free = entries.filter((entry) => !entry.holder);
-    const groups = [...new Set(free.map(({ tuple }) => tuple.length))].map((fields) => {
-        const group = free.filter(({ tuple }) => tuple.length === fields);
-        const visible = group.filter((entry) => tuples.shows(entry)).length;
-        return { fields, visible, reserved: group.length - visible };
-    });
-    return { groups, held: entries.length - free.length };
 }

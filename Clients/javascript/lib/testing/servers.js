@@ -1,8 +1,11 @@
 import { now, pause } from "../clock.js";
 import { StarlingError } from "../errors.js";
+import { MANAGING } from "./managing.js";
 import { matches } from "./matching.js";
 import { respond } from "./routes.js";
+import { StoredQueue } from "./stored-queue.js";
 import { found, Tuples } from "./tuples.js";
+import { WORKING } from "./working.js";
 
 /** Seconds between two attempts of a request that waits. */
 const TICK = 0.005;
@@ -11,6 +14,7 @@ const TICK = 0.005;
 export class MemoryServers {
     #tuples = new Tuples();
     #sessions = 0;
+    #seats = /** @type {Map<string, import("./working.js").Seat>} */ (new Map());
     #ended = /** @type {Set<string>} */ (new Set());
     #cancelled = /** @type {Set<string>} */ (new Set());
     /** The replies to requests that have a sequence number or an idempotency key. */
@@ -65,10 +69,22 @@ export class MemoryServers {
         for (const end = this.#tuples.now + wait; !this.#cancelled.has(`${holder?.session} ${holder?.sequence}`); await pause(TICK, signal)) {
             if (holder && this.#ended.has(holder.session)) throw new StarlingError("session-expired", "this session has ended", { status: 410 });
             this.#tuples.expire();
-            const json = path[0] === "sessions" ? this.#inSession(method, path[1], path[2], body) : respond(this.#tuples, method, path, body, holder);
-            if (json || this.#tuples.now >= end) return json;
+            if (path[0] === "sessions") return this.#inSession(method, path[1], path[2], body);
+            /** @type {any} */
+            const json = path[0] === "queues" ? this.#inQueue(path, body, holder?.session) : respond(this.#tuples, method, path, body, holder);
+            if ((json && json.status !== "none") || this.#tuples.now >= end) return json;
         }
         return undefined;
+    }
+
+    /**
+     * @param {string[]} path
+     * @param {any} body
+     */
+    #inQueue([, name, verb], body, session = "") {
+        const seat = this.#seats.get(session) ?? { session };
+        this.#seats.set(session, seat);
+        return (WORKING[verb] ?? MANAGING[verb])(new StoredQueue(this.#tuples, name), body, seat);
     }
 
     /**
@@ -80,7 +96,7 @@ export class MemoryServers {
     #inSession(method, session, action, body) {
         if (session === undefined) return { session: `${++this.#sessions}` };
         if (action === "acknowledge") this.#forHeld(session, (sequence) => body.sequences.includes(sequence), "acknowledge");
-        if (action === "release") this.#forHeld(session, (sequence) => sequence === body.sequence, "release", body.delay);
+        if (action === "release") this.#forHeld(session, (sequence) => sequence === body.sequence, "release");
         if (action === "cancel") this.#cancelled.add(`${session} ${body.sequence}`);
         if (method === "DELETE") {
             this.#ended.add(session);
@@ -94,11 +110,11 @@ export class MemoryServers {
      * @param {(sequence: number) => boolean} isMeant
      * @param {"acknowledge" | "release"} action
      */
-    #forHeld(session, isMeant, action, delay = 0) {
+    #forHeld(session, isMeant, action) {
         for (const entry of this.#tuples.entries.values()) {
             if (!entry.holder || entry.holder.session !== session || !isMeant(entry.holder.sequence)) continue;
             if (action === "acknowledge") this.#tuples.entries.delete(entry.id);
-            else this.#tuples.put("return", { ...entry, holder: undefined, since: delay && this.#tuples.now + delay });
+            else this.#tuples.put("return", { ...entry, holder: undefined });
         }
     }
 

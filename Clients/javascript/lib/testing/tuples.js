@@ -2,7 +2,7 @@ import { StarlingError } from "../errors.js";
 import { decode } from "../values.js";
 import { integer, matches, normal } from "./matching.js";
 
-/** @typedef {{ session: string, sequence: number }} Holder */
+/** @typedef {{ session: string, sequence: number, ticket?: string }} Holder */
 /** @typedef {{ id: string, space: string, tuple: any[], holder?: Holder, since: number, end: number }} Entry hidden while it has a holder, and until `since` */
 
 /** The tuples of a tuplespace in memory, in the order of their ids, and transactions on them. Times are seconds since 1970. */
@@ -80,14 +80,13 @@ export class Tuples {
     /**
      * Runs all steps of an alternative or none. Returns undefined if its guard finds nothing.
      * @param {{ guard?: any, steps: any[] }} alternative
-     * @param {Holder} [holder]
      */
-    transact({ guard, steps }, holder) {
+    transact({ guard, steps }) {
         const [variables, results] = [new Map(), /** @type {any[]} */ ([])];
         const looked = guard && Object.values(guard)[0];
         if (looked && !this.find(looked.space, looked.template)) return undefined;
         const [entries, count] = [new Map(this.entries), this.events.length];
-        results.push(guard ? this.#step(guard, variables, results, holder) : null);
+        results.push(guard ? this.#step(guard, variables, results) : null);
         for (const step of steps) {
             results.push(this.#step(step, variables, results));
             if ("take-if-any" in step || (results.at(-1) === null) === "absent" in step) continue;
@@ -102,9 +101,8 @@ export class Tuples {
      * @param {Record<string, any>} step
      * @param {Map<string, any>} variables
      * @param {any[]} results of the earlier steps
-     * @param {Holder} [holder]
      */
-    #step(step, variables, results, holder) {
+    #step(step, variables, results) {
         const [[kind, body]] = Object.entries(step);
         const fields = (body.tuple ?? body.template).map((/** @type {any} */ field) => known(field, variables, results));
         if (kind === "write") return this.write({ ...body, tuple: fields });
@@ -112,7 +110,7 @@ export class Tuples {
         const entry = this.find(body.space, fields);
         if (!entry) return null;
         for (const [index, field] of fields.entries()) if (field?.bind !== undefined) variables.set(field.bind, entry.tuple[index]);
-        return kind === "read" || kind === "absent" ? found(entry) : this.take(entry, kind === "hold" ? { holder } : {});
+        return kind === "read" || kind === "absent" ? found(entry) : this.take(entry);
     }
 }
 

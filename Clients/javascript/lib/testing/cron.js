@@ -1,6 +1,6 @@
-import { StarlingError } from "./errors.js";
+import { StarlingError } from "../errors.js";
 
-// Computes when a schedule is due, from the five fields of cron and a time zone. All clients must pass Tests/Clients/cron.json.
+// Computes when a schedule is due, from the five fields of cron and a time zone. Like the servers, it must pass Tests/Clients/cron.json.
 
 const SHORT = new Map([
     ["@hourly", "0 * * * *"],

@@ -1,57 +1,29 @@
-import { KEPT, LONGEST_BACKOFF } from "./job.js";
-import { any } from "./templates.js";
+import { StarlingError } from "./errors.js";
+import { withJSON } from "./job.js";
 import { whole } from "./values.js";
 
-// Failed attempts of jobs: their records in the cluster, and their reports to the program.
+// Describes the failures of jobs, for the cluster, the log and the program.
 
-/** Seconds before the first retry of a job without a backoff, and the maximum. The delay doubles with each failure. */
-const PAUSE = 1;
-export const LONGEST_PAUSE = 300;
 /** The characters that are stored of an error, and of its traceback. */
 const ERROR_LENGTH = 1000;
 const TRACEBACK_LENGTH = 8000;
 
-/** @typedef {import("./job.js").Spaces} Spaces */
-/** @typedef {{ number: number, error: string, traceback: string }} FailedAttempt it has a number because older records expire */
 /** @typedef {{ queue: string, id: bigint, job: string, headers: Record<string, string>, attempt: number, error: unknown, retryIn: number | null }} JobFailure */
 
-/**
- * Returns a job's last failed attempt, or null if it has none.
- * @param {import("./client.js").Tuplespace} client
- * @param {Spaces} spaces
- * @param {bigint} id
- * @returns {Promise<FailedAttempt | null>}
- */
-export async function lastFailedAttempt(client, spaces, id) {
-    const errors = client.space(spaces.name("errors"));
-    const count = await errors.count([`${id}`, any(String)]);
-    if (!count) return null;
-    const newest = async (/** @type {unknown[]} */ ...rest) => (await errors.readAll([`${id}`, ...rest], { limit: 1, order: "newest" }))[0]?.fields;
-    const long = await newest(any(Number), any(String), any(String));
-    if (long?.[1] >= count) return { number: long[1], error: long[2], traceback: long[3] };
-    // Workers of earlier releases write only the short tuple.
-    return { number: count, error: (await newest(any(String)))?.[1] ?? "", traceback: "" };
-}
+export const cancellation = () => new StarlingError("job-cancelled", "it was cancelled");
 
 /**
- * Returns the steps that record a failed attempt.
- * @param {Spaces} spaces
- * @param {JobFailure} failure
+ * Tells of what a take has done instead of beginning a job.
+ * @param {import("./verbs.js").Verbs} verbs
+ * @param {import("./verbs.js").Fields} notice
+ * @param {(failure: JobFailure) => unknown} report gets a death that has used an attempt
  */
-export function attemptSteps(spaces, { id, attempt, error, retryIn }) {
-    const [space, lease] = [spaces.name("errors"), retryIn === null ? KEPT.failed : retryIn + KEPT.errors];
-    const tuples = [[`${id}`, describe(error)], [`${id}`, attempt, describe(error), tracebackOf(error)]];
-    return tuples.map((tuple) => ({ write: { space, tuple, lease } }));
-}
-
-/**
- * Returns the seconds between a failed attempt and the next one.
- * @param {number} attempt
- * @param {readonly number[]} backoff
- */
-export function pauseAfter(attempt, backoff) {
-    if (!backoff.length) return Math.min(PAUSE * 2 ** (attempt - 1), LONGEST_PAUSE);
-    return Math.max(0, Math.min(backoff[Math.min(attempt, backoff.length) - 1], LONGEST_BACKOFF));
+export async function tellNotice({ logger, queue }, { kind, schedule, error, id, job, headers, attempt, cancelled, retry_in: retryIn = null }, report) {
+    if (kind === "skipped") logger.warn(`starling: schedule "${schedule}" of queue "${queue}" skips a run, because the previous one has not ended`);
+    if (kind === "postponed") logger.error(`starling: schedule "${schedule}" of queue "${queue}" is postponed: ${error}`);
+    if (kind !== "died") return;
+    if (attempt) await report(withJSON({ queue, id: BigInt(id), job, headers, attempt, error: cancelled ? cancellation() : error, retryIn }));
+    if (!attempt || retryIn !== null) logger.warn(`starling: job ${id} of queue "${queue}" runs again, because its worker died`);
 }
 
 /**
@@ -95,7 +67,7 @@ const isError = (value) => value instanceof Error || Object.prototype.toString.c
  * Returns the stacks of an error and of its first causes.
  * @param {unknown} error
  */
-function tracebackOf(error) {
+export function tracebackOf(error) {
     const stacks = [];
     for (let next = error; isError(next) && stacks.length < 5; next = next.cause) {
         // Only V8 begins a stack with the message. A long message must leave room for the calls.

@@ -1,0 +1,177 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { describe, it } from "node:test";
+
+import { any, RetryLater } from "../index.js";
+import { waitFor } from "../lib/backoff.js";
+import { Client } from "../lib/client.js";
+import { Servers } from "../lib/servers.js";
+import { Store } from "../lib/store.js";
+import { MemoryServers } from "../lib/testing/servers.js";
+import { renewer } from "../lib/thread-code.js";
+
+const respond = (json, status = 200) => new Response(JSON.stringify(json), { status, headers: { "Content-Type": "application/json", "Starling-Position": "1.0" } });
+const refuse = (code, status) => () => respond({ code, error: code }, status);
+const FULL = refuse("limit-reached", 503);
+
+/**
+ * Makes a test whose client sends its HTTP requests to a tuplespace in memory.
+ * `faults[verb]` answers the next such request instead, and also its repetitions under the same number, as a session does.
+ */
+const withCluster = (body) => async () => {
+    const [memory, servers] = [new MemoryServers(), new Servers([], { requestTimeout: 10 })];
+    const [faults, remembered, sent, lines, leases] = [{}, new Map(), [], [], []];
+    const fetch = async (path, { method, body, headers, signal }) => {
+        const [verb, { timeout = 0 }] = [path.split("/").pop(), JSON.parse(body ?? "{}")];
+        const pass = () => memory.ask(method, path, { body, headers, signal, wait: timeout ?? Infinity }).then(({ json }) => respond(json), ({ code, status }) => refuse(code, status)());
+        const key = `${verb} ${headers["Starling-Session"]} ${headers["Starling-Sequence"]}`;
+        if (path.includes("/queues/") && !["report", "check"].includes(verb)) sent.push(verb);
+        if (faults[verb]) remembered.set(key, faults[verb]);
+        faults[verb] = undefined;
+        return await (remembered.get(key) ?? pass)(pass);
+    };
+    const machine = { address: "", fetch, pulse: { watch: () => () => {}, heard() {}, sendingTime: 0 } };
+    servers.machines = { all: [machine], choose: async () => machine, leave() {} };
+    servers.keeper = { ...memory.keeper, keep: (lease) => (leases.push(lease), memory.keeper.keep(lease)) };
+    const client = new Client(new Store(servers, 3600), { warn: (line) => lines.push(line), error: (line) => lines.push(line) });
+    /** Ends the sessions that are kept alive, and lets their heartbeats find that out. */
+    const expire = () => Promise.all(leases.map((lease) => (lease.lose(), memory.ask("DELETE", lease.renewal.path))));
+    try {
+        await body({ client, queue: client.queue("mail"), memory, faults, sent, lines, expire });
+    } finally {
+        await client.close();
+    }
+};
+
+describe("a worker", { concurrency: true }, () => {
+    it("sends one command for each job", withCluster(async ({ queue, sent }) => {
+        await queue.addAll(["ann", "bob", "cy"]);
+        assert.equal(await queue.work((job, { attempt }) => `${job} ${attempt}`, { timeout: 0 }), 3);
+        assert.deepEqual(sent, ["add", "take", "finish", "finish", "finish"]);
+    }));
+
+    it("keeps a result until there is memory for it", withCluster(async ({ queue, faults, lines, sent }) => {
+        const id = await queue.add("ann", { attempts: 1 });
+        faults.finish = faults.progress = FULL;
+        let runs = 0;
+        await queue.work((_, { progress }) => progress("half").then(() => `${++runs}`), { timeout: 0 });
+        assert.equal(await queue.result(id), "1");
+        assert.deepEqual(sent, ["add", "take", "progress", "finish", "finish"]);
+        assert.match(lines.join(), /progress .* is not stored.* waits: limit-reached/);
+    }));
+
+    it("waits for the upgrade of old servers, and says why", withCluster(async ({ queue, faults, lines }) => {
+        faults.add = faults.take = refuse("not-found", 404);
+        await assert.rejects(queue.add("ann"), { code: "unsupported" });
+        await queue.add("ann");
+        assert.equal(await queue.work(() => {}, { timeout: 0 }), 1);
+        assert.match(lines.join(), /waits: .*upgrade all servers/);
+    }));
+
+    for (const [verbs, status] of [[["finish"], "failed"], [["finish", "fail"], "delayed"], [["finish", "fail", "release"], "waiting"]]) {
+        it(`loses no job if the cluster refuses ${verbs.join(", ")}`, withCluster(async ({ queue, faults }) => {
+            const id = await queue.add("ann", { attempts: 3 });
+            for (const verb of verbs) faults[verb] = refuse("not-allowed", 403);
+            assert.equal(await queue.work(() => {}, { timeout: 0 }).catch(({ code }) => code), status === "waiting" ? "not-allowed" : 0);
+            assert.equal((await queue.state(id)).status, status);
+        }));
+    }
+
+    it("stores a result after its session has expired, and does not take that job itself", withCluster(async ({ queue, faults, expire, lines }) => {
+        const id = await queue.add("ann");
+        let runs = 0;
+        const make = async () => {
+            if (++runs > 1) return "twice";
+            await expire();
+            await new Promise((resolve) => (faults.check = (pass) => pass().finally(resolve)));
+            queue.stop();
+            return "once";
+        };
+        await queue.work(make, { concurrency: 2 });
+        assert.deepEqual([await queue.result(id), runs, lines], ["once", 1, []]);
+    }));
+
+    it("gives up a job that another worker has reached", withCluster(async ({ queue, expire, lines }) => {
+        const id = await queue.add("ann");
+        const make = async (_, { signal }) => {
+            await expire();
+            await queue.finish(await queue.take(), "other");
+            await once(signal, "abort");
+        };
+        assert.deepEqual([await queue.work(make, { timeout: 0 }), await queue.result(id)], [0, "other"]);
+        assert.match(lines.join(), /silent for too long/);
+    }));
+
+    it("releases a job that arrives as it stops", withCluster(async ({ client, queue, faults }) => {
+        await queue.add("ann");
+        faults.take = (pass) => pass().finally(() => queue.stop());
+        assert.equal(await queue.work(() => assert.fail("too late")), 0);
+        assert.deepEqual([(await queue.counts()).waiting, await client.space("mail running").count([any, any, any, any])], [1, 0]);
+    }));
+
+    it("ends when its client is closed during a job", withCluster(async ({ client, queue }) => {
+        await queue.add("ann");
+        assert.equal(await queue.work(() => new Promise(() => client.close()), { concurrency: 2 }), 0);
+        assert.equal((await queue.counts()).waiting, 1);
+    }));
+
+    it("goes on after jobs that are cancelled, late, put off, or end themselves", withCluster(async ({ queue }) => {
+        const jobs = {
+            cancelled: ({ id }) => new Promise(() => queue.cancel(id)),
+            late: () => new Promise(() => {}),
+            later: () => Promise.reject(new RetryLater(3600)),
+            own: (held) => void held.acknowledge(),
+        };
+        for (const job of Object.keys(jobs)) await queue.add(job, job === "late" ? { limit: 0.01, attempts: 1 } : {});
+        const codes = [];
+        assert.equal(await queue.work((job, held) => jobs[job](held), { timeout: 0, onFailure: ({ error }) => codes.push(error.code) }), 1);
+        assert.deepEqual(codes, ["job-cancelled", "job-late"]);
+        assert.deepEqual(await queue.counts(), { waiting: 0, delayed: 1, running: 0, failed: 2, isPaused: false });
+    }));
+
+    it("reports a death that its take has counted", withCluster(async ({ queue, faults, lines }) => {
+        const death = { job: "ann", headers: {}, attempt: 1, error: "its worker died" };
+        faults.take = () => respond({ status: "again", notice: { kind: "died", id: "7", retry_in: 0, ...death } });
+        const failures = [];
+        await queue.work(() => {}, { timeout: 0, onFailure: (failure) => failures.push(failure) });
+        assert.deepEqual(failures, [{ queue: "mail", id: 7n, retryIn: 0, ...death }]);
+        assert.match(lines[1], /runs again, because its worker died/);
+    }));
+
+    it("runs a schedule that was changed while it was due", withCluster(async ({ queue, memory }) => {
+        await queue.schedule("report", "@yearly", "old");
+        memory.advance(366 * 86_400);
+        await queue.schedule("report", "0 0 29 2 *", "new");
+        assert.deepEqual((await queue.take({ timeout: 0 })).fields, ["job", "new"]);
+    }));
+
+    it("can end jobs by hand, also those from a plain take", withCluster(async ({ queue }) => {
+        const [, bob, cy] = await queue.addAll(["ann", "bob", "cy"]);
+        const step = { take: { space: "stock", template: [any] } };
+        await assert.rejects((await queue.take()).finish(step), { code: "statement-failed" });
+        assert.equal(await (await queue.take()).finishUnlessDone(step), false);
+        assert.equal(await queue.finish(await queue.jobs.hold(["job", any]), "sent"), true);
+        assert.equal(await queue.fail(await queue.jobs.hold(["job", any]), "away", 1), false);
+        assert.deepEqual([await queue.result(bob), await queue.failed()], ["sent", [{ id: cy, job: "cy", error: "away" }]]);
+    }));
+
+    it("loses no plain tuple whose steps meet a full memory", withCluster(async ({ client, faults }) => {
+        const space = client.space("orders");
+        await space.write("tea");
+        // The cluster acknowledges the take although it refuses the steps.
+        faults.statements = (pass) => pass().then(FULL);
+        await assert.rejects((await space.hold(["tea"])).finish(), { code: "limit-reached" });
+        assert.equal(await space.count(["tea"]), 1);
+    }));
+
+    it("takes no JSON of a proxy for a renewal", async () => {
+        const responses = [new Response("{}"), respond({})];
+        const cluster = renewer(() => 1, waitFor, () => async () => responses.shift());
+        cluster.introduce({ machines: [{ address: "", ip: "memory" }] });
+        const lease = { path: "/renew", gone: "gone", state: new Float64Array(4), hasPosition: true };
+        for (const renewed of [0, 1]) {
+            await cluster.attempt(lease, 60_000);
+            assert.equal(lease.state[1], renewed);
+        }
+    });
+});
