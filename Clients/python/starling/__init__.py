@@ -18,8 +18,7 @@ from .functions import CurrentJob
 from .job_state import Counts, JobState
 from .operations import Done, Event, Found, Page
 from .plain import Client, Counter, Held, Limiter, Lock, Queue, Space, connect
-from .queue import Failed
-from .schedules import Schedule
+from .queue import Failed, Schedule
 from .templates import ANY, Pattern, between, prefix, regex
 from .values import Symbol
 

@@ -1,21 +1,15 @@
-"""Failed attempts of jobs: their records in the cluster, and their reports to the program."""
+"""Describes failed attempts of jobs, and reports them to the program."""
 
 import logging
 import traceback
-from collections.abc import Sequence
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
-from typing import NamedTuple
 
-from .cluster import Cluster
-from .jobs import ERRORS, FAILED, LONGEST_BACKOFF, Spaces
-from .operations import Count, ReadAll
-from .steps import Step, write
-from .templates import template_json
+from .operations import Members
 
 log = logging.getLogger("starling")
 
-# Seconds before the first retry of a job without a backoff, and the maximum. The delay doubles with each failure.
-PAUSE = 1.0
+# The longest pause in seconds before the retry of a job without a backoff.
 LONGEST_PAUSE = 300.0
 # The characters that are stored of an error, and of the end of its traceback.
 ERROR_LENGTH = 1000
@@ -56,42 +50,41 @@ class JobFailure:
         )
 
 
-class FailedAttempt(NamedTuple):
-    """The record of a failed attempt. It has a number because older records expire."""
+@dataclass
+class Reporter:
+    """Writes a worker's log, and calls its hook."""
 
-    number: int
-    error: str
-    traceback: str
+    queue: str
+    on_failure: Callable[[JobFailure], Awaitable[object]] | None = None
 
-    @classmethod
-    def of(cls, number: int, error: BaseException | str) -> "FailedAttempt":
-        lines = [] if isinstance(error, str) or not error.__traceback__ else traceback.format_exception(error)
-        return cls(number, text(error), "".join(lines)[-TRACEBACK_LENGTH:].encode(errors="replace").decode())
+    async def failure(self, failure: JobFailure) -> None:
+        failure.log()
+        try:
+            if self.on_failure:
+                await self.on_failure(failure)
+        except Exception:
+            log.exception("on_failure has failed for job %d of queue %r", failure.id, self.queue)
 
-    @classmethod
-    async def last(cls, cluster: Cluster, spaces: Spaces, id: int) -> "FailedAttempt | None":
-        """Returns the job's last failed attempt, or None if it has none."""
-        short = template_json([str(id), str])
-        if not (count := await cluster.ask(Count(spaces.errors, short))):
-            return None
-        long = await cluster.ask(ReadAll(spaces.errors, template_json([str(id), int, str, str]), 1, True, None))
-        if long.tuples and long.tuples[0].fields[1] >= count:
-            return cls(*long.tuples[0].fields[1:])
-        # Workers of earlier releases write only the short tuple.
-        newest = await cluster.ask(ReadAll(spaces.errors, short, 1, True, None))
-        return cls(count, newest.tuples[0].fields[1], "") if newest.tuples else None
-
-    def steps(self, spaces: Spaces, id: int, pause: float | None) -> list[Step]:
-        """Returns the steps that write the record. `pause` is the seconds until the retry, or None if there is none."""
-        lease = FAILED if pause is None else pause + ERRORS
-        return [write(spaces.errors, str(id), self.error, lease=lease), write(spaces.errors, str(id), *self, lease=lease)]
+    async def notice(self, notice: Members) -> None:
+        """Reports what a take has done instead of beginning a job."""
+        match notice["kind"]:
+            case "died":
+                id, attempt, retry_in = int(notice["id"]), notice.get("attempt"), notice.get("retry_in")
+                if attempt:
+                    error = (JobCancelled if notice.get("cancelled") else WorkerDied)(notice["error"])
+                    await self.failure(JobFailure(self.queue, id, notice["job"], notice["headers"], attempt, error, retry_in))
+                if not attempt or retry_in is not None:
+                    log.warning("job %d of queue %r runs again, because its worker died", id, self.queue)
+            case "skipped":
+                log.warning("schedule %r of queue %r skips a run, because the previous one has not ended", notice["schedule"], self.queue)
+            case "postponed":
+                log.error("schedule %r of queue %r is postponed: %s", notice["schedule"], self.queue, notice["error"])
 
 
-def pause_after(attempt: int, backoff: Sequence[float]) -> float:
-    """Returns the seconds between this failed attempt and the next one."""
-    if backoff:
-        return max(0.0, min(backoff[min(attempt, len(backoff)) - 1], LONGEST_BACKOFF))
-    return min(PAUSE * 2.0 ** min(attempt - 1, 30), LONGEST_PAUSE)
+def stack(error: BaseException | str) -> str:
+    """Formats the end of an error's traceback."""
+    lines = [] if isinstance(error, str) or not error.__traceback__ else traceback.format_exception(error)
+    return "".join(lines)[-TRACEBACK_LENGTH:].encode(errors="replace").decode()
 
 
 def text(error: BaseException | str) -> str:

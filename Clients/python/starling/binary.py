@@ -6,13 +6,9 @@ from typing import Any
 from .operations import (
     Acknowledge,
     Cancel,
-    Complete,
     Count,
-    CountAll,
     EndSession,
     Fields,
-    Hidden,
-    Locate,
     Now,
     OpenSession,
     Operation,
@@ -25,9 +21,10 @@ from .operations import (
     Take,
     TakeAll,
     Transaction,
+    Verb,
     Write,
 )
-from .values import from_json
+from .values import from_json, to_json
 
 SINGLES = (None, False, True)
 TYPES = ("string", "number", "int", "float", "bool", "bytes", "list", "map", "symbol")
@@ -178,16 +175,8 @@ def operation(asked: Operation[Any]) -> bytes:
         case Transaction(alternatives, timeout):
             known = b"".join(map(expressions.alternative, alternatives))
             return (b"\x1a" if expressions.is_extended else b"\x0f") + duration(timeout) + varint(len(alternatives)) + known
-        case CountAll(space):
-            return b"\x0a" + text(space)
-        case Locate(space, id):
-            return b"\x0b" + text(space) + u64(id)
-        case Hidden(space, after, limit):
-            return b"\x09" + text(space) + u64(after) + varint(limit)
-        case Complete(reservation):
-            return b"\x15" + u64(reservation) + b"\0"
-        case Release(sequence, delay) if delay:
-            return b"\x1b" + varint(sequence) + varint(milliseconds(delay))
+        case Verb():
+            return verb(asked)
         case Release(sequence):
             return b"\7" + varint(sequence)
         case Cancel(sequence):
@@ -207,6 +196,14 @@ def operation(asked: Operation[Any]) -> bytes:
         case Count(space, template):
             return b"\3" + text(space) + expressions.template(template)
     raise AssertionError(asked)
+
+
+def verb(asked: Verb) -> bytes:
+    """Encodes a verb of a queue. The last byte says that no times of schedules are attached."""
+    # As everywhere in this protocol, a negative time counts as 0.
+    members = {name: max(each, 0) if name in ("delay", "at") else each for name, each in asked.members.items()}
+    steps = b"\0" if asked.steps is None else b"\1" + duration(0) + varint(1) + Expressions().alternative({"steps": asked.steps})
+    return (b"\x1e" if asked.changes else b"\x0f") + text(asked.name) + text(asked.queue) + value(to_json(members)) + steps + b"\0"
 
 
 def page(asked: TakeAll | ReadAll) -> bytes:

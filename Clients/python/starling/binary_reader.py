@@ -5,7 +5,7 @@ from typing import Any, Self
 
 from .binary import SINGLES
 from .errors import StarlingError
-from .operations import Complete, Done, Event, Found, Locate, Located, Now, Operation, Page, Renew, Replace, SpaceCounts
+from .operations import Done, Event, Found, Now, Operation, Page, Renew, Replace
 from .values import Symbol
 
 EVENTS = ("write", "take", "return", "expire", "replace")
@@ -97,14 +97,14 @@ class Reader:
         code = self.byte()
         match code:
             case 0:
-                return True if isinstance(asked, (Renew, Complete)) else None
+                return True if isinstance(asked, Renew) else None
             case 1:
                 id = self.u64()
                 return True if isinstance(asked, Replace) else id
             case 2:
-                return Located(*self.found()) if isinstance(asked, Locate) else self.found()
+                return self.found()
             case 3:
-                return False if isinstance(asked, (Renew, Replace, Complete)) else None
+                return False if isinstance(asked, (Renew, Replace)) else None
             case 4:
                 more, count = self.byte(), self.u32()
                 tuples = [Found(self.u64(), self.fields()) for _ in range(count)]
@@ -117,24 +117,9 @@ class Reader:
                 return Done(self.byte(), [self.outcome() for _ in range(self.varint())])
             case 12:
                 return position if isinstance(asked, Now) else Page([], self.u64())
-            case 14:
-                self.byte()
-                hidden = [self.hidden() for _ in range(self.varint())]
-                return hidden[0] if isinstance(asked, Locate) else hidden
-            case 15:
-                return self.counts()
+            case 16:
+                return self.value()
         raise StarlingError("unsupported", f"a server sent a reply of kind {code}, which this client does not know")
-
-    def hidden(self) -> Located:
-        id, fields, _, is_reserved = self.u64(), self.fields(), self.text(), self.byte()
-        return Located(id, fields, True, self.u64(), self.varint() / 1000) if is_reserved else Located(id, fields, True)
-
-    def counts(self) -> SpaceCounts:
-        counts = SpaceCounts({}, {}, self.varint())
-        for _ in range(self.varint()):
-            fields = self.byte()
-            counts.visible[fields], counts.reserved[fields] = self.varint(), self.varint()
-        return counts
 
     def found(self) -> Found:
         id = self.u64()

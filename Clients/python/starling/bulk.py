@@ -1,12 +1,14 @@
 """Writes many tuples with few requests."""
 
 import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from typing import TypeVar
 
 from .operations import Transaction
 from .sessions import Sessions
 from .steps import Step, transaction
 
+Item = TypeVar("Item")
 # A transaction may write 1 MiB of tuples.
 BYTES = 900_000
 
@@ -17,22 +19,22 @@ async def write_all(sessions: Sessions, writes: Sequence[Step], at_once: int) ->
     - at_once: the maximum number of steps in one transaction.
     """
     ids: list[int] = []
-    for piece in pieces(writes, at_once):
+    for piece in pieces(writes, at_once, lambda step: step["write"]["tuple"]):
         done = await sessions.do(Transaction([transaction(*piece)], 0.0))
         ids += [id for id in (done.results[1:] if done else []) if isinstance(id, int)]
     return ids
 
 
-def pieces(writes: Sequence[Step], at_once: int) -> Iterator[list[Step]]:
-    """Splits the steps into batches of at most `at_once` steps and `BYTES` bytes. A larger step gets its own batch."""
-    piece: list[Step] = []
+def pieces(items: Sequence[Item], at_once: int, fields: Callable[[Item], object]) -> Iterator[list[Item]]:
+    """Splits the items into batches of at most `at_once`, whose tuples have at most `BYTES` bytes. A larger item gets its own batch."""
+    piece: list[Item] = []
     size = 0
-    for step in writes:
-        length = len(json.dumps(step["write"]["tuple"], ensure_ascii=False).encode())
+    for item in items:
+        length = len(json.dumps(fields(item), ensure_ascii=False).encode())
         if piece and (len(piece) == at_once or size + length > BYTES):
             yield piece
             piece, size = [], 0
-        piece.append(step)
+        piece.append(item)
         size += length
     if piece:
         yield piece

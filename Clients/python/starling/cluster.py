@@ -95,7 +95,9 @@ class Cluster:
                     search.backoff = Backoff()
                     if worker:
                         worker.ends()
-            except (StarlingError, Unreachable) as problem:
+            except StarlingError as error:
+                search.missed(entry, operation.explained(error))
+            except Unreachable as problem:
                 search.missed(entry, problem)
             if worker and search.backoff.failures + search.backoff.overloads:
                 worker.goes_on(search.last.message, self.request_timeout)

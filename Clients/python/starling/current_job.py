@@ -1,9 +1,9 @@
 """The job as its function sees it."""
 
 from . import outage
+from .attempts import log
+from .errors import FULL, StarlingError
 from .held_job import HeldJob
-from .operations import Transaction
-from .steps import bind, bound, read, replace, transaction
 
 
 class CurrentJob:
@@ -11,25 +11,29 @@ class CurrentJob:
 
     def __init__(self, held: HeldJob, attempt: int) -> None:
         """`attempt` is 1 for the first attempt."""
-        self._held, self.id, self.attempt = held, held.job_id, attempt
+        self._held, self.id, self.attempt = held, held.id, attempt
         self._outage = outage.current.get()
         # The headers that the job was added with, such as the id of a trace.
-        self.headers = held.job.headers
+        self.headers = held.headers
         self.is_late = False
 
     @classmethod
     async def of(cls, held: HeldJob) -> "CurrentJob":
-        """Creates the object, and counts the job's failed attempts to number this one."""
-        return cls(held, await held.attempt())
+        """Creates the object for the job's present attempt."""
+        return cls(held, held.attempt)
 
     @property
     def is_lost(self) -> bool:
         """Whether the job is cancelled, has exceeded its time limit, or is with another worker. The result will then be discarded."""
-        return self.is_late or self._held.session.is_over
+        return self.is_late or self._held.is_lost
 
     async def progress(self, text: str) -> None:
         """Reports the job's progress, which `queue.progress` returns."""
-        running = read(self._held.spaces.running, self._held.id, bind("worker", str), bind("what", str), str)
-        changed = replace(0, self._held.id, bound("worker"), bound("what"), text)
-        with outage.during(self._outage):
-            await self._held.sessions.do(Transaction([transaction(changed, guard=running)], 0.0))
+        try:
+            with outage.during(self._outage):
+                await self._held.seat.sessions.do(self._held.verb("progress", progress=str(text)))
+        except StarlingError as error:
+            # The jobs of a full queue must not fail, because only their ends make room.
+            if error.code not in FULL:
+                raise
+            log.warning("the progress of job %d of queue %r is not stored: %s", self.id, self._held.seat.queue, error)

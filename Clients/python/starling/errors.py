@@ -5,6 +5,8 @@ PASSING = frozenset({"busy", "no-leader", "outcome-unknown", "too-many", "disk-f
 # These codes, and `busy` with this message, say nothing about load: another server or the next leader may answer at once.
 FAILOVER = frozenset({"no-leader", "outcome-unknown"})
 STOPPING = "this server is stopping"
+# The request was not done, and can succeed when somebody has made room.
+FULL = frozenset({"limit-reached", "too-many-spaces"})
 
 
 class StarlingError(Exception):

@@ -1,5 +1,6 @@
 """Tuples that are taken, but not yet acknowledged."""
 
+import functools
 import os
 from collections.abc import Awaitable, Callable, Coroutine, Generator
 from typing import Any, Generic, TypeVar
@@ -33,15 +34,11 @@ class Held(Generic[Fields]):
         self.fields: Fields = fields
         self.process = os.getpid()
         self.is_over = False
-        # Steps that remove the other tuples which exist only while this one is held.
-        self.traces: list[Step] = []
-        # False once the session has been passed on to the next held tuple.
-        self.has_session = True
         sessions.heartbeat.holds()
 
     def __del__(self) -> None:
         if not self.is_over:
-            self.sessions.abandon(self.session, *self.traces)
+            self.sessions.abandon(functools.partial(self.sessions.drop, self.session))
 
     async def acknowledge(self) -> None:
         """Removes the tuple permanently. Raises `session-expired` if it has already returned to its space."""
@@ -62,11 +59,7 @@ class Held(Generic[Fields]):
 
     async def finish_unless_done(self, *steps: Step) -> bool:
         """Like `finish`, for steps that fail if the work was already done. In that case it still removes the tuple, and returns False."""
-        return await self._finish_with([transaction(*steps)]) is not None
-
-    async def _finish_with(self, alternatives: list[Alternative]) -> Done | None:
-        """Removes the tuple, and runs the first alternative that matches. Returns None if a step fails."""
-        return await self.end(lambda: self._finish(alternatives, may_fail=True))
+        return await self.end(lambda: self._finish([transaction(*steps)], may_fail=True)) is not None
 
     async def _finish(self, alternatives: list[Alternative], may_fail: bool = False) -> Done | None:
         """With `may_fail`, a failed step makes this return None, and the tuple is removed anyway."""
@@ -100,21 +93,21 @@ class Held(Generic[Fields]):
         try:
             result = await how()
         except StarlingError as error:
-            if self.has_session:
-                self.sessions.give_back(self.session) if error.is_final and not self.session.held else self.sessions.drop(self.session)
+            self.sessions.give_back(self.session) if error.is_final and not self.session.held else self.sessions.drop(self.session)
             if error.code == "session-expired":
-                told = f"the cluster has not heard from this program for {self.session.seconds:g} s: tuple {self.id} is back in its place"
-                raise StarlingError(error.code, told) from None
+                raise self._expiry() from None
             raise
         except BaseException:
-            if self.has_session:
-                self.sessions.drop(self.session)
+            self.sessions.drop(self.session)
             raise
         finally:
             self.sessions.heartbeat.lets_go()
-        if self.has_session:
-            self.sessions.give_back(self.session)
+        self.sessions.give_back(self.session)
         return result
+
+    def _expiry(self) -> StarlingError:
+        told = f"the cluster has not heard from this program for {self.session.seconds:g} s: tuple {self.id} is back in its place"
+        return StarlingError("session-expired", told)
 
     async def __aenter__(self) -> Fields:
         return self.fields

@@ -4,12 +4,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from typing import Literal, NamedTuple
 
-from .attempts import FailedAttempt
-from .cluster import Cluster
-from .job_ids import tuple_of
-from .jobs import Spaces
-from .operations import Count, CountAll, Locate, Located, Read
-from .templates import ANY, template_json
+from .operations import Members
 
 
 @dataclass
@@ -46,46 +41,13 @@ class Counts(NamedTuple):
     is_paused: bool
 
 
-async def counts_of(cluster: Cluster, spaces: Spaces) -> Counts:
-    """Counts the jobs. The time does not depend on their number."""
-    jobs = await cluster.ask(CountAll(spaces.jobs))
-    # Jobs have two or four fields, and ticks three.
-    waiting, delayed = (counts.get(2, 0) + counts.get(4, 0) for counts in (jobs.visible, jobs.reserved))
-    failed = await cluster.ask(Count(spaces.failed, template_json([ANY] * 3)))
-    return Counts(waiting, delayed, jobs.held, failed, await cluster.ask(Count(spaces.control, ["paused"])) > 0)
-
-
-async def state_of(cluster: Cluster, spaces: Spaces, id: int) -> JobState:
-    """Returns the state of a job."""
-    state, present = JobState(id), await tuple_of(cluster, spaces, id)
-    # A job ends in the same transaction that writes its result. So it is found in one place, if this one comes first.
-    located = await cluster.ask(Locate(spaces.jobs, present))
-    if located and located.fields[0] == "job":
-        await _describe(cluster, spaces, present, located, state)
-    elif done := await cluster.ask(Read(spaces.results, template_json([str(id), str]), 0.0)):
-        state.status, state.finished_at, state.result = "done", time_of(done.id), done.fields[1]
-    elif failed := await cluster.ask(Read(spaces.failed, template_json([str(present), str, str]), 0.0)):
-        state.status, state.finished_at, state.attempts = "failed", time_of(failed.id), 1
-        _, state.job, state.error = failed.fields
-    else:
-        return state
-    state.added_at = time_of(id)
-    if last := await FailedAttempt.last(cluster, spaces, present):
-        state.attempts, state.error, state.traceback = last.number, state.error or last.error, last.traceback or None
-    state.attempts += state.status in ("running", "done")
-    return state
-
-
-async def _describe(cluster: Cluster, spaces: Spaces, id: int, located: Located, state: JobState) -> None:
-    state.job = located.fields[1]
-    if not located.is_hidden:
-        state.status = "waiting"
-    elif located.reservation is not None:
-        state.status, state.due_at = "delayed", datetime.now(UTC) + timedelta(seconds=located.seconds)
-    else:
-        state.status = "running"
-        if running := await cluster.ask(Read(spaces.running, template_json([id, str, str, str]), 0.0)):
-            state.started_at, state.worker, state.progress = time_of(running.id), running.fields[1], running.fields[3]
+def state_of(reply: Members) -> JobState:
+    """Decodes the reply of the verb `state`."""
+    known: Members = {name: reply.get(name) for name in ("status", "job", "attempts", "worker", "progress", "result", "error", "traceback")}
+    known |= {name: datetime.fromtimestamp(reply[name], UTC) for name in ("added_at", "started_at", "finished_at") if name in reply}
+    if "due_in" in reply:
+        known["due_at"] = datetime.now(UTC) + timedelta(seconds=reply["due_in"])
+    return JobState(int(reply["id"]), **known)
 
 
 def time_of(id: int) -> datetime:

@@ -1,11 +1,15 @@
 """The operations that a client sends to the cluster. Tuples and templates are in their JSON form, which `templates` creates."""
 
 import math
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Any, Generic, NamedTuple, Self, TypeVar
+
+from .errors import StarlingError
 
 Result = TypeVar("Result")
 Fields = list[Any]
+# The arguments or the reply of a queue's verb.
+Members = dict[str, Any]
 
 
 class Found(NamedTuple):
@@ -42,24 +46,6 @@ class Event(NamedTuple):
     caller: str
 
 
-class Located(NamedTuple):
-    """A tuple that was looked up by its id. If it is hidden, either a session holds it, or it has a reservation that ends in `seconds`."""
-
-    id: int
-    fields: tuple[Any, ...]
-    is_hidden: bool = False
-    reservation: int | None = None
-    seconds: float = 0.0
-
-
-class SpaceCounts(NamedTuple):
-    """The numbers of a space's tuples. Visible and reserved ones are counted by their number of fields."""
-
-    visible: dict[int, int]
-    reserved: dict[int, int]
-    held: int
-
-
 class Place(NamedTuple):
     """A command's session and sequence number, and the number up to which all replies have arrived."""
 
@@ -84,6 +70,10 @@ class Operation(Generic[Result]):
                 raise ValueError(f"{name} must be a number of seconds, or None for forever, not {seconds}")
             if seconds == math.inf:
                 object.__setattr__(self, name, None)
+
+    def explained(self, error: StarlingError) -> StarlingError:
+        """Returns the error that the caller sees for a server's refusal."""
+        return error
 
     def later(self, seconds: float) -> Self:
         """Returns the same operation, with its timeout reduced by `seconds`."""
@@ -146,10 +136,9 @@ class Transaction(Operation[Done | None]):
 
 @dataclass(frozen=True)
 class Release(Operation[None]):
-    """Puts back the tuple of the take with this sequence number, after `delay` seconds."""
+    """Puts back the tuple of the take with this sequence number."""
 
     sequence: int
-    delay: float = 0.0
 
 
 @dataclass(frozen=True)
@@ -194,33 +183,34 @@ class Now(Operation[str]):
 
 
 @dataclass(frozen=True)
-class Hidden(Operation[list[Located]]):
-    """Lists held, reserved and delayed tuples with ids above `after`, the lowest first."""
+class Verb(Operation[Members]):
+    """One step in the life of a job, or a question about a queue. Only `take` has a timeout, and only `finish` has steps."""
 
-    changes = False
-    space: str
-    after: int
-    limit: int
+    queue: str
+    name: str
+    arguments: Members = field(default_factory=dict)
+    timeout: float | None = 0.0
+    steps: list[dict[str, Any]] | None = None
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "changes", self.name not in ("check", "state", "counts", "failed"))
+
+    @property
+    def members(self) -> Members:
+        """The arguments as they are sent."""
+        return present(self.arguments) | ({} if self.timeout == 0 else {"timeout": self.timeout})
+
+    def explained(self, error: StarlingError) -> StarlingError:
+        """Older servers know neither the route nor the operation."""
+        is_unknown = error.code == "malformed" and ("unknown operation" if self.changes else "unknown query") in error.message
+        if is_unknown or error.code == "not-found":
+            return StarlingError("unsupported", "this package's queues need servers of release 0.4.0 or later: upgrade all servers")
+        return error
 
 
-@dataclass(frozen=True)
-class Locate(Operation[Located | None]):
-    changes = False
-    space: str
-    id: int
-
-
-@dataclass(frozen=True)
-class CountAll(Operation[SpaceCounts]):
-    changes = False
-    space: str
-
-
-@dataclass(frozen=True)
-class Complete(Operation[bool]):
-    """Removes a reserved tuple permanently. The result is False if the tuple has already returned."""
-
-    reservation: int
+def present(members: Members) -> Members:
+    """Leaves out the members that are None."""
+    return {name: value for name, value in members.items() if value is not None}
 
 
 # Sessions

@@ -21,6 +21,7 @@ class Outage:
         self.since: float | None = None
         self.is_logged = False
         self.quiet_until = 0.0
+        self.refused_at = -math.inf
 
     def goes_on(self, problem: str, seconds: float) -> None:
         """Notes a failed attempt. Logs the outage when it has lasted for `seconds`."""
@@ -28,6 +29,12 @@ class Outage:
         if not self.is_logged and time.monotonic() >= max(self.since + seconds, self.quiet_until):
             self.is_logged = True
             logging.getLogger("starling").warning("%s waits for the cluster: %s", self.waiter, problem)
+
+    def note_refusal(self, problem: str) -> None:
+        """Notes a refusal that the worker waits out. Logs only the first of a series."""
+        if time.monotonic() - self.refused_at > SETTLING:
+            logging.getLogger("starling").warning("%s waits for the cluster: %s", self.waiter, problem)
+        self.refused_at = time.monotonic()
 
     def ends(self) -> None:
         """Notes that the cluster has answered."""

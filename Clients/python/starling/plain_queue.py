@@ -1,18 +1,18 @@
 """Queues for the blocking client."""
 
-from collections.abc import Callable, Collection
+import contextlib
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from . import queue
 from .attempts import JobFailure
+from .crew import Function, Rules
 from .functions import Threaded, in_thread
 from .interruptions import noticing_ctrl_c
 from .jobs import Backoff
 from .plain_space import Held
 from .portal import Plain, plain
 from .terminate import termination
-from .turns import Turns
-from .work import Rules
 
 
 class Queue(Plain[queue.Queue]):
@@ -44,7 +44,7 @@ class Queue(Plain[queue.Queue]):
         return Held(self._portal, self._portal.run(lambda: self._inner.take(timeout)), f"a job of '{self._inner.name}'")
 
     def finish(self, job: Held[Any], result: str | None = None) -> bool:
-        """Atomically stores the result and ends the job. Returns False if the job has already returned to the queue, or has a result."""
+        """Atomically stores the result and ends the job. Returns False if the job has passed to another worker, or has a result."""
         return job._end(lambda: self._inner.finish(job._inner, result))
 
     def fail(self, job: Held[Any], error: BaseException | str, attempts: int) -> bool:
@@ -58,6 +58,7 @@ class Queue(Plain[queue.Queue]):
         attempts: int | None = None,
         *,
         concurrency: int = 1,
+        processes: bool = False,
         limit: float | None = None,
         keep: float | None = None,
         backoff: Backoff = None,
@@ -71,6 +72,7 @@ class Queue(Plain[queue.Queue]):
 
         - attempts: continue if the function raises. After this many attempts, or a `PermanentError`, `failed` lists the job.
         - concurrency: the number of jobs that run at the same time, each in its own thread.
+        - processes: run the jobs in forked processes instead, which a time limit or a cancellation can always end.
         - limit: the seconds that an attempt may take. After that, `TimeLimitExceeded` is raised in the function.
         - keep: the seconds for which results are kept. The default is a week.
         - backoff: the seconds before the first, second and later retries. The last number repeats. The default is 1, 2, 4 … 300.
@@ -81,18 +83,31 @@ class Queue(Plain[queue.Queue]):
         # The hook runs in another thread, so that it can use this client.
         hook = in_thread(on_failure) if on_failure else None
         rules = Rules(timeout, attempts, concurrency, limit, keep, backoff, hook)
-        threads = Threaded(function, self._portal, concurrency)
-        with termination.later(self.stop), noticing_ctrl_c():
-            done: int = self._portal.run(lambda: self._inner.do_work(threads, rules), meanwhile=threads.serve)
-            return done
+        with prepared(self, function, rules, processes) as work:
+            return work()
 
     def stop(self) -> None:
         """Makes all `work` calls of this object return after their running jobs. Other threads and signal handlers may call it."""
         self._portal.home().call_soon_threadsafe(self._inner.stop)
 
 
-def share_turns(queues: Collection[Queue], concurrency: int) -> None:
-    """Lets the workers of one client's queues count as one. After its death, a job then runs without those of the other queues, too."""
-    turns = Turns(len(queues) * concurrency)
-    for each in queues:
-        each._inner.shared_turns = turns
+@contextlib.contextmanager
+def prepared(jobs: Queue, function: Callable[..., str | None], rules: Rules, processes: bool) -> Iterator[Callable[[], int]]:
+    """Yields the call that does the work. A worker of several queues prepares all first, so that it forks before its threads are busy."""
+
+    def work(runner: Function, meanwhile: Callable[[Any], None] | None = None) -> int:
+        with termination.later(jobs.stop), noticing_ctrl_c():
+            done: int = jobs._portal.run(lambda: jobs._inner.do_work(runner, rules), meanwhile=meanwhile)
+            return done
+
+    if not processes:
+        threads = Threaded(function, jobs._portal, rules.concurrency)
+        yield lambda: work(threads, threads.serve)
+        return
+    # Other programs start faster without `multiprocessing`.
+    from .processes.pool import Pool
+
+    with contextlib.closing(Pool(function, jobs._portal)) as pool:
+        pool.grow(rules.concurrency)
+        # With `meanwhile`, an interrupted call waits until the jobs have returned.
+        yield lambda: work(pool, lambda _: None)

@@ -1,29 +1,36 @@
-"""A work queue that loses no job. See docs/programming/python.md, "Queues". The module `jobs` describes its tuples."""
+"""A work queue that loses no job. See docs/programming/python.md, "Queues". The rules of jobs are in the cluster."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from . import deleting, job_ids
 from .attempts import JobFailure
-from .bulk import write_all
-from .errors import NoMatch, PermanentError, StarlingError
+from .bulk import pieces
+from .crew import Function, Rules
+from .errors import NoMatch, StarlingError
 from .functions import Asynchronous, awaited
 from .held import Held
-from .held_job import HeldJob
 from .interruptions import noticing_ctrl_c
-from .job_state import Counts, JobState, counts_of, state_of
-from .jobs import RUNNING, Backoff, Job, Spaces, job_id
-from .operations import Found, Locate, Read, ReadAll, TakeAll, Transaction, Write
-from .schedules import Schedule, Schedules
+from .job_state import Counts, JobState, state_of
+from .jobs import Backoff, Spaces, checked_job, job_id, job_options
+from .operations import Found, Members, Read, ReadAll, Transaction, Verb, Write
 from .sessions import Sessions
-from .steps import id_of, read, take, transaction, write
-from .taker import Taker
+from .steps import appearance, read, take, transaction
+from .taken_job import TakenJob
 from .templates import template_json, tuple_json
 from .terminate import termination
-from .turns import Turns
-from .work import Function, Rules, Work
+from .work import Work
+
+
+class Schedule(NamedTuple):
+    """A recurring job, with the times at which it is added to its queue."""
+
+    name: str
+    cron: str
+    zone: str
+    job: str
+    options: dict[str, Any]
 
 
 class Failed(NamedTuple):
@@ -40,11 +47,14 @@ class Queue:
     def __init__(self, sessions: Sessions, name: str) -> None:
         self.name = name
         self._sessions, self._spaces = sessions, Spaces.of(name)
-        self._schedules = Schedules(sessions, self._spaces)
-        self._taker = Taker(sessions, self._spaces, self._schedules)
         self._works: set[Work] = set()
-        # Set if the worker of this queue is part of one that serves several.
-        self.shared_turns: Turns | None = None
+
+    async def _send(self, verb: str, /, **arguments: object) -> Members:
+        request = Verb(self.name, verb, arguments)
+        return await (self._sessions.do(request) if request.changes else self._sessions.cluster.ask(request))
+
+    async def _is_done(self, verb: str, /, **arguments: object) -> bool:
+        return bool((await self._send(verb, **arguments))["status"] == "done")
 
     async def add(
         self,
@@ -75,18 +85,8 @@ class Queue:
         - backoff: the seconds before the first, second and later retries. The last number repeats. The default is 1, 2, 4 … 300.
         - headers: strings that the worker gets with the job, such as the id of a trace.
         """
-        made = Job.make(self._spaces.queue, job, priority, attempts, limit, keep, unique, then, backoff, headers)
-        steps = [write(self._spaces.jobs, *made.fields, delay=delay, at=at)]
-        alternatives = [transaction(*steps)]
-        if unique is not None:
-            # Read the id of the job that has the key, or else add this job together with the key.
-            there = transaction(guard=read(self._spaces.control, "unique", unique, int))
-            alternatives = [there, transaction(*steps, write(self._spaces.control, "unique", unique, id_of(1)))]
-        done = await self._sessions.do(Transaction(alternatives, 0.0))
-        guard, *rest = done.results if done else [None]
-        id = await job_ids.job_of(self._sessions.cluster, self._spaces, guard.fields[2]) if isinstance(guard, Found) else rest[0]
-        assert isinstance(id, int), "the last alternative has no guard"
-        return id
+        options = job_options(self.name, priority, attempts, limit, keep, unique, then, backoff, headers)
+        return int((await self._send("add", job=checked_job(job), **options, **appearance(delay, at)))["id"])
 
     async def add_all(
         self,
@@ -105,8 +105,11 @@ class Queue:
         """Adds many jobs, and returns their ids. Each batch of up to 500 is added atomically. The options are those of `add`."""
         if isinstance(jobs, str):
             raise TypeError("add_all takes a list of jobs: use add for one job")
-        made = [Job.make(self._spaces.queue, job, priority, attempts, limit, keep, None, then, backoff, headers) for job in jobs]
-        return await write_all(self._sessions, [write(self._spaces.jobs, *job.fields, delay=delay, at=at) for job in made], 500)
+        options = job_options(self.name, priority, attempts, limit, keep, None, then, backoff, headers)
+        ids: list[int] = []
+        for piece in pieces([*map(checked_job, jobs)], 500, lambda job: ("job", job, options)):
+            ids += map(int, (await self._send("add", jobs=piece, **options, **appearance(delay, at)))["ids"])
+        return ids
 
     async def ask(self, job: str, timeout: float = 60.0) -> str:
         """Adds a job, and waits for a worker to return its result.
@@ -133,16 +136,16 @@ class Queue:
 
     async def progress(self, id: int | str) -> str | None:
         """Returns the progress that the job with this id last reported, or None if it is not running."""
-        found = await self._sessions.cluster.ask(Read(self._spaces.running, template_json((await self._tuple(id), str, str, str)), 0.0))
-        return found and found.fields[3]
+        return (await self.state(id)).progress
 
     async def state(self, id: int | str) -> JobState:
         """Returns whether the job is waiting, delayed, running, done or failed, with its attempts, times and last error."""
-        return await state_of(self._sessions.cluster, self._spaces, job_id(id))
+        return state_of(await self._send("state", id=str(job_id(id))))
 
     async def counts(self) -> Counts:
         """Returns the numbers of waiting, delayed, running and failed jobs."""
-        return await counts_of(self._sessions.cluster, self._spaces)
+        reply = await self._send("counts")
+        return Counts(reply["waiting"], reply["delayed"], reply["running"], reply["failed"], reply["paused"])
 
     async def schedule(
         self,
@@ -166,28 +169,37 @@ class Queue:
         replaces the old one. If runs were missed while no worker was running, the job runs once. The options are those of `add`.
         With `unique`, runs do not overlap: a run is skipped while the previous one is waiting or running.
         """
-        made = Job.make(self._spaces.queue, job, priority, attempts, limit, keep, unique, then, backoff, headers)
-        await self._schedules.set(name, cron, zone, made)
+        options = job_options(self.name, priority, attempts, limit, keep, unique, then, backoff, headers)
+        if not all(isinstance(text, str) for text in (name, cron, zone)):
+            raise TypeError(f"a schedule's name, times and time zone must be strings, not {name!r}, {cron!r} and {zone!r}")
+        try:
+            await self._send("schedule", name=name, cron=cron, zone=zone, job=checked_job(job), **options)
+        except StarlingError as error:
+            if error.code == "malformed":
+                raise ValueError(error.message.removeprefix("a schedule cannot be read: ")) from None
+            raise
 
     async def unschedule(self, name: str) -> bool:
         """Removes a schedule. Returns False if it does not exist."""
-        return await self._schedules.remove(name)
+        return await self._is_done("unschedule", name=name)
 
     async def schedules(self) -> list[Schedule]:
         """Returns all schedules of this queue."""
-        return [*(await self._schedules.all()).values()]
+        template = template_json(("schedule", str, str, str, str, dict))
+        found: list[Schedule] = []
+        after = None
+        while True:
+            page = await self._sessions.cluster.ask(ReadAll(self._spaces.control, template, 1000, False, after))
+            found += [Schedule(*each.fields[1:]) for each in page.tuples]
+            if (after := page.next) is None:
+                return found
 
     async def take(self, timeout: float | None = None) -> Held[Any] | None:
         """Takes the next job, as ("job", what, …). Returns None if no job arrives within the timeout.
 
         The job stays hidden from other workers while this program is alive. End it with `finish` or `fail`.
         """
-        while held := await self._taker.take(timeout):
-            if held.has_died_alone and (attempts := held.job.attempts):
-                (await held.count_death(attempts)).log()
-            if not held.is_over:
-                break
-        return held
+        return await TakenJob.take(self._sessions, self.name, timeout)
 
     async def next(self, timeout: float | None) -> Held[Any] | None:
         """An alias of `take`, for programs written for earlier releases."""
@@ -197,24 +209,20 @@ class Queue:
         """Does nothing. It remains for programs written for earlier releases; the cluster now retries failed jobs by itself."""
 
     async def finish(self, job: Held[Any], result: str | None = None) -> bool:
-        """Atomically stores the result and ends the job. Returns False if the job has already returned to the queue, or has a result."""
-        assert isinstance(job, HeldJob), "`take` returns the jobs that can be finished"
+        """Atomically stores the result and ends the job. Returns False if the job has passed to another worker, or has a result."""
+        assert isinstance(job, TakenJob), "`take` returns the jobs that can be finished"
         try:
-            return await job.store(result, None)
+            return await job.store(result)
         except StarlingError as error:
             if error.code == "session-expired":
                 return False
             raise
-        finally:
-            # Release the job if it is still held, for example because the result is not a string.
-            await job.release()
 
     async def fail(self, job: Held[Any], error: BaseException | str, attempts: int) -> bool:
         """Records a failed attempt. Returns True if the job will be retried later, and False if it has failed `attempts` times."""
-        assert isinstance(job, HeldJob), "`take` returns the jobs that can fail"
+        assert isinstance(job, TakenJob), "`take` returns the jobs that can fail"
         try:
-            failure = await job.fail(error, 1 if isinstance(error, PermanentError) else job.job.attempts or attempts)
-            return failure is not None and failure.retry_in is not None
+            return await job.fail(error, attempts)
         except StarlingError as problem:
             if problem.code == "session-expired":
                 return True
@@ -252,12 +260,10 @@ class Queue:
 
     async def do_work(self, function: Function, rules: Rules) -> int:
         """Implements `work`. After the first SIGTERM it finishes the running jobs and returns."""
-        turns = self.shared_turns or Turns(rules.concurrency)
-        taker = Taker(self._sessions, self._spaces, self._schedules, turns.places)
-        work, loop = Work(taker, function, rules, turns), asyncio.get_running_loop()
+        work, loop = Work(self._sessions, self.name, function, rules), asyncio.get_running_loop()
         self._works.add(work)
         try:
-            with termination.later(lambda: loop.call_soon_threadsafe(work.stop)), noticing_ctrl_c():
+            with termination.later(lambda: loop.call_soon_threadsafe(work.crew.stop)), noticing_ctrl_c():
                 return await work.run()
         finally:
             self._works.discard(work)
@@ -265,26 +271,19 @@ class Queue:
     def stop(self) -> None:
         """Makes all `work` calls of this object return after their running jobs."""
         for work in self._works:
-            work.stop()
+            work.crew.stop()
 
     async def pause(self) -> None:
         """Stops all workers from taking jobs, including those of other programs."""
-        paused = transaction(guard=read(self._spaces.control, "paused"))
-        await self._sessions.do(Transaction([paused, transaction(write(self._spaces.control, "paused"))], 0.0))
+        await self._send("pause")
 
     async def resume(self) -> None:
         """Lets workers take jobs again after `pause`."""
-        await self._sessions.do(TakeAll(self._spaces.control, ["paused"], 1000, False, None))
+        await self._send("resume")
 
     async def failed(self) -> list[Failed]:
         """Returns the jobs that have used all their attempts, the oldest first."""
-        found: list[Failed] = []
-        after, jobs = None, await job_ids.jobs_by_tuple(self._sessions.cluster, self._spaces)
-        while True:
-            page = await self._sessions.cluster.ask(ReadAll(self._spaces.failed, template_json((str, str, str)), 1000, False, after))
-            found += [Failed(jobs.get(int(id), int(id)), what, error) for id, what, error in (each.fields for each in page.tuples)]
-            if (after := page.next) is None:
-                return found
+        return [Failed(int(each["id"]), each["job"], each["error"]) for page in await self._pages("failed") for each in page["jobs"]]
 
     async def retry(self, id: int | str) -> int | None:
         """Adds a failed job again, with its options. Returns its id, which it keeps.
@@ -292,37 +291,32 @@ class Queue:
         Returns None if there is no such job, or if another job with the same `unique` key is waiting or running. In the second case the job
         stays among the failed ones.
         """
-        first, again = await job_ids.retrying(self._sessions.cluster, self._spaces, job_id(id))
-        try:
-            done = await self._sessions.do(Transaction([again], 0.0))
-        except StarlingError as error:
-            if error.code != "statement-failed":
-                raise
-            return None
-        return first if done else None
+        reply = await self._send("retry", id=str(job_id(id)))
+        return int(reply["id"]) if reply["status"] == "done" else None
 
     async def delete(self, id: int | str) -> bool:
         """Deletes a waiting, delayed or failed job. Returns False if there is no such job, or if it is running."""
-        return await deleting.delete(self._sessions, self._spaces, await self._tuple(id))
+        return await self._is_done("delete", id=str(job_id(id)))
 
     async def cancel(self, id: int | str) -> bool:
         """Deletes a waiting or delayed job, or tells the worker of a running one to end it. That job then counts as failed.
 
         Returns False if the job has ended already.
         """
-        id = await self._tuple(id)
-        if await self._sessions.cluster.ask(Locate(self._spaces.jobs, id)) is None:
-            return False
-        if not await deleting.delete(self._sessions, self._spaces, id):
-            await self._sessions.do(Write(self._spaces.control, tuple_json(("cancel", id)), RUNNING))
-        return True
-
-    async def _tuple(self, id: int | str) -> int:
-        return await job_ids.tuple_of(self._sessions.cluster, self._spaces, job_id(id))
+        return await self._is_done("cancel", id=str(job_id(id)))
 
     async def clear(self) -> int:
         """Deletes all waiting, delayed and failed jobs, and frees their unique keys. Returns the number of deleted jobs.
 
         Running jobs, results and schedules stay.
         """
-        return await deleting.clear(self._sessions, self._spaces)
+        pages = await self._pages("clear")
+        if refused := sum(page["refused"] for page in pages):
+            raise StarlingError("not-allowed", f"only admins can delete another user's delayed jobs; queue {self.name!r} keeps {refused}")
+        return sum(page["deleted"] for page in pages)
+
+    async def _pages(self, verb: str) -> list[Members]:
+        pages = [await self._send(verb)]
+        while "after" in pages[-1]:
+            pages.append(await self._send(verb, after=pages[-1]["after"]))
+        return pages

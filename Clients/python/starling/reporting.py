@@ -1,31 +1,26 @@
-"""Tells admins of a worker, by ("worker", name) in "NAME control". Jobs do not depend on this tuple."""
+"""Tells admins of a worker, on the page of its queue. Jobs do not depend on that."""
 
 import asyncio
 import contextlib
 
 from .errors import StarlingError
-from .jobs import Spaces
-from .operations import Transaction
+from .operations import Verb
 from .sessions import Sessions
-from .steps import take_if_any, transaction, write
 
-# Seconds until the first report, so that short work sends none; the seconds between two reports; and the lease of a report.
+# Seconds until the first report, so that short work sends none, and the seconds between two reports.
 FIRST = 1.0
 INTERVAL = 20.0
-LEASE = 60.0
 
 
-async def keep_reporting(sessions: Sessions, spaces: Spaces, name: str, ended: asyncio.Event) -> None:
+async def keep_reporting(sessions: Sessions, queue: str, name: str, ended: asyncio.Event) -> None:
     """Renews the worker's tuple until the work has ended, and then removes it."""
-    removal = take_if_any(spaces.control, "worker", name)
     if await is_set_within(ended, FIRST):
         return
     while True:
         is_last = ended.is_set()
-        steps = [removal] if is_last else [removal, write(spaces.control, "worker", name, lease=LEASE)]
         # A report that fails only leaves the worker off the page.
         with contextlib.suppress(StarlingError):
-            await sessions.do(Transaction([transaction(*steps)], 0.0))
+            await sessions.do(Verb(queue, "report", {"worker": name, "leave": is_last}))
         if is_last:
             return
         await is_set_within(ended, INTERVAL)

@@ -8,17 +8,12 @@ from .errors import StarlingError
 from .operations import (
     Acknowledge,
     Cancel,
-    Complete,
     Count,
-    CountAll,
     Done,
     EndSession,
     Event,
     Found,
-    Hidden,
     KeepAlive,
-    Locate,
-    Located,
     Now,
     OpenSession,
     Operation,
@@ -29,10 +24,10 @@ from .operations import (
     Remove,
     Renew,
     Replace,
-    SpaceCounts,
     Take,
     TakeAll,
     Transaction,
+    Verb,
     Write,
 )
 from .values import from_json
@@ -64,16 +59,10 @@ def request(operation: Operation[Any], session: int = 0) -> tuple[str, str, Body
             return "POST", f"{_space(space)}/tuples/{id}/renew", {"lease": lease}
         case Transaction(alternatives, timeout):
             return "POST", "/v1/statements", {"alternatives": alternatives, "timeout": timeout}
-        case Locate(space, id):
-            return "GET", f"{_space(space)}/tuples/{id}", None
-        case CountAll(space):
-            return "GET", f"{_space(space)}/counts", None
-        case Hidden(space, after, limit):
-            return "POST", f"{_space(space)}/hidden", {"after": str(after), "limit": limit}
-        case Complete(reservation):
-            return "POST", f"/v1/reservations/{reservation}/complete", None
-        case Release(sequence, delay):
-            return "POST", f"/v1/sessions/{session}/release", {"sequence": sequence} | ({"delay": delay} if delay else {})
+        case Verb(queue, name, steps=steps):
+            return "POST", f"/v1/queues/{quote(queue, safe='')}/{name}", operation.members | ({} if steps is None else {"steps": steps})
+        case Release(sequence):
+            return "POST", f"/v1/sessions/{session}/release", {"sequence": sequence}
         case Cancel(sequence):
             return "POST", f"/v1/sessions/{session}/cancel", {"sequence": sequence}
         case OpenSession(seconds):
@@ -99,15 +88,10 @@ def result(operation: Operation[Any], answer: Body, position: str) -> Any:
             if isinstance(operation, TakeAll):
                 return Page(tuples, tuples[-1].id if answer["more"] else None)
             return Page(tuples, int(answer["next"]) if "next" in answer else None)
-        case Replace() | Renew() | Complete():
+        case Replace() | Renew():
             return True
-        case Hidden():
-            return [_located(found) for found in answer["tuples"]]
-        case Locate():
-            return _located(answer)
-        case CountAll():
-            visible, reserved = ({group["fields"]: group[kind] for group in answer["groups"]} for kind in ("visible", "reserved"))
-            return SpaceCounts(visible, reserved, answer["held"])
+        case Verb():
+            return answer
         case Count():
             return answer["count"]
         case Now():
@@ -121,7 +105,7 @@ def result(operation: Operation[Any], answer: Body, position: str) -> Any:
 
 def nothing(operation: Operation[Any]) -> Any:
     """Returns the operation's result for the case that nothing matched."""
-    return False if isinstance(operation, (Replace, Renew, Complete)) else None
+    return False if isinstance(operation, (Replace, Renew)) else None
 
 
 def event(data: str) -> Event:
@@ -144,11 +128,6 @@ def _page(operation: TakeAll | ReadAll) -> Body:
 
 def _found(answer: Body) -> Found:
     return Found(int(answer["id"]), tuple(from_json(field) for field in answer["tuple"]))
-
-
-def _located(answer: Body) -> Located:
-    reservation = int(answer["reservation"]) if "reservation" in answer else None
-    return Located(*_found(answer), "caller" in answer, reservation, answer.get("until", 0.0))
 
 
 def _outcome(answer: Body | None) -> Found | int | None:

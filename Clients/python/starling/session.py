@@ -55,9 +55,9 @@ class Session:
         await self.cluster.ask(Acknowledge(self.id, self.held))
         self.let_go()
 
-    async def release(self, delay: float = 0.0) -> None:
-        """Puts the held tuple back after `delay` seconds."""
-        await self.do(Release(self.held, delay))
+    async def release(self) -> None:
+        """Puts the held tuple back."""
+        await self.do(Release(self.held))
         self.let_go()
 
     def let_go(self) -> int:

@@ -13,9 +13,8 @@ from .clock import now
 from .cluster import Cluster
 from .errors import PASSING, StarlingError
 from .heartbeat import Heartbeat
-from .operations import Cancel, OpenSession, Operation, Transaction
+from .operations import Cancel, OpenSession, Operation
 from .session import Session
-from .steps import Step, transaction
 
 Result = TypeVar("Result")
 Undo: TypeAlias = Callable[[Session, Result], Awaitable[object]]
@@ -100,12 +99,10 @@ class Sessions:
         self.common = await self.open()
         return self.common
 
-    async def begin(self, operation: Operation[Result], holds: bool = False, undo: Undo[Result] | None = None) -> tuple[Session, Result]:
+    async def begin(self, operation: Operation[Result], holds: bool = False) -> tuple[Session, Result]:
         """Runs the operation in its own session, which the caller then owns.
 
         If the caller is cancelled, the session ends, so that a taken tuple returns.
-
-        - undo: called with the session and the result instead, after the operation has ended. It then owns the session.
         """
         self.settle()
         began, backoff = time.monotonic(), Backoff()
@@ -113,21 +110,19 @@ class Sessions:
             with outage.outlasted(operation.timeout):
                 session = await self.borrow()
             try:
-                asked = session.do(operation.later(time.monotonic() - began), holds)
-                return session, await (self.undoing(session, asked, undo) if undo else asked)
+                return session, await session.do(operation.later(time.monotonic() - began), holds)
             except StarlingError as error:
                 self.give_back(session) if error.is_final else self.drop(session)
                 # The machine may have slept. An expired session returns its held tuples, so a take is safe to repeat.
                 if error.code != "session-expired" or (error.may_be_done and not holds):
                     raise
             except BaseException:
-                if not undo:
-                    self.drop(session)
+                self.drop(session)
                 raise
             await asyncio.sleep(backoff.after())
 
     async def undoing(self, session: Session, asked: Coroutine[Any, Any, Result], undo: Undo[Result]) -> Result:
-        """Waits for a command, and undoes it if the caller is cancelled."""
+        """Waits for a command, and undoes it if the caller is cancelled. `undo` then owns the session."""
         asking = asyncio.create_task(asked)
         try:
             return await asyncio.shield(asking)
@@ -198,26 +193,14 @@ class Sessions:
         self.heartbeat.drop(session)
         self.go_on(session.end())
 
-    def abandon(self, session: Session, *steps: Step) -> None:
-        """Runs the steps and ends a session whose held tuple is no longer referenced. Any thread may call this."""
+    def abandon(self, ending: Callable[[], None]) -> None:
+        """Calls `ending` in the event loop, for a held tuple that is no longer referenced. Any thread may call this."""
         loop = self.cluster.loop
         if loop and self.process == os.getpid():
             # If the loop is closed, its sessions have already ended, or the program has.
             with contextlib.suppress(RuntimeError):
-                loop.call_soon_threadsafe(self._abandon, session, steps)
-
-    def _abandon(self, session: Session, steps: tuple[Step, ...]) -> None:
-        self.heartbeat.lets_go()
-        if steps:
-            self.go_on(self._clean(session, steps))
-        else:
-            self.drop(session)
-
-    async def _clean(self, session: Session, steps: tuple[Step, ...]) -> None:
-        try:
-            await session.do(Transaction([transaction(*steps)], 0.0))
-        finally:
-            self.drop(session)
+                loop.call_soon_threadsafe(self.heartbeat.lets_go)
+                loop.call_soon_threadsafe(ending)
 
     async def surely(self, work: Coroutine[Any, Any, Result]) -> Result:
         """Runs the work to completion, even if the caller is cancelled."""

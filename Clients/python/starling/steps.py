@@ -35,13 +35,16 @@ def write(
     body: Step = {"space": space, "tuple": tuple_json(fields)}
     if lease is not None and lease != math.inf:
         body["lease"] = lease
-    if at is not None and delay:
-        raise ValueError("give `delay` or `at`, not both")
-    if at is not None:
-        body["at"] = at.timestamp() if isinstance(at, datetime.datetime) else at
+    return {"write": body | appearance(delay, at)}
+
+
+def appearance(delay: float | None, at: datetime.datetime | float | None) -> dict[str, float]:
+    """Returns the arguments that hide a tuple or a job at first."""
+    if at is None:
+        return {"delay": delay} if delay else {}
     if delay:
-        body["delay"] = delay
-    return {"write": body}
+        raise ValueError("give `delay` or `at`, not both")
+    return {"at": at.timestamp() if isinstance(at, datetime.datetime) else at}
 
 
 def hold(space: str, *template: object) -> Step:

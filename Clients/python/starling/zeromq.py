@@ -17,23 +17,7 @@ from .binary_reader import Reader
 from .errors import StarlingError, Unreachable
 from .liveness import Liveness
 from .names import Name, server_at
-from .operations import (
-    Acknowledge,
-    Count,
-    CountAll,
-    EndSession,
-    Event,
-    Fields,
-    Hidden,
-    KeepAlive,
-    Locate,
-    Now,
-    OpenSession,
-    Operation,
-    Place,
-    Read,
-    ReadAll,
-)
+from .operations import Acknowledge, EndSession, Event, Fields, KeepAlive, OpenSession, Operation, Place
 from .server import Contact, Server
 
 Result = TypeVar("Result")
@@ -186,7 +170,7 @@ def request(operation: Operation[Any], place: Place | None) -> tuple[int, bytes,
     match operation:
         case KeepAlive(session):
             return KEEP_ALIVE, u64(session), None
-        case Read() | ReadAll() | Count() | Now() | Hidden() | Locate() | CountAll():
+        case _ if not operation.changes:
             return QUERY, b"\0" + binary.duration(operation.timeout) + binary.operation(operation), None
         case OpenSession():
             session = random.randrange(1, 1 << 64)

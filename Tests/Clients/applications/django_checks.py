@@ -1,6 +1,8 @@
 """Tasks for test_applications.py, which runs `check` in the shell of the example shop."""
 
 import asyncio
+import contextlib
+import os
 import sys
 import threading
 import time
@@ -13,6 +15,7 @@ from django.test import override_settings
 from django.utils import timezone
 
 from starling.django.interface import signals, tasks
+from starling.django.schedules import Schedules
 
 default_task_backend, task = tasks.default_task_backend, tasks.task
 
@@ -157,12 +160,61 @@ def check_deaths():
         return overlaps.using(queue_name=name).enqueue(name)
 
     suspect, neighbours = enqueue("first"), [enqueue("second") for _ in range(3)]
-    # A worker has died while it ran this task beside another one.
+    # Two workers have died while they ran this task beside another one.
+    default_task_backend.client.space("first control").write("deaths", int(suspect.id.rpartition(":")[2]), 1)
     default_task_backend.client.space("first running").write(int(suspect.id.rpartition(":")[2]), "oak 7 (2 at once)", "", "")
-    call_command("starling_worker", "--queue", "first", "--queue", "second", timeout=0)
+    # With this timeout, a queue's work ends if the other queue's task keeps it from beginning.
+    for _ in range(2):
+        call_command("starling_worker", "--queue", "first", "--queue", "second", timeout=0)
 
     for result in (suspect, *neighbours):
         result.refresh()
         assert result.return_value[0] == [], result
         # If this worker had died, the next one would have blamed only the task that ran alone.
         assert result.return_value[1].endswith("(2 at once)") == (result is not suspect), result
+
+
+def check_deployment():
+    backend, queue = default_task_backend, default_task_backend.client.queue("default")
+
+    def version(**crons):
+        backend.options["schedules"] = {name: {"task": "django_checks.broken", "cron": cron} for name, cron in crons.items()}
+        return Schedules(backend, "default")
+
+    def stored():
+        return {each.name.split()[-1]: each.cron for each in queue.schedules()}
+
+    new = version(added="@yearly", changed="0 0 2 1 *")
+    with contextlib.ExitStack() as new_worker:
+        with version(removed="@yearly", changed="@yearly").kept():
+            new_worker.enter_context(new.kept())
+        # The old worker restarts.
+        version(removed="@yearly", changed="@yearly")
+        call_command("starling_worker", timeout=0)
+        assert stored().keys() == {"added", "changed", "removed"}, stored()
+        new.update()
+        assert stored() == {"added": "@yearly", "changed": "0 0 2 1 *"}, stored()
+        # A worker with the package of 0.3.0 knows no claims.
+        queue.unschedule("django default added")
+        new.update()
+        assert "added" in stored()
+    with version().kept():
+        assert not stored()
+
+
+@task
+def crashes():
+    os._exit(7)
+
+
+@override_settings(TASKS={"default": settings.TASKS["default"] | {"QUEUES": ["default", "forked", "other"]}})
+def check_processes():
+    default_task_backend.options |= {"attempts": 1, "tasks": {"django_checks.hangs": {"limit": 0.5}}}
+    failing = [each.using(queue_name="forked").enqueue() for each in (crashes, broken, hangs)]
+    sum = add.using(queue_name="other").enqueue(2, 3)
+    call_command("starling_worker", "--processes", "--queue", "forked", "--queue", "other", timeout=0)
+
+    for result in (*failing, sum):
+        result.refresh()
+    assert [result.errors[0].exception_class for result in failing] == [RuntimeError, KeyError, TimeoutError], failing
+    assert sum.return_value == 5 and "in broken" in failing[1].errors[0].traceback

@@ -49,7 +49,13 @@ class ApplicationTests(Application):
     def test_tasks_have_options_schedules_and_queues_of_their_own(self):
         self.output(self.start(PYTHON, MANAGE, "shell", "-c", "import django_checks; django_checks.check_options()"))
 
-    def test_after_a_death_a_task_runs_without_those_of_other_queues(self):
+    def test_an_old_worker_that_restarts_leaves_the_new_schedules(self):
+        self.output(self.start(PYTHON, MANAGE, "shell", "-c", "import django_checks; django_checks.check_deployment()"))
+
+    def test_tasks_run_in_processes(self):
+        self.output(self.start(PYTHON, MANAGE, "shell", "-c", "import django_checks; django_checks.check_processes()"))
+
+    def test_after_two_deaths_a_task_runs_without_those_of_other_queues(self):
         self.output(self.start(PYTHON, MANAGE, "shell", "-c", "import django_checks; django_checks.check_deaths()"))
 
     def test_the_backend_has_all_of_djangos_interface(self):

@@ -97,6 +97,23 @@ class JobPromises(QueuePromise):
         self.wait(lambda: len(worker.begun) == 6)
         self.assertEqual(worker.begun[0], "report")
 
+    def test_a_changed_schedule_keeps_its_due_run(self):
+        self.one.ask("schedule", queue=self.place, cron="@yearly", job='{"name": "old"}', options={"attempts": 3})
+        self.make_due()
+        self.one.ask("schedule", queue=self.place, cron="@yearly", job='{"name": "new"}', options={"attempts": 5})
+        worker = self.work()
+        self.wait(lambda: worker.begun == ["new"])
+
+    def test_a_busy_worker_goes_on_beside_the_job_of_a_dead_one(self):
+        self.add({"name": "export", "waits": 600})
+        orphan, mail = self.add({"name": "orphan"}, {"name": "mail"}, attempts=1)
+        # A worker that dies leaves this tuple behind.
+        self.one.ask("write", space=f"{self.place} running", tuple=[{"int": orphan}, "oak 7 (4 at once)", "", ""])
+        worker = self.start()
+        self.addCleanup(worker.kill)
+        worker.later("work", queue=self.place, concurrency=4)
+        self.assertEqual([self.wait_until(id, "done")[1] for id in (orphan, mail)], [1, 1])
+
     def test_a_schedule_for_leap_days_waits_for_years(self):
         self.one.ask("schedule", queue=self.place, cron="0 0 29 2 *", job='{"name": "leap"}', options={})
         worker = self.work()
@@ -247,8 +264,8 @@ class JobPromises(QueuePromise):
         worker = work()
         self.wait(lambda: len(worker.begun) == 3)
         (bad,) = self.add({"name": "kills", "dies": True}, attempts=1)
-        # It dies beside the others, and then alone.
-        for _ in range(2):
+        # Only its second death isolates it, and only the third uses its attempt.
+        for _ in range(3):
             worker.process.wait(FORGOTTEN)
             worker = work()
         self.wait_until(bad, "failed")

@@ -7,7 +7,6 @@ from typing import Any
 
 from django.core.exceptions import ImproperlyConfigured
 from django.utils import timezone
-from django.utils.module_loading import import_string
 
 from .. import plain
 from ..job_state import JobState, time_of
@@ -75,18 +74,6 @@ class StarlingBackend(BaseTaskBackend):  # type: ignore[misc]
             digest = hashlib.sha256(arguments.encode()).hexdigest()
             options["unique"] = f"{call.task} {digest}"
         return options | {"priority": "high" if call.priority > 0 else "low" if call.priority < 0 else "normal"}
-
-    def set_schedules(self, queue: str) -> None:
-        """Makes the queue's schedules those of OPTIONS. Schedules that other programs have set stay."""
-        jobs, names = self.client.queue(queue), set()
-        for name, schedule in self.options.get("schedules", {}).items():
-            if (task := import_string(schedule["task"])).queue_name == queue:
-                call, name = Call.of(task, schedule.get("args", []), schedule.get("kwargs", {})), f"django {self.alias} {name}"
-                jobs.schedule(name, schedule["cron"], call.text, schedule.get("zone", "UTC"), **self.job_options(call))
-                names.add(name)
-        for stored in jobs.schedules():
-            if stored.name.startswith(f"django {self.alias} ") and stored.name not in names:
-                jobs.unschedule(stored.name)
 
     def get_result(self, result_id: str) -> Any:
         """Returns the task's present state. Its id consists of the queue's name and the job's id."""

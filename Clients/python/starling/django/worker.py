@@ -3,8 +3,6 @@
 import asyncio
 import contextlib
 import inspect
-import os
-import socket
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
@@ -18,7 +16,7 @@ from ..errors import LeftToOthers, PermanentError, RetryLater, TimeLimitExceeded
 from ..functions import CurrentJob
 from ..interruptions import is_interruption
 from ..job_state import JobState, time_of
-from ..jobs import LARGEST
+from ..jobs import LARGEST, worker_name
 from .backend import StarlingBackend
 from .calls import Call, NotATask, TaskFailed
 from .interface import base, exceptions, normalize_json, signals
@@ -35,7 +33,7 @@ class Worker:
 
     def __init__(self, backend: StarlingBackend, queue: str) -> None:
         self.backend, self.queue = backend, queue
-        self.name = f"{socket.gethostname()} {os.getpid()}"
+        self.name = worker_name()
 
     def run(self, text: str, job: CurrentJob) -> str:
         """Calls the task, and returns the job's result."""

@@ -3,15 +3,16 @@
 import asyncio
 import itertools
 import time
-from collections import Counter
 from collections.abc import AsyncIterator, Callable
 from typing import Any
 
 from .. import operations as op
 from ..errors import StarlingError
 from ..server import Contact
+from .managing import Managing
 from .matching import matches
-from .tuples import Entry, Holder, Tuples
+from .tuples import Holder, Tuples
+from .working import SessionJobs, Working
 
 # Seconds between two looks at the clock while a request waits.
 TICK = 0.01
@@ -25,6 +26,7 @@ class Memory(Tuples):
         self.looked_at = time.monotonic() if start is None else None
         self.sessions = itertools.count(1)
         self.answers: dict[Holder, Any] = {}
+        self.session_jobs: dict[int, SessionJobs] = {}
         self.ended: set[int] = set()
         self.cancelled: set[Holder] = set()
         self.changed = asyncio.Event()
@@ -115,11 +117,30 @@ class Memory(Tuples):
             self.check(place.session)
             self.acknowledge(place.session, place.acknowledged)
         deadline = None if operation.timeout is None else self.time + operation.timeout
+        if isinstance(operation, op.Verb):
+            return await self.verb(operation, key, deadline)
         while (result := self.do(operation, key)) is None and (deadline is None or self.time < deadline):
             await self.wait()
             if key in self.cancelled or (key and key[0] in self.ended):
                 break
         return result
+
+    async def verb(self, verb: op.Verb, key: Holder | None, deadline: float | None) -> op.Members:
+        """A copy of the cluster's rules of jobs. Both must pass Tests/Clients/jobs.json."""
+        session = key[0] if key else 0
+        working = Working(self, verb.queue, self.session_jobs.setdefault(session, SessionJobs(session)))
+        rule = getattr(working, verb.name, None) or getattr(Managing(self, verb.queue), verb.name)
+        try:
+            with self.atomically():
+                reply: op.Members = rule(**op.present(verb.arguments | {"steps": verb.steps}))
+        except (TypeError, ValueError) as error:
+            raise StarlingError("malformed", str(error)) from error
+        while reply["status"] == "none" and (deadline is None or self.time < deadline) and key not in self.cancelled:
+            if working.most_urgent():
+                return {"status": "again"}
+            await self.wait()
+            self.check(session)
+        return reply
 
     def check(self, session: int) -> None:
         if session in self.ended:
@@ -137,14 +158,15 @@ class Memory(Tuples):
                 self.release(lambda holder: holder[0] == other)
             case op.Acknowledge(other, sequence):
                 self.acknowledge(other, sequence)
-            case op.Release(sequence, delay):
-                self.release(lambda holder: holder == (session, sequence), delay)
+            case op.Release(sequence):
+                self.release(lambda holder: holder == (session, sequence))
             case op.Cancel(sequence):
                 self.cancelled.add((session, sequence))
                 self.wake()
             case op.Transaction(alternatives):
-                runs = ((number, self.transact(alternative, key)) for number, alternative in enumerate(alternatives))
-                return next((op.Done(number, results) for number, results in runs if results is not None), None)
+                runs = ((number, self.run(alternative, key)) for number, alternative in enumerate(alternatives))
+                with self.atomically():
+                    return next((op.Done(number, results) for number, results in runs if results is not None), None)
             case _:
                 return self.command(operation, key) if operation.changes else self.query(operation)
         return None
@@ -160,8 +182,6 @@ class Memory(Tuples):
             case op.TakeAll():
                 page = self.page(operation)
                 return page._replace(tuples=[self.remove(found.id) for found in page.tuples])
-            case op.Complete(id):
-                return id in self.tuples and self.tuples[id].since > self.time and bool(self.remove(id))
             case op.Remove(space, id):
                 return self.remove(id) if self.is_visible(space, id) else None
             case op.Replace(space, id, fields):
@@ -182,15 +202,6 @@ class Memory(Tuples):
                 return sum(1 for _ in self.visible(space, template))
             case op.Now():
                 return str(len(self.log))
-            case op.Locate(space, id):
-                return self.located(id, entry) if (entry := self.tuples.get(id)) and entry.space == space else None
-            case op.Hidden(space, after, limit):
-                return [each for each in self.all_located(space) if each.is_hidden and each.id > after][:limit]
-            case op.CountAll(space):
-                all = self.all_located(space)
-                visible = Counter(len(each.fields) for each in all if not each.is_hidden)
-                reserved = Counter(len(each.fields) for each in all if each.reservation)
-                return op.SpaceCounts(visible, reserved, len(all) - visible.total() - reserved.total())
         raise AssertionError(operation)
 
     def is_visible(self, space: str, id: int) -> bool:
@@ -201,21 +212,12 @@ class Memory(Tuples):
         ids = [id for id in ids if asked.after is None or (id < asked.after if asked.newest else id > asked.after)]
         return op.Page([self.tuples[id].found(id) for id in ids[: asked.limit]], ids[asked.limit - 1] if ids[asked.limit :] else None)
 
-    def all_located(self, space: str) -> list[op.Located]:
-        return [self.located(id, entry) for id, entry in self.tuples.items() if entry.space == space]
-
-    def located(self, id: int, entry: Entry) -> op.Located:
-        """A delayed tuple's id is also the number of its reservation."""
-        seconds = max(0.0, entry.since - self.time)
-        return op.Located(*entry.found(id), not self.shows(entry), id if seconds else None, seconds)
-
     def acknowledge(self, session: int, through: int) -> None:
         for id in [id for id, entry in self.tuples.items() if entry.holder and entry.holder[0] == session and entry.holder[1] <= through]:
             del self.tuples[id]
 
-    def release(self, is_meant: Callable[[Holder], bool], delay: float = 0.0) -> None:
+    def release(self, is_meant: Callable[[Holder], bool]) -> None:
         for id, entry in self.tuples.items():
             if entry.holder and is_meant(entry.holder):
-                entry.holder, entry.since = None, self.time + delay
-                self.tell("return", id)
+                self.put_back(id)
         self.wake()

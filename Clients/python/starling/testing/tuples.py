@@ -1,5 +1,6 @@
 """The tuples of a tuplespace in memory, and transactions on them."""
 
+import contextlib
 import itertools
 import json
 from collections.abc import Iterator
@@ -84,35 +85,48 @@ class Tuples:
         entry = self.tuples[id]
         self.log.append((entry.space, entry.fields, Event(kind, *entry.found(id), str(len(self.log) + 1), "")))
 
-    def transact(self, alternative: Alternative, holder: Holder | None) -> Results | None:
-        """Runs all steps of an alternative or none. Returns None if its guard finds nothing."""
+    def put_back(self, id: int, delay: float = 0.0) -> None:
+        entry = self.change(id)
+        entry.holder, entry.since = None, self.time + delay
+        self.tell("return", id)
+
+    def delay(self, arguments: dict[str, Any]) -> float:
+        """Returns the seconds that the arguments `delay` or `at` stand for."""
+        if not 0 <= arguments.get("delay", 0.0) <= LONGEST_DELAY:
+            raise StarlingError("malformed", f"a delay is 0 to {LONGEST_DELAY} seconds, not {arguments['delay']}")
+        return float(arguments["at"] - self.start - self.time if "at" in arguments else arguments.get("delay", 0.0))
+
+    @contextlib.contextmanager
+    def atomically(self) -> Iterator[None]:
+        """Undoes the changes of the block if it raises."""
         self.saved, events = {}, len(self.log)
-        variables: dict[str, Any] = {}
-        results: Results = []
         try:
-            results.append(self.step(alternative["guard"], variables, results, holder) if "guard" in alternative else None)
-            if "guard" in alternative and not results[0]:
-                return None
-            for step in alternative["steps"]:
-                results.append(self.step(step, variables, results, holder))
-                if (results[-1] is None) != ("absent" in step) and "take-if-any" not in step:
-                    raise StarlingError("statement-failed", f"step {len(results) - 1} failed")
-            self.check_size(results)
-        except StarlingError:
+            yield
+        except Exception:
             del self.log[events:]
             both = itertools.chain(((id, entry) for id, entry in self.tuples.items() if id not in self.saved), self.saved.items())
             self.tuples = dict(sorted(((id, entry) for id, entry in both if entry), key=lambda pair: pair[0]))
             raise
+
+    def run(self, alternative: Alternative, holder: Holder | None) -> Results | None:
+        """Runs the steps of an alternative. Returns None if its guard finds nothing."""
+        variables: dict[str, Any] = {}
+        results: Results = []
+        results.append(self.step(alternative["guard"], variables, results, holder) if "guard" in alternative else None)
+        if "guard" in alternative and not results[0]:
+            return None
+        for step in alternative["steps"]:
+            results.append(self.step(step, variables, results, holder))
+            if (results[-1] is None) != ("absent" in step) and "take-if-any" not in step:
+                raise StarlingError("statement-failed", f"step {len(results) - 1} failed")
+        self.check_size(results)
         return results
 
     def step(self, step: Step, variables: dict[str, Any], results: Results, holder: Holder | None) -> Found | int | None:
         ((kind, body),) = step.items()
         fields = [_known(field, variables, results) for field in body.get("tuple") or body["template"]]
         if kind == "write":
-            if not 0 <= body.get("delay", 0.0) <= LONGEST_DELAY:
-                raise StarlingError("malformed", f"a delay is 0 to {LONGEST_DELAY} seconds, not {body['delay']}")
-            delay = body["at"] - self.start - self.time if "at" in body else body.get("delay", 0.0)
-            return self.write(body["space"], fields, body.get("lease"), delay)
+            return self.write(body["space"], fields, body.get("lease"), self.delay(body))
         if kind == "replace":
             return self.replace(_id(results[body["step"]]), fields)
         if found := self.find(body["space"], fields):

@@ -2,7 +2,8 @@
 
 import asyncio
 
-from starling import testing
+from starling import StarlingError, testing
+from starling.operations import Verb
 from starling.testing import server
 
 FIRST = 1_800_000_000_000 << 16
@@ -18,6 +19,18 @@ class Memory(server.Memory):
     async def answer(self, operation, place, key):
         self.before(operation)
         return await super().answer(operation, place, key)
+
+    def refuse(self, code, *verbs, times=None, message="refused"):
+        """Refuses these verbs from now on. Returns the growing list of the refused ones."""
+        refused = []
+
+        def before(operation):
+            if isinstance(operation, Verb) and operation.name in verbs and len(refused) != times:
+                refused.append(operation.name)
+                raise StarlingError(code, message)
+
+        self.before = before
+        return refused
 
     def all(self, space):
         """The fields of all visible tuples."""

@@ -2,7 +2,7 @@ import json
 import unittest
 from datetime import datetime
 
-from starling.cron import Cron
+from starling.testing.cron import Cron
 
 from . import ROOT
 

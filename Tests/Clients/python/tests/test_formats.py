@@ -1,25 +1,10 @@
 import re
 import unittest
 
-from starling import ANY, Symbol, between, prefix, regex, steps
+from starling import ANY, Symbol, between, prefix, regex, routes, steps
 from starling.binary import Expressions, operation, value
 from starling.binary_reader import Reader
-from starling.operations import (
-    Count,
-    CountAll,
-    Hidden,
-    Locate,
-    Read,
-    ReadAll,
-    Release,
-    Remove,
-    Renew,
-    Replace,
-    Take,
-    TakeAll,
-    Transaction,
-    Write,
-)
+from starling.operations import Count, Read, ReadAll, Release, Remove, Renew, Replace, Take, TakeAll, Transaction, Verb, Write
 from starling.templates import template_json, tuple_json, typed
 from starling.values import from_json, to_json
 
@@ -61,10 +46,8 @@ OPERATIONS = {
     "statement, take any x from a, write x to b": Transaction(
         [steps.transaction(steps.write("b", steps.bound("x")), guard=steps.take("a", steps.bind("x")))], 0.0
     ),
-    "release 7 in 5 s": Release(7, 5),
-    "10 hidden of b behind 258": Hidden("b", 258, 10),
-    "counts of b": CountAll("b"),
-    "locate 258 in b": Locate("b", 258),
+    "add a to queue q": Verb("q", "add", {"job": "a", "delay": None}),
+    "counts of queue q": Verb("q", "counts"),
     "statement, hold any x from a, write x + 1 to b in 5 s": Transaction(
         [steps.transaction(steps.write("b", steps.bound("x", plus=1), delay=5), guard=steps.hold("a", steps.bind("x")))], 0.0
     ),
@@ -92,9 +75,16 @@ class FormatTests(unittest.TestCase):
             with self.subTest(name):
                 self.assertEqual(operation(asked), bytes.fromhex(PAGE[name]))
 
-    def test_hidden_tuples_are_read_as_the_page_says(self):
-        reply = Reader(bytes.fromhex(PAGE["nil, 258, held by ann for 5 s as 259"]))
-        self.assertEqual(reply.reply(Hidden("b", 0, 10), ""), [(258, (None,), True, 259, 5.0)])
+    def test_the_reply_of_a_verb_is_read_as_the_page_says(self):
+        self.assertEqual(Reader(bytes.fromhex(PAGE["job is lost"])).reply(Verb("q", "check"), ""), {"status": "lost"})
+
+    def test_a_verb_has_its_steps_and_its_endless_timeout_in_both_protocols(self):
+        for some in ([], [steps.write("b", 1)]):
+            finish, statement = Verb("a/b", "finish", steps=some), operation(Transaction([steps.transaction(*some)], 0.0))
+            self.assertEqual(operation(finish), b"\x1e\6finish\3a/b\x08\0\1" + statement[1:] + b"\0")
+            self.assertEqual(routes.request(finish), ("POST", "/v1/queues/a%2Fb/finish", {"steps": some}))
+        take = Verb("q", "take", timeout=None)
+        self.assertEqual((routes.request(take)[2], operation(take)), ({"timeout": None}, b"\x1e\4take\1q\x08\1\7timeout\0\0\0"))
 
     def test_templates_have_types_ranges_and_nil(self):
         self.assertEqual(

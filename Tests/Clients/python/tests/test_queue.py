@@ -5,9 +5,9 @@ import unittest
 from datetime import UTC, datetime
 from unittest import mock
 
-from starling import ANY, NoMatch, PermanentError, attempts, steps
+from starling import ANY, NoMatch, PermanentError, steps
 from starling.errors import StarlingError
-from starling.operations import Cancel, Complete, OpenSession, Transaction
+from starling.operations import Cancel, OpenSession, Verb
 
 from .memory import FIRST, Memory, connect
 
@@ -23,7 +23,7 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
         self.client = connect(self.memory)
         self.addAsyncCleanup(self.client.close)
         self.queue = self.client.queue("q")
-        self.enterContext(mock.patch.object(attempts, "PAUSE", 0.001))
+        self.enterContext(mock.patch("starling.testing.working.PAUSE", 0.001))
         # On a slow machine, a worker's reports would be among the requests that tests count.
         self.enterContext(mock.patch("starling.reporting.FIRST", 3600))
         self.enterContext(mock.patch.object(self.client._sessions.heartbeat, "start"))
@@ -78,16 +78,11 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
             await self.queue.add("job", delay=5, at=5)
 
     async def test_clear_deletes_all_else_if_another_user_has_delayed_a_job(self):
-        def refuse(operation):
-            if isinstance(operation, Complete):
-                raise StarlingError("not-allowed", "the reservation is another user's")
-
-        await self.queue.add("later", delay=3600)
-        await self.queue.add("now")
-        self.memory.before = refuse
-        with self.assertRaisesRegex(StarlingError, "another user's"):
+        pages = [{"status": "done", "deleted": 0, "refused": 1, "after": "7"}, {"status": "done", "deleted": 1, "refused": 0}]
+        clear = self.enterContext(mock.patch("starling.testing.managing.Managing.clear", side_effect=pages))
+        with self.assertRaisesRegex(StarlingError, "another user's.*not-allowed"):
             await self.queue.clear()
-        self.assertEqual(tuple(await self.queue.counts()), (0, 1, 0, 0, False))
+        self.assertEqual(clear.mock_calls, [mock.call(), mock.call(after="7")])
 
     async def test_fail_ends_the_retries_after_a_permanent_error(self):
         await self.queue.add("job", attempts=5)
@@ -95,7 +90,7 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
 
     async def test_many_jobs_are_added_by_few_requests(self):
         asked = []
-        self.memory.before = lambda operation: asked.append(operation) if isinstance(operation, Transaction) else None
+        self.memory.before = lambda operation: asked.append(operation) if isinstance(operation, Verb) else None
         ids = await self.queue.add_all([str(number) for number in range(1200)], priority="low")
         self.assertEqual((len(asked), len(set(ids)), ids), (3, 1200, sorted(ids)))
         await self.queue.add_all(["x" * 400_000] * 5)
@@ -135,8 +130,8 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
         asked = []
         self.memory.before = lambda operation: asked.append(operation) if not isinstance(operation, OpenSession) else None
         self.assertEqual(await self.work(), ["a", "b", "c"])
-        # The first take, three ends, and a take that finds none.
-        self.assertEqual(len(asked), 5)
+        # The first take, and three ends.
+        self.assertEqual(len(asked), 4)
         self.assert_clean()
 
     async def test_whatever_a_job_does_it_ends_and_the_next_one_is_done(self):
@@ -162,38 +157,22 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
 
     async def test_a_failure_that_cannot_be_told_returns_the_job(self):
         await self.queue.add("job")
-
-        def refuse(operation):
-            if isinstance(operation, Transaction) and "q errors" in str(operation.alternatives):
-                raise StarlingError("limit-reached", "the memory is full")
-
-        self.memory.before = refuse
-        with self.assertRaisesRegex(StarlingError, "full"):
+        self.memory.refuse("not-allowed", "fail", "release")
+        with self.assertRaisesRegex(StarlingError, "not-allowed"):
             await self.queue.work(mock.AsyncMock(side_effect=ValueError), timeout=0, attempts=2)
         await asyncio.sleep(0.01)
         self.assertEqual((self.memory.all("q jobs"), self.memory.hidden), ([["job", "job"]], []))
 
     async def test_a_result_that_is_refused_ends_the_job_and_loses_nothing(self):
         id = await self.queue.add("job")
-
-        def refuse(operation):
-            if isinstance(operation, Transaction) and "q results" in str(operation.alternatives):
-                raise StarlingError("not-allowed", "you may not write there")
-
-        self.memory.before = refuse
+        self.memory.refuse("not-allowed", "finish")
         self.assertEqual(await self.queue.work(mock.AsyncMock(return_value="done"), timeout=0, attempts=2), 0)
         self.assertEqual([(each.id, each.job) for each in await self.queue.failed()], [(id, "job")])
         self.assert_clean()
 
     async def test_a_job_that_leaves_no_room_for_a_copy_is_done_all_the_same(self):
-        ids = await self.queue.add_all(["a", "b", "c"])
-
-        def refuse(operation):
-            if isinstance(operation, Transaction) and "'formal': 'what'" in str(operation.alternatives):
-                raise StarlingError("tuple-too-large", "a tuple has at most 1 MiB")
-
-        self.memory.before = refuse
-        self.assertEqual(await self.work(), ["a", "b", "c"])
+        ids = await self.queue.add_all([letter * 1_000_000 for letter in "abc"])
+        await self.queue.work(lambda job: job[0].upper(), timeout=0)
         self.assertEqual([await self.queue.result(id) for id in ids], ["A", "B", "C"])
         self.assert_clean()
 
@@ -426,12 +405,11 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(self.memory.all("q jobs"), [["job", "old", "normal", known_as(7)]])
 
     async def test_the_largest_jobs_can_be_given_up(self):
-        for size, kept in ((1_047_000, 1), (1_048_500, 0)):
+        for size in (1_047_000, 1_048_500):
             id = await self.given_up("x" * size, priority="high")
             with self.subTest(size):
-                self.assertEqual(len(self.memory.all("q control")), kept)
-                written = sum(len(json.dumps(fields)) for part in ("failed", "control") for fields in self.memory.all(f"q {part}"))
-                self.assertLess(written, 1 << 20)
+                self.assertEqual(len(self.memory.all("q control")), 1)
+                self.assertLess(len(json.dumps(self.memory.all("q failed"))), 1 << 20)
             await self.queue.delete(id)
 
     async def test_a_job_that_is_too_large_to_be_given_up_comes_again_later(self):
@@ -442,12 +420,7 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
 
     async def test_a_unique_job_whose_end_is_refused_keeps_its_key(self):
         await self.queue.add("job", unique="key")
-
-        def refuse(operation):
-            if isinstance(operation, Transaction) and any(f"q {part}" in str(operation.alternatives) for part in ("results", "failed")):
-                raise StarlingError("not-allowed", "you may not write there")
-
-        self.memory.before = refuse
+        self.memory.refuse("not-allowed", "finish", "fail")
         await self.queue.work(mock.AsyncMock(return_value="done"), timeout=0, attempts=2)
         (later,) = (id for id, entry in self.memory.tuples.items() if entry.space == "q jobs")
         self.assertEqual(await self.queue.add("other", unique="key"), later)

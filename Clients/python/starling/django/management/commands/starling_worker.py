@@ -1,18 +1,21 @@
 """The command `manage.py starling_worker`."""
 
-import itertools
+import contextlib
 from argparse import ArgumentParser
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError
+from django.db import connections
 
-from ....attempts import log
-from ....errors import PASSING, StarlingError
-from ....plain_queue import share_turns
+from ....crew import Rules
+from ....functions import in_thread
+from ....plain_queue import Queue, prepared
 from ....terminate import termination
 from ...backend import StarlingBackend
 from ...interface import tasks
+from ...schedules import Schedules
 from ...worker import Worker
 
 
@@ -23,6 +26,7 @@ class Command(BaseCommand):  # type: ignore[misc]
         parser.add_argument("--queue", action="append", help="a queue's name; can be repeated (default: default)")
         parser.add_argument("--backend", default="default", help="the backend's name in TASKS")
         parser.add_argument("--concurrency", type=int, default=1, help="the number of tasks of each queue that run at the same time")
+        parser.add_argument("--processes", action="store_true", help="run tasks in processes, which time limits can always end")
         parser.add_argument("--timeout", type=float, help="end after this many seconds without a task")
 
     def handle(self, *_: Any, **options: Any) -> None:
@@ -32,40 +36,41 @@ class Command(BaseCommand):  # type: ignore[misc]
         for name in names:
             if backend.queues and name not in backend.queues:
                 raise CommandError(f"the backend has no queue {name!r}; its QUEUES are {', '.join(sorted(backend.queues))}")
-        for name in names:
-            self.stderr.write(f"running the tasks of the queue {name}", style_func=str)
-            set_schedules(backend, name)
-        queues = {name: backend.client.queue(name) for name in names}
-        share_turns(queues.values(), options["concurrency"])
-
-        def stop() -> None:
-            for queue in queues.values():
-                queue.stop()
-
-        def work(name: str) -> None:
-            worker = Worker(backend, name)
-            try:
-                queues[name].work(worker.run, options["timeout"], attempts=1, concurrency=options["concurrency"], on_failure=worker.failed)
-            except BaseException:
-                stop()
-                raise
-
-        # The main thread serves the first queue, because only it gets signals.
-        with termination.later(stop), ThreadPoolExecutor(len(names)) as threads:
-            others = [threads.submit(work, name) for name in names[1:]]
-            work(names[0])
-            for other in others:
-                other.result()
+        if options["processes"]:
+            # The processes must not share a connection.
+            connections.close_all()
+        with contextlib.ExitStack() as stack:
+            works = {}
+            for name in names:
+                queue, worker = backend.client.queue(name), Worker(backend, name)
+                rules = Rules(
+                    options["timeout"], 1, options["concurrency"], None, None, on_failure=in_thread(worker.failed), queues=len(names)
+                )
+                works[queue] = stack.enter_context(prepared(queue, worker.run, rules, options["processes"]))
+            for name in names:
+                self.stderr.write(f"running the tasks of the queue {name}", style_func=str)
+                stack.enter_context(Schedules(backend, name).kept())
+            run_together(works)
 
 
-def set_schedules(backend: StarlingBackend, queue: str) -> None:
-    """Sets the queue's schedules, and waits for the cluster if it must."""
-    for attempt in itertools.count():
+def run_together(works: dict[Queue, Callable[[], int]]) -> None:
+    """Runs the work of each queue. An error or SIGTERM stops all."""
+
+    def stop() -> None:
+        for queue in works:
+            queue.stop()
+
+    def run(work: Callable[[], int]) -> None:
         try:
-            backend.set_schedules(queue)
-            return
-        except StarlingError as error:
-            if error.code not in PASSING:
-                raise
-            if attempt == 0:
-                log.warning("the worker of queue %r waits for the cluster: %s", queue, error.message)
+            work()
+        except BaseException:
+            stop()
+            raise
+
+    first, *rest = works.values()
+    # The main thread serves the first queue, because only it gets signals.
+    with termination.later(stop), ThreadPoolExecutor(len(works)) as threads:
+        others = [threads.submit(run, work) for work in rest]
+        run(first)
+        for other in others:
+            other.result()

@@ -1,0 +1,137 @@
+"""One call of a job's function, and the verb that follows from it."""
+
+import asyncio
+import math
+import time
+from types import TracebackType
+
+from . import outage
+from .attempts import JobCancelled, log
+from .crew import Crew
+from .current_job import CurrentJob
+from .errors import LeftToOthers, PermanentError, RetryLater, StarlingError
+from .held_job import HeldJob, is_hopeless
+from .jobs import checked_result, pauses
+from .operations import Members
+
+# Seconds between two checks of whether a running job was cancelled.
+WATCHING = 1.0
+
+
+class JobRun:
+    """Runs a job within its time limit, and tells the cluster how it has ended."""
+
+    def __init__(self, crew: Crew, held: HeldJob) -> None:
+        self.crew, self.held = crew, held
+        self.limit: float | None = held.taken.get("limit")
+        self.is_left_to_others = False
+        # The reply of the take that came with the result.
+        self.following: Members = {"status": "again"}
+
+    async def run(self) -> None:
+        """Raises the function's error if neither the job nor the worker has a limit on attempts."""
+        held, heartbeat = self.held, self.held.seat.sessions.heartbeat
+        self.crew.jobs.add(held)
+        heartbeat.holds()
+        heartbeat.limit(held.session, self.limit)
+        try:
+            await self.attempt()
+        finally:
+            heartbeat.lets_go()
+            self.crew.jobs.discard(held)
+        if held.is_lost:
+            log.warning("job %d of queue %r has returned, because this worker was silent for too long", held.id, held.seat.queue)
+
+    async def attempt(self) -> None:
+        job = await CurrentJob.of(self.held) if self.crew.function.wants_job else None
+        # The function's own requests keep their timeouts.
+        with outage.during(None):
+            running = asyncio.create_task(self.crew.function(self.held.what, job))
+        try:
+            is_cancelled = await self.watch(running)
+        except asyncio.CancelledError:
+            await interrupt(running, job)
+            await self.held.end("release")
+            raise
+        if not running.done():
+            late = JobCancelled("it was cancelled") if is_cancelled else TimeoutError(f"it took longer than its limit of {self.limit:g} s")
+            for frame in self.crew.function.frames(running):
+                late.__traceback__ = TracebackType(late.__traceback__, frame, frame.f_lasti, frame.f_lineno or 0)
+            # The function ends first, so that no retry runs beside it.
+            await interrupt(running, job)
+            await self.fail(late, is_permanent=is_cancelled)
+        elif running.cancelled():
+            await self.held.end("release")
+        elif isinstance(error := running.exception(), RetryLater):
+            await self.put_off(error)
+        elif isinstance(error, Exception):
+            await self.fail(error, is_permanent=isinstance(error, PermanentError))
+        else:
+            await self.store(running.result())
+
+    async def watch(self, running: "asyncio.Task[object]") -> bool:
+        """Waits until the function ends, or its time is over. Returns True as soon as the job is cancelled."""
+        end = time.monotonic() + (self.limit or math.inf)
+        asking: asyncio.Task[bool] | None = None
+        try:
+            while not (await asyncio.wait({running}, timeout=min(WATCHING, end - time.monotonic())))[0] and time.monotonic() < end:
+                if asking and asking.done() and not asking.exception() and asking.result():
+                    return True
+                # The answer may take long, and must hold up neither the result nor the time limit.
+                if not asking or asking.done():
+                    asking = asyncio.create_task(self.held.is_cancelled())
+                    asking.add_done_callback(lambda done: done.cancelled() or done.exception())
+            return False
+        finally:
+            if asking:
+                asking.cancel()
+
+    async def put_off(self, later: RetryLater) -> None:
+        reply = await self.held.end("release", delay=later.seconds)
+        self.is_left_to_others = isinstance(later, LeftToOthers)
+        if reply.get("cancelled"):
+            await self.crew.reporter.failure(self.held.failure(later, reply))
+        elif not self.is_left_to_others:
+            self.crew.expect_back(later.seconds)
+
+    async def fail(self, error: Exception, is_permanent: bool) -> None:
+        held = self.held
+        reply = await held.fail(error, is_permanent, held.attempts, pauses(self.crew.rules.backoff))
+        if held.is_lost:
+            return
+        # A job that is too large for the list of failed jobs returns after its last attempt, too. The worker does not wait for that.
+        if reply["status"] == "retry" and not is_permanent and held.attempt < (held.attempts or 0):
+            self.crew.expect_back(reply["retry_in"])
+        await self.crew.reporter.failure(held.failure(error, reply))
+        if held.attempts is None and not is_permanent and not reply.get("cancelled"):
+            raise error
+
+    async def store(self, result: object) -> None:
+        """A result that can never be stored ends the retries, because the function has done its work."""
+        crew = self.crew
+        try:
+            text = checked_result(result)
+        except (StarlingError, TypeError, ValueError) as error:
+            await self.fail(error, is_permanent=True)
+            return
+        taking = crew.taking if crew.may_take and not crew.stopping.is_set() else None
+        try:
+            reply = await self.held.end("finish", result=text, keep=crew.rules.keep, next=taking)
+        except StarlingError as error:
+            if not is_hopeless(error):
+                raise
+            await self.fail(error, is_permanent=True)
+            # Other refusals, such as a missing right, would hit the following jobs, too.
+            if self.held.attempts is None and error.code != "tuple-too-large":
+                raise
+            return
+        crew.done += reply["status"] == "done"
+        self.following = reply.get("next", self.following)
+
+
+async def interrupt(running: "asyncio.Task[object]", job: CurrentJob | None) -> None:
+    """Ends a function, which may clean up for a few seconds."""
+    if job:
+        job.is_late = True
+    running.cancel()
+    await asyncio.wait({running})
