@@ -60,7 +60,7 @@ def client_jobs() -> list[Job]:
     for file in sorted(Path("Tests/Clients/applications").glob("test_*.py")):
         job = python_tests(f"clients/{file.stem.removeprefix('test_')}", str(file.parent), files=file.name)
         job = replace(job, command=f"STARLING_PROGRAM=$PWD/{PROGRAM} {job.command}", needs=PROGRAMS)
-        if file.stem == "test_invoices":
+        if file.stem in ("test_curl", "test_invoices"):
             jobs.append(replace(job, kind=Kind.WAITING))
         else:
             jobs.append(replace(job, is_timed=True, covers=(*job.covers, "Examples/node-shop/*.test.js")))
