@@ -12,6 +12,7 @@ from . import (
     commands,
     first_clients,
     help,
+    killed_workers,
     library,
     metrics,
     packages,
@@ -103,6 +104,7 @@ def run():
     parser.add_argument("--modules", type=existing, help="the folder with its built Swift modules: checks the client library, too")
     choice = parser.add_mutually_exclusive_group()
     choice.add_argument("--old-program", type=existing, action="append", help="only a rolling upgrade from this program; may be repeated")
+    choice.add_argument("--killed-workers", action="store_true", help="only workers of several releases on one queue, under kills")
     choice.add_argument("--only", default="", metavar="TEXT", help="only checks against recordings with this in their names, such as data/")
     choice.add_argument("--part", choices=parts, metavar="NAME", help="only this part, one check at a time")
     choice.add_argument("--list-parts", action="store_true", help="only print the names of the parts")
@@ -115,7 +117,8 @@ def run():
     # A script's background process ignores Ctrl-C, and all programs that are started here would inherit that.
     signal.signal(signal.SIGINT, signal.default_int_handler)
     upgrades = [upgrade_check(arguments.program, old) for old in arguments.old_program or []]
-    checks = upgrades or recorded_checks(arguments.program, arguments.modules)
+    kills = [kill_check(arguments.program)] if arguments.killed_workers else []
+    checks = upgrades or kills or recorded_checks(arguments.program, arguments.modules)
     chosen = [check for check in checks if arguments.only in check.file and arguments.part in (None, part_of(check))]
     if not chosen:
         parser.error(f"--only: there is no recording with {arguments.only} in its name")
@@ -133,6 +136,15 @@ def queue_check(path, release):
         "Programs with the released and the new packages share a queue, and each job has one result",
         f"{release}/{packages.PACKED}",
         lambda folder: shared_queue.check(release, program_in(folder, path), folder),
+    )
+
+
+def kill_check(path):
+    """Returns the check of a queue whose workers are killed."""
+    return Check(
+        "Workers of 0.2.0, 0.3.0 and today share a queue: no job is lost, and only a kill or a failure repeats one",
+        "killed workers",
+        lambda folder: killed_workers.check(program_in(folder, path), folder),
     )
 
 
