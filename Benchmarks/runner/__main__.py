@@ -37,6 +37,7 @@ import tuplespace
 import video
 import waiting
 import work_queue
+import workers
 from failure import Failure, Misuse
 from matrix import Matrix, Peer, ratios, summarize
 from peer_bare import Bare
@@ -139,6 +140,7 @@ MODES: dict[str, tuple[Parse, Run]] = {
     "delayed": (delayed.parse, delayed.run),
     "costly": (costly.parse, costly.run),
     "queue": (work_queue.parse, run_matrix),
+    "workers": (workers.parse, workers.run),
 }
 
 
