@@ -44,6 +44,20 @@ class CurlTests(Application):
     def test_the_manual_shows_this_worker(self):
         self.assertIn(WORKER.read_text("utf-8"), (ROOT / "docs/programming/queue-verbs.md").read_text("utf-8"))
 
+    def test_openapi_names_the_arguments_that_each_verb_takes(self):
+        document = self.cluster.ask_any("/openapi.json")
+        session = self.cluster.ask_any("/v1/sessions", {})["session"]
+        paths = [path for path in document["paths"] if path.startswith("/v1/queues/")]
+        self.assertTrue(paths)
+        for number, path in enumerate(paths, 1):
+            body = document["paths"][path]["post"]["requestBody"]["content"]["application/json"]
+            schema = document["components"]["schemas"].get(body["schema"].get("$ref", "").rpartition("/")[2], body["schema"])
+            headers = {"Starling-Session": session, "Starling-Sequence": str(number)}
+            refusal = self.server.request("POST", path.format(queue=self.queue), body.get("example", {}) | {"nonsense": 1}, headers).json()
+            # The steps travel beside the arguments, so the refusal does not list them.
+            described = schema["properties"].keys() - {"steps"} or {"no arguments"}
+            self.assertEqual(set(refusal["error"].partition("this verb takes ")[2].split(", ")), described, (path, refusal))
+
     def test_any_text_arrives_unchanged(self):
         worker = self.worker("cat")
         for text in ("", '"a" \\ $HOME * \n\n', "grüße 🐦" * 20_000):

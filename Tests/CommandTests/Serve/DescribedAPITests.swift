@@ -26,14 +26,17 @@ import Testing
                 "--checks",
                 "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance",
             ]
-            let described = 32
+            let (described, verbs) = (52, 20)
             let ofPolicies = ["--include-path-regex", "/policy$", "--header", "Authorization: Bearer \(token)"]
-            let runs = [
-                (true, [], described), (false, lenient + ["--exclude-path-regex", "/policy$"], described - 6),
+            let runs: [(Bool, [String], Int)] = [
+                (true, ["--exclude-path-regex", "^/v1/queues/"], described - verbs),
+                // No schema can say which times of a schedule are valid, or which arguments need a session.
+                (true, lenient + ["--include-path-regex", "^/v1/queues/"], verbs),
+                (false, lenient + ["--exclude-path-regex", "/policy$"], described - 6),
                 // Last: then nobody else may do much.
                 (true, ofPolicies + ["--mode", "positive"], 6), (false, lenient + ofPolicies, 6),
             ]
-            for (isPlain, flags, count) in runs.prefix(isThorough ? runs.count : 1) {
+            for (isPlain, flags, count) in runs.prefix(isThorough ? runs.count : 2) {
                 // Values at each bound are for the thorough run.
                 let phases =
                     !isPlain ? "fuzzing" : isThorough ? "examples,coverage,fuzzing" : "examples,fuzzing"
@@ -87,7 +90,7 @@ import Testing
     private static func narrow(_ document: inout [String: Any], isPlain: Bool, session: String) throws {
         var components = try #require(document["components"] as? [String: Any])
         var schemas = try #require(components["schemas"] as? [String: [String: Any]])
-        for name in ["Find", "Take", "Statement"] {
+        for name in ["Find", "Take", "Statement", "JobTake"] {
             var properties = try #require(schemas[name]?["properties"] as? [String: Any])
             properties["timeout"] = nil
             schemas[name]?["properties"] = properties

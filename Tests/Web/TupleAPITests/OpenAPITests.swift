@@ -19,7 +19,8 @@ struct OpenAPITests {
             let paths = try #require(document["paths"] as? [String: [String: Any]])
             for (path, operations) in paths {
                 // The request has an unknown parameter, so that no stream begins.
-                let address = path.replacing("{space}", with: "s").replacing("{id}", with: "1") + "?unknown"
+                let named = path.replacing("{space}", with: "s").replacing("{queue}", with: "q")
+                let address = named.replacing("{id}", with: "1") + "?unknown"
                 // Each described route exists, and accepts no other method.
                 for method in ["GET", "POST", "PUT", "DELETE", "PATCH"] {
                     let reply = try await client.request(method, address)
@@ -27,8 +28,7 @@ struct OpenAPITests {
                     #expect((reply.status != 405) == isPresent, "\(method) \(path): \(reply.status)")
                 }
             }
-            let described = Set(
-                paths.keys.map { $0.replacing("{space}", with: ":space").replacing("{id}", with: ":id") })
+            let described = Set(paths.keys.map { $0.replacing("{", with: ":").replacing("}", with: "") })
             let routes = TupleRoutes(
                 store: InMemoryTupleStore(), cluster: FakeCluster(), openRequests: OpenRequests(),
                 positions: LatestPosition(), heartbeat: .seconds(1)
