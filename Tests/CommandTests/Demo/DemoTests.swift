@@ -53,7 +53,7 @@ import Waiting
             }
             kill(servers[1], SIGKILL)
             try await demo.program.waitUntil(says: "server b (pid \(servers[1])) was killed (signal 9)")
-            #expect(demo.program.said.contains("serve --data \(directory.path)/demo/b --name b --plan"))
+            try await demo.program.waitUntil(says: "serve --data \(directory.path)/demo/b --name b --plan")
             #expect(try await Program.run(["timeline"], in: directory).code == 0)
             demo.program.send(SIGINT)
             #expect(try await demo.program.end() == 0, "\(demo.program.said)")
