@@ -1,3 +1,11 @@
+#if canImport(Glibc)
+import Glibc
+#elseif canImport(Musl)
+import Musl
+#else
+import Darwin
+#endif
+
 /// A fault that a decoder found in bytes from a disk, a peer or a client.
 public struct MalformedBytes: Error, Equatable, Sendable, CustomStringConvertible {
     /// The part that was being read, in words that a user understands, e.g. "tuple field 3".
@@ -145,6 +153,11 @@ extension String {
     public init?(utf8 bytes: UnsafeRawBufferPointer) {
         self.init(decoding: bytes.bindMemory(to: UInt8.self), as: UTF8.self)
         // Decoding repairs everything that is not UTF-8. So only UTF-8 comes out unchanged.
-        guard withUTF8({ $0.count == bytes.count && $0.elementsEqual(bytes) }) else { return nil }
+        guard let start = bytes.baseAddress else { return }
+        let isUnchanged = withUTF8 { text in
+            text.count == bytes.count
+                && memcmp(text.baseAddress.map(UnsafeRawPointer.init) ?? start, start, text.count) == 0
+        }
+        guard isUnchanged else { return nil }
     }
 }
