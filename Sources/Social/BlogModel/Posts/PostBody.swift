@@ -75,7 +75,8 @@ extension PostDetails {
     package func withoutMarkup(_ words: String) -> String { isMarkdown ? body(of: words).visibleText.trimmed : words }
 
     package func hashtags(in message: String) -> [String] {
-        parts(of: message).compactMap { if case .hashtag(let word) = $0 { String(word) } else { nil } }
+        guard isMarkdown || MessagePart.mayHaveMore(message) else { return [] }
+        return parts(of: message).compactMap { if case .hashtag(let word) = $0 { String(word) } else { nil } }
     }
 
     /// Whether Markdown changes whom or what a message names. Such a post must be a `LimitedPost`: the index reads a plain tuple before its details.

@@ -56,6 +56,7 @@ extension MessagePart {
     package static func references(in message: String, upTo limit: Int = PostRules.messageBytes, skipsCode: Bool = true)
         -> [(part: MessagePart, range: Range<Int>)]
     {
+        guard mayHaveMore(message) else { return [] }
         var start = 0
         return parts(of: message, upTo: limit, skipsCode: skipsCode).compactMap { part in
             let end = message.utf8.distance(from: message.startIndex, to: part.endIndex)
@@ -165,6 +166,7 @@ extension MessagePart {
 
     /// The word of a hashtag: letters, digits and `_`, and characters that join words within it. It must not have only digits.
     private static func hashtag(_ text: Substring) -> Substring? {
+        if let word = simpleHashtag(text) { return word }
         var word = text.prefix(while: isOfHashtag)
         // A skin tone joins the letter before it to one character.
         if let tone = word.unicodeScalars.firstIndex(where: { !$0.isASCII && $0.properties.isEmojiModifier }) {
@@ -172,11 +174,22 @@ extension MessagePart {
         }
         while let last = word.last, joiners.contains(last) { word.removeLast() }
         guard let first = word.first, !joiners.contains(first), word.contains(where: { $0.isLetter || $0 == "_" }),
-            !text[word.endIndex...].hasPrefix("://"), PostRules.problem(topic: String(word)) == nil
+            !text.utf8[word.endIndex...].starts(with: "://".utf8), PostRules.problem(topic: String(word)) == nil
         else { return nil }
         // In plain text, `#board\_only` is not `#board`.
         let rest = text.unicodeScalars[word.endIndex...]
         return (rest.first == "\\" || rest.first == "&") && continuesName(rest) ? nil : word
+    }
+
+    /// Most hashtags are an ASCII word before a space, and need none of Unicode's tables.
+    private static func simpleHashtag(_ text: Substring) -> Substring? {
+        let length = text.utf8.withContiguousStorageIfAvailable { bytes in
+            let word = bytes.prefix { Unicode.Scalar($0).isASCIIWord }
+            let isWhole = word.count == bytes.count || bytes[word.count] == UInt8(ascii: " ")
+            return isWhole && word.contains { $0 > UInt8(ascii: "9") } ? word.count : 0
+        }
+        guard let length, PostRules.topicLength.contains(length) else { return nil }
+        return Substring(text.utf8.prefix(length))
     }
 
     private static func isOfHashtag(_ character: Character) -> Bool {
