@@ -111,8 +111,7 @@ let social = folder(
         module("RecordCoding", imports: "TupleSpace"),
         module(
             "Federation", imports: "Base64Coding", "BlogText", "HexCoding", "RecordCoding", "RichText", "Sodium",
-            "StarlingCrypto",
-            "TupleJSON", "TupleSpace", "WebBasics", exclude: "README.md"),
+            "StarlingCrypto", "TupleJSON", "TupleSpace", "WebBasics", exclude: "README.md"),
         module(
             "BlogModel", imports: "Base64Coding", "Blobs", "BlogText", "ByteCoding", "Federation", "Localization",
             "Pictures", "RecordCoding", "RichText", "Semaphores", "SMTP", "Sodium", "StarlingCrypto", "TupleJSON",
@@ -170,9 +169,10 @@ let web = folder(
     "Sources/Web",
     [
         module(
-            "HTTPServer", imports: "Base64Coding", "ByteCoding", "Certificates", "ClusterStatus", "HTTPMessages",
-            "InputFiles", "Localization", "ServerLogging", "Sodium", "StarlingCollections", "StarlingCrypto",
-            "StarlingSockets", "TupleJSON", "TupleSpace", "WebBasics", "WebResources", "Zlib", exclude: "README.md"),
+            "HTTPServer", imports: "Base64Coding", "ByteCoding", "Certificates", "ClusterStatus", "HexCoding",
+            "HTTPMessages", "InputFiles", "Localization", "ServerLogging", "Sodium", "StarlingCollections",
+            "StarlingCrypto", "StarlingSockets", "TupleJSON", "TupleSpace", "WebBasics", "WebResources", "Zlib",
+            exclude: "README.md"),
         module(
             "MicroblogHTTP", imports: "Base64Coding", "Blobs", "ClusterStatus", "Federation", "HexCoding",
             "HTMLTemplates", "HTTPMessages", "HTTPServer", "InputFiles", "Localization", "Microblog", "Pictures",
@@ -180,8 +180,7 @@ let web = folder(
             exclude: "README.md"),
         module(
             "TupleAPI", imports: "ClusterStatus", "HTTPMessages", "HTTPServer", "Queues", "Raft", "Semaphores",
-            "Sodium",
-            "TupleJSON", "TupleSpace", "WebBasics", "ZeroMQ"),
+            "Sodium", "TupleJSON", "TupleSpace", "WebBasics", "ZeroMQ"),
         module(
             "WebPages", imports: "AccountArchives", "Base64Coding", "ClusterStatus", "CQREncode", "Federation",
             "HTMLTemplates", "HTTPMessages", "HTTPServer", "Localization", "Microblog", "MicroblogHTTP", "Pictures",
@@ -480,11 +479,10 @@ if Context.environment["STARLING_TESTS"] == "starling-fuzz" {
     package.targets += [
         module(
             "Fuzzing", imports: "Base64Coding", "Blobs", "BlogIndexing", "BlogText", "ByteCoding", "Certificates",
-            "ClientProtocol",
-            "Cluster", "CStarlingSockets", "Federation", "HTMLTemplates", "HTTPMessages", "HTTPServer", "IndexRuntime",
-            "LegacyClients", "LinkPreviews", "Microblog", "OutgoingHTTP", "PeerTransport", "Pictures", "Raft",
-            "Replica", "RichText", "Simulation", "StarlingClient", "StarlingCrypto", "StarlingSockets", "TupleJSON",
-            "TupleSpace", "WebBasics", "WriteAheadLog", "YAMLNodes", "ZeroMQ",
+            "ClientProtocol", "Cluster", "CStarlingSockets", "Federation", "HTMLTemplates", "HTTPMessages",
+            "HTTPServer", "IndexRuntime", "LegacyClients", "LinkPreviews", "Microblog", "OutgoingHTTP", "PeerTransport",
+            "Pictures", "Raft", "Replica", "RichText", "Simulation", "StarlingClient", "StarlingCrypto",
+            "StarlingSockets", "TupleJSON", "TupleSpace", "WebBasics", "WriteAheadLog", "YAMLNodes", "ZeroMQ",
             path: "Tests/Verification/FuzzingTests/Targets"),
         cModule("AllocationMeter", path: "Fuzz/AllocationMeter"),
         program("starling-fuzz", imports: "AllocationMeter", "Fuzzing", path: "Fuzz/Runner"),

@@ -111,9 +111,8 @@ import TupleSpace
                 account.standing == .active
             else { return nil }
             RequestScope.note(session: digest)
-            var user = SignedInUser(account: account, session: session)
-            user.lacksSecondFactor = session.kind == .browser && state.settings.factors.isUnmet(by: account)
-            return user
+            let lacksFactor = session.kind == .browser && state.settings.factors.isUnmet(by: account)
+            return SignedInUser(account: account, session: session, lacksSecondFactor: lacksFactor)
         }
     }
 

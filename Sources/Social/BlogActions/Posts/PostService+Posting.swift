@@ -39,6 +39,7 @@ extension PostService {
             await pictures.leave(others, of: post.id, by: user.name)
         }
         let status = index.read { $0.statuses.status(post, for: user.reader) }
+        guard status.quote != nil else { return status }
         return try await timelines.withQuotes([status], for: user.reader).first ?? status
     }
 

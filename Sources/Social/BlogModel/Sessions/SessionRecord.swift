@@ -126,13 +126,15 @@ package struct Scopes: Hashable, Sendable {
     package func allow(_ scope: String) -> Bool {
         // `profile` reveals who the user is, and nothing else.
         if scope == "profile" { return names.contains { ["profile", "read", "read:accounts"].contains($0) } }
-        // `follow` is an older scope, which covers follows, mutes and blocks.
-        let isFollow = ["write:follows", "write:mutes", "write:blocks", "read:follows", "read:mutes", "read:blocks"]
-            .contains(scope)
         // `admin:read` covers `admin:read:accounts`, and `admin` covers both.
-        return names.contains { name in
-            scope.hasPrefix(name) && [nil, UInt8(ascii: ":")].contains(scope.utf8.dropFirst(name.utf8.count).first)
-        } || isFollow && names.contains("follow")
+        for name in names where scope.hasPrefix(name) {
+            let next = scope.utf8.dropFirst(name.utf8.count).first
+            if next == nil || next == UInt8(ascii: ":") { return true }
+        }
+        // `follow` is an older scope, which covers follows, mutes and blocks.
+        return names.contains("follow")
+            && ["write:follows", "write:mutes", "write:blocks", "read:follows", "read:mutes", "read:blocks"].contains(
+                scope)
     }
 
     /// Call this before storing scopes: apps may invent any number of them.
@@ -147,23 +149,38 @@ package struct Scopes: Hashable, Sendable {
 }
 
 /// A user with the session by which they are signed in.
-package struct SignedInUser: Equatable, Sendable {
-    package internal(set) var account: Account
-    package internal(set) var session: SessionRecord
+///
+/// This is a class because each step of a request passes it on, and a struct would copy the whole profile.
+package final class SignedInUser: Equatable, Sendable {
+    package let account: Account
+    package let session: SessionRecord
     /// Whether the request is one for moderators, and the application has the scope for it.
-    package private(set) var isModerating = false
+    package let isModerating: Bool
     /// Whether this is the browser of a moderator or admin who must add a second factor. It has only a user's rights until then.
-    package var lacksSecondFactor = false
+    package let lacksSecondFactor: Bool
     package var name: AccountName { account.name }
     /// The user's role in this request. Otherwise, an application without the scope `admin` has only the rights of an ordinary user.
     package var role: Account.Role {
-        (session.scopes.allow("admin") || isModerating) && !lacksSecondFactor ? account.role : .user
+        account.role != .user && (isModerating || session.scopes.allow("admin")) && !lacksSecondFactor
+            ? account.role : .user
     }
 
     /// Routes get a user only by showing a session's secret. `script/lint` refuses this initializer in `Sources/Web`.
-    package init(account: Account, session: SessionRecord) {
+    package convenience init(account: Account, session: SessionRecord, lacksSecondFactor: Bool = false) {
+        self.init(account, session, isModerating: false, lacksSecondFactor: lacksSecondFactor)
+    }
+
+    private init(_ account: Account, _ session: SessionRecord, isModerating: Bool, lacksSecondFactor: Bool) {
         self.account = account
         self.session = session
+        self.isModerating = isModerating
+        self.lacksSecondFactor = lacksSecondFactor
+    }
+
+    package static func == (a: SignedInUser, b: SignedInUser) -> Bool {
+        (a.account, a.session, a.isModerating, a.lacksSecondFactor) == (
+            b.account, b.session, b.isModerating, b.lacksSecondFactor
+        )
     }
 
     /// The same user with all rights of their role.
@@ -171,9 +188,7 @@ package struct SignedInUser: Equatable, Sendable {
     /// - Returns: nil if the application does not have the scope, or the user is no moderator.
     package func moderating(by scope: String) -> SignedInUser? {
         guard session.scopes.allow(scope), account.role >= .moderator, !lacksSecondFactor else { return nil }
-        var user = self
-        user.isModerating = true
-        return user
+        return SignedInUser(account, session, isModerating: true, lacksSecondFactor: false)
     }
 }
 

@@ -114,9 +114,8 @@ extension SessionService {
             let account = try await database.currentAccount(record.name),
             account.standing == .active
         else { return nil }
-        var user = SignedInUser(account: account, session: record)
-        if record.kind == .browser { user.lacksSecondFactor = try await secondFactors.isMissing(for: account) }
-        return user
+        let lacksFactor = record.kind == .browser ? try await secondFactors.isMissing(for: account) : false
+        return SignedInUser(account: account, session: record, lacksSecondFactor: lacksFactor)
     }
 
     /// The user's sessions, newest first.

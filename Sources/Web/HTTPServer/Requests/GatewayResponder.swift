@@ -1,4 +1,5 @@
 import HTTPMessages
+import HexCoding
 import ServerLogging
 import Synchronization
 import TupleJSON
@@ -244,7 +245,7 @@ enum RequestID {
 
     static func of(_ request: Request) -> String {
         guard let given = request.headers[.requestID], isUsable(given) else {
-            return String(made.add(1, ordering: .relaxed).newValue, radix: 16)
+            return Hex.encode(made.add(1, ordering: .relaxed).newValue)
         }
         return given
     }

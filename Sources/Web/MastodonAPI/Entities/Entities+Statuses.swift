@@ -2,6 +2,7 @@ import HTMLTemplates
 import RichText
 import MicroblogHTTP
 import Microblog
+import Synchronization
 import TupleJSON
 import TupleSpace
 import WebBasics
@@ -20,7 +21,7 @@ extension Entities {
         let written = sources.cache.posts.text(about: status.id, at: origin, in: source.view, of: source) {
             let parts =
                 [common(source), Self.replyPolicy(post.details.replyPolicy)]
-                + (source.view.map { [marks($0), Self.plain] } ?? [])
+                + (source.view.map { [writtenMarks($0), Self.plain] } ?? [])
             return Self.members(of: parts)
         }
         let entity = JSON.object([.init(written: written), .init("account", account(status.account))])
@@ -100,6 +101,17 @@ extension Entities {
             "favourited": .bool(view.isFavourite), "reblogged": .bool(view.isBoosted), "muted": .bool(view.isMuted),
             "bookmarked": .bool(view.isBookmarked), "pinned": .bool(view.isPinned),
         ]
+    }
+
+    /// Posts without a parent have few different views, so each is written only once.
+    private func writtenMarks(_ view: EntityCache.PostView) -> JSON {
+        guard view.parent == nil, view.parentAuthor == nil else { return marks(view) }
+        return sources.cache.marks.withLock { known in
+            if let written = known[view] { return written }
+            let written = JSON.object([.init(written: marks(view).writtenMembers)])
+            known[view] = written
+            return written
+        }
     }
 
     /// The members of `special` for posts that have none of these: see `PostContent.isPlain`.

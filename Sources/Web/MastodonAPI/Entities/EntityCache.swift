@@ -3,6 +3,7 @@ import HTTPServer
 import Microblog
 import StarlingCollections
 import Synchronization
+import TupleJSON
 import TupleSpace
 
 /// Caches the texts of accounts and posts. Rights are checked for each request, before anything is read from here.
@@ -68,6 +69,8 @@ final class EntityCache: Sendable {
 
     let accounts: TextCache<AccountSource>
     let posts: TextCache<PostSource>
+    /// Only for views without a parent. Seven flags and two policies allow 1,152 of them, with less than 300 bytes each.
+    let marks = Mutex<[PostView: JSON]>([:])
     let wholeAccounts: AccountTexts
 
     init(sizes: CacheSizes) {

@@ -6,7 +6,7 @@ package enum BlogCaller: CallerIdentity {
     /// A user who is signed in by a page's cookie or by a token of the Mastodon API.
     case user(SignedInUser)
     /// An app that uses the Mastodon API for itself, and not for a user.
-    case application(ClientApplication)
+    indirect case application(ClientApplication)
     /// A client that sends a token of the Mastodon API that is not valid, or no longer.
     case unknownToken
 

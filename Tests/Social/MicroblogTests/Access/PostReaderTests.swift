@@ -117,9 +117,10 @@ struct PostReaderTests {
             let (blog, alice, bob) = (test.microblog, try await test.signIn("alice"), try await test.signIn("bob"))
             let post = try await blog.posts.publish(Draft(message: "spam"), as: bob).id
             _ = try await blog.accounts.setStanding(.suspended, of: "bob", by: alice)
-            var (app, withoutFactor) = (alice, alice)
-            app.session.scopes = Scopes("read write")
-            withoutFactor.lacksSecondFactor = true
+            var session = alice.session
+            session.scopes = Scopes("read write")
+            let app = SignedInUser(account: alice.account, session: session)
+            let withoutFactor = SignedInUser(account: alice.account, session: alice.session, lacksSecondFactor: true)
             for (reader, count) in [
                 (alice.reader, 1), (app.reader, 0), (withoutFactor.reader, 0), (.member("alice"), 0),
             ] {
