@@ -61,6 +61,8 @@ class JobRun:
             await interrupt(running, job)
             await self.fail(late, is_permanent=is_cancelled)
         elif running.cancelled():
+            # A signal ends the program. Its cancellation of the worker may come later, and this job must not be taken again until then.
+            self.crew.stop()
             await self.held.end("release")
         elif isinstance(error := running.exception(), RetryLater):
             await self.put_off(error)

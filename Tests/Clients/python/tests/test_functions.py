@@ -81,6 +81,13 @@ class PlainWorkTests(unittest.TestCase):
             self.queue.work(lambda job: job, timeout=0)
         self.assertIs(signal.getsignal(signal.SIGINT), signal.default_int_handler)
 
+    def test_after_a_signal_the_worker_takes_no_job_however_late_its_cancellation_comes(self):
+        self.addCleanup(signal.signal, signal.SIGUSR1, signal.signal(signal.SIGUSR1, lambda *_: sys.exit()))
+        self.queue.add("job")
+        with mock.patch("starling.portal.Call.give_up"), self.assertRaises(SystemExit):
+            self.queue.work(lambda _: signal.raise_signal(signal.SIGUSR1), timeout=0, attempts=5)
+        self.assertEqual([self.memory.all(f"q {part}") for part in ("jobs", "running", "errors")], [[["job", "job"]], [], []])
+
     def test_a_function_that_would_end_the_program_fails_its_job(self):
         for error in (KeyboardInterrupt, SystemExit, GeneratorExit):
             id = self.queue.add("job")
