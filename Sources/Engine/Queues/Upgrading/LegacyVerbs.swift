@@ -124,7 +124,8 @@ struct LegacyVerbs {
         let first = try await actions.jobID(of: tuple)
         let transaction = retrying(tuple, as: first, try await options(ofFailed: tuple))
         do {
-            return try await store.run(transaction).done == nil ? .reply(.unknown) : .reply(.done, ["id": .decimal(first)])
+            return try await store.run(transaction).done == nil
+                ? .reply(.unknown) : .reply(.done, ["id": .decimal(first)])
         } catch {
             guard error.code == .statementFailed else { throw error }
             return .reply(.keyTaken)

@@ -137,7 +137,8 @@ struct JobScript {
                 "attempts": maybe(.int(2)), "delay": maybe(.int(1)),
             ]
             return request(.fail, arguments)
-        case 17: return request(.release, ["ticket": maybe(.decimal(recent(tickets))), "delay": maybe(.int(0), .int(1))])
+        case 17:
+            return request(.release, ["ticket": maybe(.decimal(recent(tickets))), "delay": maybe(.int(0), .int(1))])
         case 18, 19: return request(pick([.retry, .delete, .cancel]), ["id": .decimal(recent(ids))])
         case 20:
             return request(
@@ -187,7 +188,8 @@ struct JobScript {
         let tuples: [(String, [Value])] = [
             ("jobs", [.string("job"), text, normal, options.value]), ("jobs", [.string("tick"), number, value]),
             ("running", [number, value, value, value]), ("errors", [.decimal(id), value, text, text]),
-            ("failed", [.decimal(id), text, text]), ("results", [.decimal(id), text]), ("control", [.string("cancel"), number]),
+            ("failed", [.decimal(id), text, text]), ("results", [.decimal(id), text]),
+            ("control", [.string("cancel"), number]),
             ("control", [.string("deaths"), number, value]), ("control", [.string("retried"), number, other]),
             ("control", [.string("unique"), .string("u"), number]),
             ("control", [.string("options"), number, normal, options.value, value]),

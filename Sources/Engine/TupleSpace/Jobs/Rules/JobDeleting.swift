@@ -67,7 +67,8 @@ struct JobDeleting: JobRule {
                 try draft.remove(id, from: space)
             }
         }
-        return .reply(.done, ["after": cursor.map(Value.decimal), "deleted": .whole(deleted), "refused": .whole(refused)])
+        return .reply(
+            .done, ["after": cursor.map(Value.decimal), "deleted": .whole(deleted), "refused": .whole(refused)])
     }
 
     private func candidates(ofResults: Bool, after cursor: TupleID) throws(Failure) -> [(TupleID, String, Kind)] {
