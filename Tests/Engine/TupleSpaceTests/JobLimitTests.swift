@@ -32,6 +32,32 @@ struct JobLimitTests {
         #expect((q.tuples("results").count == count) == fault.isEmpty)
     }
 
+    @Test("end the room beyond the limit, so that no flood of pauses fills the memory")
+    func ceiling() {
+        var q = TestQueue()
+        q.test.setPolicy(Policy(), of: "")
+        q.caller = "ann"
+        q.fill()
+        let codes = (0..<2_000).map { number in
+            let pause = JobRequest(.pause, queue: "q\(number)")
+            return q.test.send(.job(pause), as: "ann", session: 1, below: q.test.sequence + 1)?.failure?.code
+        }
+        #expect(codes[0] == nil && codes[1_999] != nil)
+        #expect(q.test.machine.memoryUse < 10_000 + 64 << 10)
+    }
+
+    @Test("leave a job held if its steps examine too many tuples")
+    func costlySteps() {
+        var q = TestQueue()
+        let id = q.add("a")
+        for _ in 0..<20 { q.test.write("x", in: "s") }
+        let step = Transaction.Step.absent(space: "s", .init([.plain(.type(.int))]))
+        let finish = JobRequest(.finish, queue: "q", ["ticket": q.take()["ticket"]], steps: [step])
+        q.test.harness.machine.tuples.examinedCandidates = 10
+        #expect(q.test.send(.job(finish), as: "", session: 1)?.failure?.code == .templateTooBroad)
+        #expect(q.status(id) == .running)
+    }
+
     @Test("give the reserve to errors, but neither to tracebacks nor to steps")
     func reserve() {
         var q = TestQueue()
