@@ -28,7 +28,7 @@ class Server:
 class ClusterTests(unittest.IsolatedAsyncioTestCase):
     async def test_an_attempt_that_had_no_time_hides_no_reason(self):
         server = Server()
-        operation = SimpleNamespace(timeout=0, hurry=None, changes=False, later=lambda _: operation)
+        operation = SimpleNamespace(timeout=0, hurry=None, changes=False, later=lambda _: operation, explained=lambda error: error)
         with self.assertRaisesRegex(StarlingError, "there is no leader"):
             await Cluster([server], "", 0.3).ask(operation)
         self.assertEqual(server.questions, 2)
