@@ -149,16 +149,16 @@ extension ClientLoop {
 
     func giveUp(_ id: UInt64) {
         guard let entry = pending[id] else { return }
-        abandon(id, entry, failure(of: entry, mayBeDone: entry.mayBeDone || entry.sentOn != 0))
+        abandon(id, entry, failure(of: entry, mayBeDone: entry.mayBeDone || entry.sentOn != 0), isOverdue: true)
     }
 
     /// Fails a request that was given up. If it may have taken a tuple, the tuple goes back.
-    private func abandon(_ id: UInt64, _ entry: PendingRequest, _ failure: Failure) {
+    private func abandon(_ id: UInt64, _ entry: PendingRequest, _ failure: Failure, isOverdue: Bool = false) {
         if let header = entry.header, let state = sessions[header.session] {
             let undoing = state.session.giveUp(
                 header.sequence, isTake: entry.isTake, mayBeDone: entry.mayBeDone || entry.sentOn != 0)
             if let undoing { undo(undoing, in: state.id, nil) }
-            if case .opened = entry.request.completion { drop(state, failure) }
+            if case .opened = entry.request.completion { drop(state, failure, isOverdue: isOverdue) }
             // There may be room for queued commands now.
             pump(state)
         } else {

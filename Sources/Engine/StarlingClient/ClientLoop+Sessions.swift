@@ -48,7 +48,8 @@ extension ClientLoop {
 
     /// Removes a session that has ended in the cluster, or was never opened. Its queued commands were never sent. Those of the
     /// client's own session move to the next one.
-    func drop(_ state: SessionState, _ failure: Failure) {
+    /// - Parameter isOverdue: whether the cluster has not opened the session in time.
+    func drop(_ state: SessionState, _ failure: Failure, isOverdue: Bool = false) {
         guard sessions.removeValue(forKey: state.id) != nil else { return }
         if defaultSession == state.id { defaultSession = nil }
         state.tellWatchers()
@@ -62,9 +63,11 @@ extension ClientLoop {
         }
         var queued: [Request] = []
         while let request = state.dequeue() { queued.append(request) }
+        // Many callers share the opening of the client's own session, so it ends after the usual time even if one of them waits for ever.
+        let hasTimedOut = state.isDefault && isOverdue && closeAt == nil
         for request in queued {
             outstandingBytes -= request.byteCount
-            if isReplaced {
+            if isReplaced || hasTimedOut && request.outage?.goesOn(at: now) == true {
                 submit(request)
             } else {
                 complete(request, .failure(failure.code == .outcomeUnknown ? unopened : failure))
