@@ -79,8 +79,8 @@ test("a job's time limit ends it, also if the timer fires a moment early", () =>
         let fire;
         const set = mock.method(globalThis, "setTimeout", (callback) => void (fire ??= callback));
         try {
-            const hold = { session: { lost: lease().signal, keepFor() {} } };
-            const job = new HeldJob({}, hold, { name: String }, { id: "1", tuple: ["job", "x"] });
+            const place = { session: { lost: lease().signal, keepFor() {} } };
+            const job = new HeldJob(place, { id: "1", job: "x" });
             job.watch(1);
             let told = 0;
             job.signal.addEventListener("abort", () => told++);

@@ -401,7 +401,7 @@ struct SessionClient {
         _ method: String, _ sequence: Int, _ path: String, _ body: String, _ acknowledged: Int?
     ) async throws -> RawClient.Reply {
         var headers = headers(sequence, acknowledged: acknowledged)
-        let isAbout = !path.hasPrefix("/v1/spaces") && path != "/v1/statements"
+        let isAbout = !["/v1/spaces", "/v1/statements", "/v1/queues"].contains(where: path.hasPrefix)
         if isAbout { headers["Starling-Session"] = nil }
         return try await client.request(
             method, path.hasPrefix("/") ? path : "/v1/sessions/\(id)/\(path)", headers: headers, body: body)
