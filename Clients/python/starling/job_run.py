@@ -124,7 +124,7 @@ class JobRun:
                 raise
             await self.fail(error, is_permanent=True)
             # Other refusals, such as a missing right, would hit the following jobs, too.
-            if self.held.attempts is None and error.code != "tuple-too-large":
+            if self.held.attempts is None and error.code not in ("tuple-too-large", "too-large"):
                 raise
             return
         crew.done += reply["status"] == "done"

@@ -7,7 +7,7 @@ from typing import Any, TypeVar
 from urllib.parse import quote
 
 from . import routes
-from .errors import Foreign, StarlingError, Unreachable
+from .errors import Foreign, StarlingError
 from .exchange import Address, Exchange, Response
 from .liveness import Liveness
 from .names import Name, server_at
@@ -171,7 +171,7 @@ class WebServer:
 
 
 def decode(response: Response, text: bytes) -> dict[str, Any]:
-    """Returns the JSON of a response. Raises `Unreachable` unless it has the form of Starling's results or errors."""
+    """Returns the JSON of a response. Raises an error unless it has the form of Starling's results or errors."""
     try:
         answer = json.loads(text or b"{}")
     except ValueError:
@@ -184,10 +184,11 @@ def decode(response: Response, text: bytes) -> dict[str, Any]:
     raise foreign(response)
 
 
-def foreign(response: Response) -> Unreachable:
+def foreign(response: Response) -> Foreign | StarlingError:
     """Returns the error for a response that comes from a proxy or another program."""
+    if response.status == 413:
+        # The request stays too large, however long the client waits.
+        return StarlingError("too-large", "a proxy refuses the request as too large, with status 413")
     seconds = response.retry_after or None
     refused = response.status < 500
-    # A request that is too large for the proxy stays so, however long the client waits.
-    kind = Unreachable if response.status == 413 else Foreign
-    return kind(f"it answers {response.status}, but not as a Starling server does", refused and not seconds, retry_after=seconds)
+    return Foreign(f"it answers {response.status}, but not as a Starling server does", refused and not seconds, retry_after=seconds)

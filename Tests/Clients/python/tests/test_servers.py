@@ -156,6 +156,12 @@ class ServerTests(unittest.TestCase):
                 pages[:] = [page] * 3
                 self.assertEqual((space.count(str), pages), (7, []))
 
+    def test_a_request_that_is_too_large_for_a_proxy_is_refused_finally(self):
+        with self.assertRaises(starling.StarlingError) as raised:
+            self.connect(self.serve((413, "too large")), timeout=60).space("s").count(str)
+        # After a final refusal of a result, a worker fails the job and goes on.
+        self.assertEqual((raised.exception.code, raised.exception.is_final), ("too-large", True))
+
     def test_checks_the_servers_of_a_client_file_against_its_name(self):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         request = "openssl req -x509 -newkey ed25519 -nodes -keyout key -out pem -subj /CN=site -addext subjectAltName=DNS:site.invalid"
