@@ -35,7 +35,7 @@ struct QueueClearCommand: AsyncParsableCommand {
     private func count(_ actions: QueueActions) async throws -> (total: UInt64, described: String) {
         if results {
             let total = try await actions.resultCount()
-            return (total, Figures.count(Int(clamping: total), "result"))
+            return (total, Figures.count(Int(clamping: total), "result") + ", and perhaps tracebacks of ended jobs")
         }
         let counts = try await actions.overview()
         return (

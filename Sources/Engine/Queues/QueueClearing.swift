@@ -17,11 +17,12 @@ extension QueueActions {
         }
         let refused = try await clearPages([:], note)
         guard refused > 0 else { return count }
-        guard let admin else {
-            throw Failure(
-                .notAllowed, "other users have delayed \(refused) of the jobs: only they and admins can delete these")
-        }
-        try await deleteDelayedJobs(as: admin, note)
+        let refusal = Failure(
+            .notAllowed,
+            "other users have delayed \(refused) of the jobs: only they and admins can delete these; the other \(count) are deleted"
+        )
+        guard let admin else { throw refusal }
+        do { try await deleteDelayedJobs(as: admin, note) } catch { throw error.code == .notAllowed ? refusal : error }
         // Their keys are left, and so are the jobs that have become due meanwhile.
         _ = try await clearPages([:], note)
         return count
