@@ -61,7 +61,7 @@ import Testing
 
             #expect(try await cluster.run(["tuple", "write", "photos results", #"["7", "small"]"#]).code == 0)
             let counted = try await queue("clear", "--results")
-            #expect(counted.code != 0 && counted.errors.contains("has 1 result: add --yes"), "\(counted)")
+            #expect(counted.code != 0 && counted.errors.contains("has 1 result, and perhaps tracebacks"), "\(counted)")
             #expect(try await queue("clear", "--results", "--yes").output == "deleted 1 result\n")
             #expect(try await queue("job", "7").code == 3)
 
