@@ -6,7 +6,7 @@ import { onAbort } from "./signals.js";
 
 /** @typedef {import("./session.js").Session} Session */
 /** @typedef {import("./verbs.js").Fields} Fields */
-/** @typedef {(error: unknown, signal?: AbortSignal) => Promise<boolean>} Patience waits after an error, and says whether to send the request again */
+/** @typedef {(error: unknown, signal?: AbortSignal) => Promise<boolean>} RetryPolicy waits after an error, and says whether to send the request again */
 
 /** The longest timeout that servers accept, in seconds. */
 const LONGEST_WAIT = 30 * 86_400;
@@ -17,16 +17,16 @@ export const workerName = async () => (isNode ? `${(await import("node:os")).hos
 export class Place {
     /** @type {Session | undefined} */
     session;
-    #patience;
+    #retryPolicy;
 
     /**
      * @param {import("./verbs.js").Verbs} verbs
-     * @param {Patience} [patience] only for the place of a worker
+     * @param {RetryPolicy} [retryPolicy] only for the place of a worker
      */
-    constructor(verbs, patience) {
+    constructor(verbs, retryPolicy) {
         this.verbs = verbs;
-        this.#patience = patience;
-        this.isOfWorker = patience !== undefined;
+        this.#retryPolicy = retryPolicy;
+        this.isOfWorker = retryPolicy !== undefined;
     }
 
     /**
@@ -57,7 +57,7 @@ export class Place {
             signal?.throwIfAborted();
             return reply;
         } catch (error) {
-            if (isCode(error, "session-expired") || (await this.#patience?.(error, signal))) return { status: "again" };
+            if (isCode(error, "session-expired") || (await this.#retryPolicy?.(error, signal))) return { status: "again" };
             throw error;
         } finally {
             forget();
@@ -78,7 +78,7 @@ export class Place {
             try {
                 return await this.verbs.send(verb, { ...fields, next: next?.() }, (path, body) => session.supersede(path, body));
             } catch (error) {
-                if (!isCode(error, "session-expired") && !(await this.#patience?.(error))) throw error;
+                if (!isCode(error, "session-expired") && !(await this.#retryPolicy?.(error))) throw error;
             }
         }
         return { status: "lost" };

@@ -111,7 +111,7 @@ export class Work {
     }
 
     async #workUntilStopped() {
-        const place = new Place(this.#verbs, this.#patience());
+        const place = new Place(this.#verbs, this.#retryPolicy());
         try {
             for (let taken = await this.#next(place); taken; ) taken = await this.#next(place, await this.#do(new HeldJob(place, taken), taken));
             place.leave();
@@ -123,9 +123,9 @@ export class Work {
 
     /**
      * Lets a place wait for free memory, or for the upgrade of old servers. After `stop`, it waits only for the usual timeout.
-     * @returns {import("./place.js").Patience}
+     * @returns {import("./place.js").RetryPolicy}
      */
-    #patience() {
+    #retryPolicy() {
         let left = this.#verbs.store.servers.requestTimeout;
         return async (error, signal) => {
             if (!isCode(error, "unsupported", ...FULL) || (this.#stopping.signal.aborted && (left -= REFUSED) < 0)) return false;
