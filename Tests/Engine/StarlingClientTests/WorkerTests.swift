@@ -11,7 +11,14 @@ struct WorkerTests {
     private final class Notes: Sendable {
         private let texts = Mutex<[String]>([])
 
-        func add(_ text: String) { texts.withLock { $0.append(text) } }
+        /// - Returns: how often this text has been added.
+        @discardableResult func add(_ text: String) -> Int {
+            texts.withLock { texts in
+                texts.append(text)
+                return texts.count { $0 == text }
+            }
+        }
+
         func count(_ part: String) -> Int { texts.withLock { $0.count { $0.contains(part) } } }
         func wait(for part: String) async throws { try await eventually(part) { count(part) > 0 } }
     }
@@ -62,10 +69,39 @@ struct WorkerTests {
             return "once"
         }
         async let done = worker.run()
-        #expect(try await jobs.result(of: id, timeout: .milliseconds(60_000)) == "once")
+        // A waiting read would count as a waiter, like the idle place's take.
+        try await eventually("the result") { try await jobs.result(of: id) == "once" }
         worker.stop()
         let count = try await done
         #expect(count == 1 && notes.count("begun") == 1 && notes.count("died") == 0)
+    }
+
+    /// Opens the second session only after the note "expired".
+    private struct LateSessionStore: TupleStoreWrapper {
+        let base: any TupleStore
+        let notes: Notes
+
+        func perform(_ operation: TupleSpace.Operation, under header: CommandHeader) async throws(Failure) -> (
+            reply: Reply, position: Position
+        ) {
+            if case .openSession = operation, notes.add("opening") == 2 { try? await notes.wait(for: "expired") }
+            return try await base.perform(operation, under: header)
+        }
+    }
+
+    @Test("does not take its own job in a session that opens after the job's has expired")
+    func lateSession() async throws {
+        let id = try await jobs.add("charge", attempts: 1)
+        let late = LateSessionStore(base: store, notes: notes).queue("jobs")
+        let worker = late.worker(timeout: .none, concurrency: 2, log: { notes.add($0.text) }) { _ in
+            await store.pass(milliseconds: 60_000)
+            notes.add("expired")
+            // The other place gets time to take this job, which it must not do.
+            try await Task.sleep(for: .milliseconds(200))
+            return "once"
+        }
+        #expect(try await worker.run() == 1)
+        #expect(try await jobs.result(of: id) == "once")
     }
 
     @Test("cancels a function whose job has passed to another worker")

@@ -33,6 +33,8 @@ final class WorkerRequests {
                 state.noteEnd(of: keptAlive.id)
             }
         }
+        // A take in an old session fails if the sessions have expired. In a new one, it would reach another place's job.
+        await state.findExpiredSessions()
         return session
     }
 
@@ -48,6 +50,7 @@ final class WorkerRequests {
         arguments["timeout"] =
             if case .milliseconds(let time) = timeout { .duration(.milliseconds(time)) } else { .null }
         let (request, session) = (worker.queue.spaces.request(.take, arguments), try await session())
+        guard state.mayTake else { return .reply(.again) }
         do {
             return try await state.untilStopped { try await Self.send(request, in: session) }
         } catch let failure as Failure {
@@ -87,7 +90,7 @@ final class WorkerRequests {
             logger.warning("a worker of queue '\(queue)' has lost its session, and opens another")
             // The session has usually ended already.
             try? await endSession()
-            return await state.findExpiredSessions()
+            return
         }
         guard [.limitReached, .tooManySpaces, .unsupported].contains(failure.code) else { throw failure }
         if state.noteRefusal(failure.code) {
