@@ -108,6 +108,7 @@ package enum Records {
         DeferredActivity.layout.shape,
         RemotePerson.layout.shape,
         RemoteFollow.layout.shape,
+        SentID.layout.shape,
         HostRule.layout.shape,
         Relay.layout.shape,
         FederationKey.layout.shape,

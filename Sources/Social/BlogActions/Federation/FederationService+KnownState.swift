@@ -59,8 +59,11 @@ extension FederationService: KnownState {
     }
 
     package func follow(of other: String, by name: String) -> TupleID? {
-        index.read { $0.follows.askedFollow(of: AccountName(other), by: AccountName(name)) }
+        index.read { $0.follows.askedFollow(of: AccountName(other), by: AccountName(name)).map($0.federation.sentID) }
     }
+
+    /// The id by which other instances know a follow or block: see `SentID`.
+    package func sentID(of tuple: TupleID) -> TupleID { index.read { $0.federation.sentID(of: tuple) } }
 
     package func mayRead(_ post: TupleID, _ name: String) -> Bool {
         index.read { $0.federatedPosts.remoteUserMayRead(post, AccountName(name)) }

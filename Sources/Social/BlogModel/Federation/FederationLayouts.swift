@@ -66,6 +66,12 @@ extension RemoteFollow {
     }
 }
 
+extension SentID {
+    static let layout = RecordLayout(
+        format, in: FederationSpaces.people, limits: .servers(.tiny, .onePer("restored follow or block")),
+        onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .custom("written with its follow or block"))
+}
+
 extension HostRule {
     static let layout = RecordLayout(
         format, in: FederationSpaces.rules, limits: .servers(.large, .onePer("target")), onAccountDeletion: .unaffected,

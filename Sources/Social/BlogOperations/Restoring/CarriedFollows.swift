@@ -6,10 +6,16 @@ import TupleSpace
 /// The part of the `LatestState` that other instances know, too: the follows to and from them, and which of their actors are suspended. They
 /// never send these again, so a restore would leave the two sides different for good.
 struct CarriedFollows: Equatable, Sendable {
+    struct Outgoing: Equatable, Sendable {
+        /// See `SentID`. Nil in a state of release 0.3.0.
+        var id: TupleID?
+        var isAccepted: Bool
+    }
+
     /// The follows by remote actors, each with whether it is accepted.
     var incoming: [RemoteFollow: Bool] = [:]
-    /// The follows of remote actors, whether or not they are accepted. Their ids are empty.
-    var outgoing: Set<RemoteFollow> = []
+    /// The follows of remote actors, whether or not they are accepted. The ids in the keys are empty.
+    var outgoing: [RemoteFollow: Outgoing] = [:]
     /// The actors of these follows, and the suspended ones. They have only what deliveries need, because the state is written often.
     var actors: Set<RemotePerson> = []
 
@@ -17,7 +23,11 @@ struct CarriedFollows: Equatable, Sendable {
     var tuples: [[Value]] {
         var tuples: [[Value]] = [[.string("follows")]]
         tuples += incoming.map { [.string("incoming follow"), .list($0.key.fields), .bool($0.value)] }
-        tuples += outgoing.map { [.string("outgoing follow"), .list($0.fields)] }
+        // Release 0.3.0 ignores the fields after the list.
+        for (follow, sent) in outgoing {
+            let id: Value = sent.id.map { .id($0) } ?? .null
+            tuples.append([.string("outgoing follow"), .list(follow.fields), id, .bool(sent.isAccepted)])
+        }
         tuples += actors.map { [.string("linked actor"), .list($0.fields)] }
         return tuples
     }
@@ -27,7 +37,8 @@ struct CarriedFollows: Equatable, Sendable {
         guard case .list(let record)? = fields.dropFirst().first else { return false }
         switch (fields[0].text, RemoteFollow(record)) {
         case ("incoming follow", let follow?): incoming[follow] = fields.last == .bool(true)
-        case ("outgoing follow", let follow?): outgoing.insert(follow)
+        case ("outgoing follow", let follow?):
+            outgoing[follow] = Outgoing(id: fields.dropFirst(2).first?.tupleID, isAccepted: fields.last == .bool(true))
         case ("linked actor", _): if let actor = RemotePerson(record) { actors.insert(actor) }
         default: return false
         }
@@ -47,7 +58,11 @@ struct CarriedFollows: Equatable, Sendable {
             guard let person = known.account.remote else { continue }
             let name = AccountName(person.name)
             let locals = state.follows.followersAndRequesters(of: name).filter(state.isLocal)
-            carried.outgoing.formUnion(locals.map { RemoteFollow(of: name.text, by: $0.text, id: "") })
+            for local in locals {
+                carried.outgoing[RemoteFollow(of: name.text, by: local.text, id: "")] = Outgoing(
+                    id: state.follows.askedFollow(of: name, by: local).map(state.federation.sentID),
+                    isAccepted: state.followers.contains(local, of: name))
+            }
             guard person.isSuspended || !locals.isEmpty || linked.contains(name) else { continue }
             var actor = RemotePerson(id: person.id, name: person.name, inbox: person.inbox)
             (actor.newHandle, actor.sharedInbox) = (person.newHandle, person.sharedInbox)

@@ -37,6 +37,10 @@ struct LatestState: Equatable, Sendable {
     var access = SiteAccess.open
     /// The tuples by which people block or mute each other, or block an instance.
     var blocks = CarriedRecords()
+    /// The ids under which the blocks of remote actors were sent, by the blocks' fields. Empty before feature level 11.
+    var blockIDs: [[Value]: TupleID] = [:]
+    /// See `CarriedWithdrawals`. Empty before feature level 11.
+    var withdrawals: [OutboxEntry] = []
     /// The rules for instances and remote actors, except those that only allow.
     var rules: [HostRule] = []
     /// The remote actors whom these blocks and rules name.
@@ -85,7 +89,11 @@ struct LatestState: Equatable, Sendable {
         for fields in passwords.values { add([.string("password")] + fields) }
         for record in factors.values { add(record.fields) }
         for token in tokens { add([.string("token"), .string(token.text)]) }
-        for record in blocks.all { add([.string("block")] + record.fields) }
+        for record in blocks.all {
+            let id: [Value] = blockIDs[record.fields].map { [.id($0)] } ?? []
+            add([.string("block")] + record.fields + id)
+        }
+        for entry in withdrawals { add([.string("withdrawal"), .id(entry.id)] + entry.fields) }
         for rule in rules { add([.string("rule")] + rule.fields) }
         for actor in actors { add([.string("actor")] + actor.fields) }
         for mailbox in mailboxes.values { add(mailbox.fields) }
@@ -163,7 +171,13 @@ struct LatestState: Equatable, Sendable {
         case ("token", 2):
             guard let digest = fields[1].text.flatMap({ TokenDigest($0) }) else { return false }
             tokens.insert(digest)
-        case ("block", 4): blocks.add(.init(space: BlogSpaces.own, fields: Array(fields[1...])))
+        case ("block", 4...5):
+            let block = Array(fields[1...3])
+            blocks.add(.init(space: BlogSpaces.own, fields: block))
+            blockIDs[block] = fields.dropFirst(4).first?.tupleID
+        case ("withdrawal", 7):
+            let stored = StoredTuple(id: fields[1].tupleID ?? .zero, tuple: Tuple(Array(fields[2...])))
+            if let entry = OutboxEntry(stored) { withdrawals.append(entry) }
         case ("rule", 4): if let rule = HostRule(Array(fields[1...])) { rules.append(rule) }
         case ("actor", 4): if let actor = RemotePerson(Array(fields[1...])) { actors.append(actor) }
         case ("mailbox", 4): if let mailbox = Mailbox(fields) { mailboxes[mailbox.name] = mailbox }

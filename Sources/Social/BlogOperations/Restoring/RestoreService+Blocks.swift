@@ -11,6 +11,7 @@ extension RestoreService {
     func addBlocks(to latest: inout LatestState) async throws {
         var shares = CarriedShares(index)
         let hasEnds = latest.rights?.knows(PersonalRecord.Kind.followOptions.shape) == true
+        let hasIDs = latest.follows != nil && database.offers(.sentIDs)
         for template in [
             FactKind.block.template(), FactKind.mute.template(), PersonalRecord.Kind.blockedHost.template(),
         ] {
@@ -22,7 +23,14 @@ extension RestoreService {
                     return
                 }
                 let record = CarriedRights.Record(space: BlogSpaces.own, fields: stored.tuple.fields)
-                if shares.admits(record) { latest.blocks.add(record) }
+                guard shares.admits(record) else { return }
+                latest.blocks.add(record)
+                // Of equal tuples, the `Undo` names the oldest.
+                if hasIDs, case .block(_, let other)? = Fact(record.fields), other.isRemote,
+                    latest.blockIDs[record.fields] == nil
+                {
+                    latest.blockIDs[record.fields] = index.read { $0.federation.sentID(of: stored.id) }
+                }
             }
         }
         guard index.read({ $0.federation.setting != nil }) else { return }
@@ -45,6 +53,8 @@ extension RestoreService {
             guard let fact = Fact(record.fields), fact.by.isRemote || index.read({ $0.isLocal(fact.by) }) else {
                 return false
             }
+            // The backup may have an earlier block of the same actor.
+            if let id = later.blockIDs[record.fields] { return id != now.blockIDs[record.fields] }
             guard case .mute(let name, let other) = fact else { return now.blocks[record] == nil }
             // The backup may have the same mute with an earlier end.
             return later.end(ofMuteOf: other, by: name) ?? .distantFuture > time
@@ -52,7 +62,11 @@ extension RestoreService {
         try await writer.write(new) { record in
             var transaction = BlogTransaction()
             switch Fact(record.fields) {
-            case .block(let name, let other): transaction.block(other, by: name)
+            case .block(let name, let other):
+                let written = transaction.block(other, by: name)
+                if let id = later.blockIDs[record.fields] {
+                    transaction.add(SentID.step(id, of: written.id, by: name.text))
+                }
             case .mute(let name, let other):
                 let lease = later.end(ofMuteOf: other, by: name).map {
                     Timeout.lasting(min($0.since(time), .longestLease))
@@ -72,9 +86,36 @@ extension RestoreService {
             return [.takeIfAny(space: rule.space, .init(former)), .write(rule.fields, to: rule.space)]
         }
     }
+
+    /// A restore does not lift a block again, so the other instance must learn that it is back. The block gets a new id, because Mastodon
+    /// refuses one that was undone.
+    func resendBlocks(liftedIn later: LatestState, _ writer: RestoreWriter) async throws {
+        guard index.read(\.federation.isOn) else { return }
+        var lifted: [(name: AccountName, other: AccountName)] = []
+        try await database.forEach(FactKind.block.template(), in: BlogSpaces.own) { stored in
+            guard case .block(let name, let other)? = Fact(stored.tuple.fields), !later.hasBlock(of: other, by: name),
+                clock.time(of: stored.id) <= later.time, index.read({ $0.federation.actors.contains(other) })
+            else { return }
+            lifted.append((name, other))
+        }
+        for (name, other) in lifted where later.accounts[name.key]?.standing == .active {
+            var transaction = BlogTransaction(federating: .nothing)
+            var entry = OutboxEntry(.block, by: name.text, isByServer: true)
+            entry.to = [other.text]
+            let written = transaction.block(other, by: name)
+            transaction.add(entry.step(object: written.id))
+            try await writer.write("outgoing activity", of: name, restricts: false) {
+                try await database.commit(transaction)
+            }
+        }
+    }
 }
 
 extension LatestState {
+    func hasBlock(of other: AccountName, by name: AccountName) -> Bool {
+        blocks[.init(space: BlogSpaces.own, fields: Fact.block(by: name, other).fields)] != nil
+    }
+
     /// Nil for a mute without an end.
     fileprivate func end(ofMuteOf other: AccountName, by name: AccountName) -> WallTime? {
         let any = FollowOptions().record(of: other, by: name, notifiesSince: nil)

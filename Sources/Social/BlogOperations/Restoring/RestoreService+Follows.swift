@@ -5,24 +5,26 @@ import BlogStore
 import Federation
 import TupleSpace
 
-/// Makes a restored site agree with other instances about follows and suspensions.
+/// Makes a restored site agree with other instances about follows, blocks and suspensions.
 extension RestoreService {
     /// Call this after the follows that have ended are removed. It is safe to repeat.
     func repeatFollows(of later: LatestState, _ writer: RestoreWriter) async throws {
         try await database.catchUp(.local)
         guard let carried = later.follows, let present = index.read({ CarriedFollows.current(in: $0) }) else { return }
-        try await dropActivities(contradicting: carried)
+        try await dropActivities(contradicting: carried, later)
         try await repeatActors(carried.actors, writer)
         for (follow, isAccepted) in carried.incoming where present.incoming[follow] != isAccepted {
             try await writer.write("follow", of: AccountName(follow.follower), restricts: false) {
                 try await restore(incoming: follow, isAccepted: isAccepted)
             }
         }
-        for follow in carried.outgoing {
+        for (follow, sent) in carried.outgoing {
             try await writer.write("follow", of: AccountName(follow.follower), restricts: false) {
-                try await askAgain(toFollow: AccountName(follow.followed), by: AccountName(follow.follower))
+                try await restore(outgoing: follow, sent)
             }
         }
+        try await CarriedWithdrawals(database: database).send(of: later, writer)
+        try await resendBlocks(liftedIn: later, writer)
         // A restore does not lift a suspension again, so other instances must learn that it is back.
         let suspended = index.read { $0.accounts.all.filter { $0.standing == .suspended } }
         for account in suspended where later.accounts[account.name.key]?.standing == .active {
@@ -32,19 +34,27 @@ extension RestoreService {
     }
 
     /// The backup's outbox has activities that the original site has sent since. A second delivery would undo what followed them.
-    private func dropActivities(contradicting carried: CarriedFollows) async throws {
+    private func dropActivities(contradicting carried: CarriedFollows, _ later: LatestState) async throws {
         let incoming = Set(carried.incoming.keys.map { RemoteFollow(of: $0.followed, by: $0.follower, id: "") })
         var outdated: [TupleID] = []
         try await database.forEach(OutboxEntry.template, in: FederationSpaces.out) { stored in
-            guard let entry = OutboxEntry(stored), let other = entry.to.first else { return }
-            let isFollowed = carried.outgoing.contains(RemoteFollow(of: other, by: entry.person, id: ""))
+            // An earlier attempt may have written the newer entries.
+            guard let entry = OutboxEntry(stored), let other = entry.to.first,
+                clock.time(of: stored.id) < restored?.time ?? .distantFuture || entry.action == .follow
+            else { return }
+            let block = Fact.block(by: AccountName(entry.person), AccountName(other))
+            // A block from after the backup has another tuple now.
+            let isBlockedAnew = later.blockIDs[block.fields].map { id in index.read { $0.facts[id] == nil } } ?? false
+            let isFollowed = carried.outgoing[RemoteFollow(of: other, by: entry.person, id: "")] != nil
             let isFollower = incoming.contains(RemoteFollow(of: entry.person, by: other, id: ""))
             let isOutdated =
                 switch entry.action {
-                case .follow: !isFollowed
+                // A follow that still waits for its `Accept` gets a new entry.
+                case .follow: true
                 case .undoFollow: isFollowed
                 case .reject: isFollower
-                case .block: isFollowed || isFollower
+                case .block: isFollowed || isFollower || isBlockedAnew
+                case .undoBlock: isBlockedAnew
                 default: false
                 }
             if isOutdated { outdated.append(stored.id) }
@@ -93,20 +103,27 @@ extension RestoreService {
         try await database.commit(transaction)
     }
 
-    /// The other instance knows the follow by the id of a tuple that is lost. A new `Follow` gives it the new id, and gets a new `Accept`.
-    private func askAgain(toFollow followed: AccountName, by follower: AccountName) async throws {
+    /// A follow that is not accepted is requested again, because its `Follow` may never have left. So is one whose id is unknown.
+    private func restore(outgoing follow: RemoteFollow, _ sent: CarriedFollows.Outgoing) async throws {
+        let (follower, followed) = (AccountName(follow.follower), AccountName(follow.followed))
         let isNeeded = index.read { state in
             state.isLocal(follower) && state.federation.actors.contains(followed)
-                && !state.followers.contains(follower, of: followed)
+                && !state.followers.contains(follower, of: followed) && !state.blocks.areApart(follower, followed)
         }
         guard isNeeded else { return }
         var transaction = BlogTransaction(federating: .nothing)
         transaction.endFollow(of: followed, by: follower)
         let fact = Fact.follow(by: follower, followed)
         let written = transaction.add(.write(fact.fields, to: fact.space))
-        var entry = OutboxEntry(.follow, by: follower.text, isByServer: true)
-        entry.to = [followed.text]
-        transaction.add(entry.step(object: written.id))
+        if let id = sent.id { transaction.add(SentID.step(id, of: written.id, by: follower.text)) }
+        if sent.isAccepted, let id = sent.id, let site = index.read(\.federation.site) {
+            let accepted = RemoteFollow(of: followed.text, by: follower.text, id: site.follow(by: follower.text, id))
+            transaction.add(.write(accepted.fields, to: FederationSpaces.people))
+        } else {
+            var entry = OutboxEntry(.follow, by: follower.text, isByServer: true)
+            entry.to = [followed.text]
+            transaction.add(entry.step(object: written.id))
+        }
         try await database.commit(transaction)
     }
 }

@@ -127,6 +127,9 @@ extension RestoreService {
             latest.rights = try await carriedRights(isLarge: index.read(\.localPosts.count) > limit ?? .max)
             latest.follows = index.read({ CarriedFollows.current(in: $0) })
         }
+        if latest.follows != nil, database.offers(.sentIDs) {
+            latest.withdrawals = try await CarriedWithdrawals(database: database).current()
+        }
         try await addBlocks(to: &latest)
         latest.reasons = try await auditLog.suspensionReasons()
         latest.tokens = Set(try await admin.allTokens(consistency: .local).map(\.digest))

@@ -182,6 +182,8 @@ struct SiteDocuments: Sendable {
         case .follow, .undoFollow, .block, .undoBlock, .accept, .reject, .acceptQuote, .rejectQuote, .acceptReply,
             .rejectReply:
             guard let name = entry.to.first, let person = federation.person(AccountName(name)) else { return nil }
+            var entry = entry
+            entry.object = federation.sentID(of: entry.object)
             return activity(entry, .id(person.id), to: person.id)
         case .profile:
             guard let account = microblog.accounts.account(named: AccountName(entry.person)), !account.isStranger else {

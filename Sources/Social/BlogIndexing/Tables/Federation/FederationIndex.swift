@@ -31,6 +31,7 @@ package final class FederationIndex: IndexTable {
     private let mentions = StoredValues<TupleID, [AccountName]>()
     /// By post, the remote actors who boosted it for their followers only.
     @exclusivity(unchecked) private var closedBoosts: [TupleID: Set<AccountName>] = [:]
+    @exclusivity(unchecked) private var sentIDs: [TupleID: TupleID] = [:]
 
     /// Pruning keeps the tables within their limits. This factor bounds only the tuples that anybody could write before
     /// there were policies.
@@ -39,6 +40,8 @@ package final class FederationIndex: IndexTable {
     package var isOn: Bool { setting?.state == .on }
     package var site: SiteAddress? { setting?.site }
     package var relays: [String: Relay].Values { relaysByInbox.values }
+    /// The id by which other instances know a follow or block: see `SentID`.
+    package func sentID(of tuple: TupleID) -> TupleID { sentIDs[tuple] ?? tuple }
 
     // MARK: - Accounts
 
@@ -166,6 +169,8 @@ package final class FederationIndex: IndexTable {
             }
         } else if let follow = RemoteFollow(fields) {
             change(follow, id, isPresent: isPresent)
+        } else if let sent = SentID(fields), setting != nil {
+            sentIDs[sent.tuple] = isPresent ? sent.id : nil
         } else if let person = RemotePerson(fields) {
             let name = AccountName(person.name)
             if isPresent { add(person, id, secret) } else if actors.tuple(of: name) == id { remove(actor: name) }
