@@ -403,8 +403,8 @@ let webTests = folder(
         tests(
             "FederationHTTPTests", imports: "BlogIndexing", "BlogOperations", "BlogStore", "ByteCoding", "Federation",
             "FederationHTTP", "Gateways", "HTTPServer", "Microblog", "OutgoingHTTP", "Pictures", "Repository", "Sodium",
-            "StarlingThreads", "TestGateway", "TestPlan", "TestReceiver", "Timeouts", "TupleJSON", "TupleSpace",
-            "WebBasics"),
+            "StarlingThreads", "TestGateway", "TestKeys", "TestPlan", "TestReceiver", "Timeouts", "TupleJSON",
+            "TupleSpace", "WebBasics"),
         tests(
             "LegacyClientsTests", imports: "Gateways", "HTTPServer", "LegacyClients", "Microblog", "ServerLogging",
             "TestGateway", "TupleJSON", "TupleSpace", exclude: "calls.py"),

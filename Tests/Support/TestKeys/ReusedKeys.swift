@@ -10,12 +10,25 @@ package enum ReusedKeys {
     package static func maker() -> @Sendable () -> SigningKey? {
         let test = Test.current?.id
         return {
-            state.withLock { state in
-                let next = state.used[test, default: 0]
-                state.used[test] = next + 1
-                if next == state.keys.count { state.keys.append(SigningKey.make()) }
-                return state.keys[next]
+            let next = state.withLock { state in
+                defer { state.used[test, default: 0] += 1 }
+                return state.used[test, default: 0]
             }
+            return key(next)
+        }
+    }
+
+    /// The same for a test with many sites, which may all have the same keys.
+    /// - Parameter first: the number of keys to skip.
+    package static func maker(from first: Int) -> @Sendable () -> SigningKey? {
+        let next = Atomic(first)
+        return { key(next.add(1, ordering: .relaxed).oldValue) }
+    }
+
+    private static func key(_ number: Int) -> SigningKey? {
+        state.withLock { state in
+            while state.keys.count <= number { state.keys.append(SigningKey.make()) }
+            return state.keys[number]
         }
     }
 }

@@ -1,20 +1,23 @@
 import Federation
+import Synchronization
 import Testing
 import TupleJSON
 import TupleSpace
 
 @testable import TestGateway
 
-/// A site and two Mastodons, and the random actions of their users.
+/// A site and two other instances, and the actions of their users.
 final class ConvergenceWorld {
-    typealias Mock = MastodonMock
+    typealias Mock = InstanceMock
 
     let site: RestorableSite
-    let mock: MastodonMock
-    private(set) var history: [String] = []
-    private(set) var wantsRestore = false
+    let mock: InstanceMock
     /// The ids of accounts in the site's API.
-    private(set) var ids = (ada: "", bob: "", bea: "", carl: "")
+    private(set) var ids = (ada: "", bob: "", bea: "", carl: "", gus: "")
+    /// The local id of the post that Ada boosts. Nothing else changes it.
+    private(set) var boosted = ""
+    /// The addresses of Ada's messages to the group since the last restore.
+    private(set) var messages: [String] = []
     /// The posts that were written, edited or pinned after a backup that was restored. The site has lost these changes.
     private(set) var lost: Set<String> = []
     /// When an actor's document or post last changed, in milliseconds since 1970.
@@ -24,42 +27,94 @@ final class ConvergenceWorld {
     /// The local ids of Ada's posts, oldest first.
     private var posts: [String] = []
     private var activities = 0
+    private var wantsRestore = false
 
-    init(seed: UInt64) async throws {
+    init(seed: UInt64, _ traits: PeerTraits) async throws {
         site = try await RestorableSite()
-        mock = MastodonMock(clock: site.clock, seed: seed)
+        mock = InstanceMock(clock: site.clock, seed: seed, traits)
         random = SeededChoices(seed: seed &* 0x9E37_79B9_7F4A_7C15)
         site.peer = try await mock.start()
     }
 
     var here: FederatedSite { get throws { try #require(site.running) } }
+    /// With a shared inbox, more people would only cost time.
+    private var group: [String] { mock.traits.lacksSharedInbox ? Mock.group : [Mock.group[0]] }
     private var text: String { "text\(site.clock.now)" }
 
     static func address(of post: String) -> String { "https://blog.example/posts/\(post)" }
 
-    func begin() async throws {
+    /// - Throws: `Disagreement` if the sides differ at the end, or before a restore.
+    func play(_ actions: [ConvergenceAction]) async throws {
+        var rest = actions[...]
+        repeat {
+            if wantsRestore { try await restore() }
+            try await site.run {
+                let client = try here.client
+                mock.keyring.site.withLock { $0 = client }
+                defer { mock.keyring.site.withLock { $0 = nil } }
+                if boosted.isEmpty { try await begin() }
+                while !wantsRestore, let action = rest.popFirst() { try await act(action) }
+                try await expectAgreement()
+            }
+        } while wantsRestore
+    }
+
+    /// Adds a line to the story that a failure prints.
+    func tell(_ line: String) {
+        let line = "\(site.clock.now) \(line)"
+        mock.use { $0.ledger.story.append(line) }
+    }
+
+    private func begin() async throws {
         try await beaFollows()
         func id(_ name: String) async throws -> String {
             try await here.ask("GET", "/api/v1/accounts/lookup?acct=\(name)").value(at: "id")
         }
-        let carl = try await here.ask("GET", "/api/v2/search?resolve=true&q=@carl@c.example").value(at: "accounts.0.id")
-        ids = try await (id("ada"), id("bob"), id("bea@b.example"), carl)
+        func find(_ name: String, at host: String = Mock.beaHost) async throws -> String {
+            try await here.ask("GET", "/api/v2/search?resolve=true&q=@\(name)@\(host)").value(at: "accounts.0.id")
+        }
+        ids = try await (id("ada"), id("bob"), id("bea@b.example"), find("carl", at: Mock.carlHost), find("gus"))
+        for name in group + (mock.traits.lacksSharedInbox ? Mock.bystanders : []) { _ = try await find(name) }
+        boosted = try await here.post(text)
     }
 
-    func act() async throws {
-        let action = random.number(below: 30)
-        history.append("\(action)")
+    private func act(_ action: ConvergenceAction) async throws {
         switch action {
-        case 0..<10: try await changeAdasPost(action)
-        case 10..<14: try await changeRelation(action)
-        case 14..<22: try await changeRemoteData(action - 14)
-        default: try await disturb(action - 22)
+        case .ada, .remote: break
+        default: tell("\(action)")
+        }
+        switch action {
+        case .ada(let change): try await changeAdasPost(change)
+        case .remote(let change): try await changeRemoteData(change)
+        case .follow(let times): try await toggle("follow", ids.bea, shownAs: ["following", "requested"], times)
+        case .block(let times): try await toggle("block", ids.gus, shownAs: ["blocking"], times)
+        case .boost(let times): for _ in 0..<times { try await toggleBoost() }
+        case .suspendBob(let times): for _ in 0..<times { try await toggleSuspension() }
+        case .like: try await like()
+        case .messageGroup: try await messageGroup()
+        case .withdrawQuote: try await withdrawQuote()
+        case .loseEndOfFollow: try await loseEndOfFollow()
+        case .outageAtBeas:
+            let changes = ConvergenceAction.Local.weighted
+            for _ in 0..<2 { try await changeAdasPost(random.one(of: changes)) }
+            try await during(outageOf: Mock.beaHost) { try await changeAdasPost(random.one(of: changes)) }
+        case .outageAtCarls:
+            let changes = ConvergenceAction.Remote.weighted
+            try await during(outageOf: Mock.carlHost) { try await changeRemoteData(random.one(of: changes)) }
+        case .endThingsDuringBlock: try await endThingsDuringBlock()
+        case .leaveAndReturn: try await leaveAndReturn()
+        case .replaceKey: try await replaceKey()
+        case .backUpOrRestore: if backup == nil { backup = (try await site.backUp(), []) } else { wantsRestore = true }
+        case .agree: try await expectAgreement()
         }
         try await acceptRequests()
-        site.pass(milliseconds: [2, 2, 2, 700, 2_500, 30_000][random.number(below: 6)])
+        site.pass(milliseconds: random.one(of: [2, 2, 2, 700, 2_500, 30_000]))
     }
 
-    func restore() async throws {
+    private func restore() async throws {
+        tell("restore")
+        mock.use { $0.ledger.allowRepetitions() }
+        messages = []
         let backup = try #require(backup)
         try await site.restore(backup.data)
         lost.formUnion(backup.changed)
@@ -70,19 +125,20 @@ final class ConvergenceWorld {
     // MARK: - Ada
 
     /// Most actions concern the latest post, because those that follow each other closely are the hard ones.
-    private func changeAdasPost(_ action: Int) async throws {
+    private func changeAdasPost(_ action: ConvergenceAction.Local) async throws {
         site.pass(milliseconds: 2)
         let chosen = random.isOne(in: 3) ? random.any(of: posts) : posts.last
-        guard action >= 4, let id = chosen else {
-            let parent = action < 2 ? "" : chosen.map { #","in_reply_to_id":"\#($0)""# } ?? ""
+        tell("Ada: \(action) \(chosen ?? "")")
+        guard action != .post, action != .reply, let id = chosen else {
+            let parent = action == .post ? "" : chosen.map { #","in_reply_to_id":"\#($0)""# } ?? ""
             let visibility = #","visibility":"\#(random.isOne(in: 3) ? "private" : "public")""#
             posts.append(try await here.post(text, parent + visibility))
             backup?.changed.insert(Self.address(of: posts[posts.count - 1]))
             return
         }
         switch action {
-        case 4, 5: _ = try await here.ask("PUT", "/api/v1/statuses/\(id)", #"{"status":"\#(text)"}"#)
-        case 6:
+        case .edit: _ = try await here.ask("PUT", "/api/v1/statuses/\(id)", #"{"status":"\#(text)"}"#)
+        case .delete:
             _ = try await here.ask("DELETE", "/api/v1/statuses/\(id)")
             return posts.removeAll { $0 == id }
         default:
@@ -94,28 +150,56 @@ final class ConvergenceWorld {
         backup?.changed.insert(Self.address(of: id))
     }
 
-    private func changeRelation(_ action: Int) async throws {
-        switch action {
-        case 10, 11:
-            for _ in 0...random.number(below: 3) {
-                let follows = try await here.ask("GET", "/api/v1/accounts/relationships?id[]=\(ids.bea)").elements
-                    .contains { $0["following"]?.isTrue == true || $0["requested"]?.isTrue == true }
-                _ = try await here.ask("POST", "/api/v1/accounts/\(ids.bea)/\(follows ? "unfollow" : "follow")")
-            }
-        case 12:
-            let path = "/api/v1/admin/accounts/\(ids.bob)"
-            for _ in 0...random.number(below: 2) {
-                let isSuspended = try await here.ask("GET", "/api/v1/accounts/\(ids.bob)")["suspended"]?.isTrue == true
-                _ = try await here.ask("POST", path + (isSuspended ? "/unsuspend" : "/action"), #"{"type":"suspend"}"#)
-            }
-        default:
-            guard let post = anyRemotePost(by: [Mock.bea]) else { return }
-            let found = try await here.ask("GET", "/api/v2/search?resolve=true&q=\(post)").value(at: "statuses.0.id")
-            for verb in ["favourite", "unfavourite", "favourite"].prefix(1 + random.number(below: 3)) {
-                _ = try await here.ask("POST", "/api/v1/statuses/\(found)/\(verb)")
-            }
-            backup?.changed.insert(post)
+    private func toggle(_ verb: String, _ account: String, shownAs flags: [String], _ times: Int) async throws {
+        for _ in 0..<times {
+            let relation = try await relation(to: account)
+            let isSet = flags.contains { relation?[$0]?.isTrue == true }
+            _ = try await here.ask("POST", "/api/v1/accounts/\(account)/\(isSet ? "un" : "")\(verb)")
         }
+    }
+
+    private func toggleBoost() async throws {
+        _ = try await here.ask("POST", "/api/v1/statuses/\(boosted)/\(isBoosted() ? "unreblog" : "reblog")")
+        backup?.changed.insert(boosted)
+    }
+
+    private func toggleSuspension() async throws {
+        let verb = try await isSuspended(ids.bob) ? "unsuspend" : "action"
+        _ = try await here.ask("POST", "/api/v1/admin/accounts/\(ids.bob)/\(verb)", #"{"type":"suspend"}"#)
+    }
+
+    private func like() async throws {
+        guard let post = anyRemotePost(by: [Mock.bea]) else { return }
+        let found = try await localID(of: post)
+        for verb in ["favourite", "unfavourite", "favourite"].prefix(1 + random.number(below: 3)) {
+            _ = try await here.ask("POST", "/api/v1/statuses/\(found)/\(verb)")
+        }
+        backup?.changed.insert(post)
+    }
+
+    private func localID(of post: String) async throws -> String {
+        try await here.ask("GET", "/api/v2/search?resolve=true&q=\(post)").value(at: "statuses.0.id")
+    }
+
+    private func messageGroup() async throws {
+        let names = group.map { "@\($0)@\(Mock.beaHost) " }.joined()
+        let message = Self.address(of: try await here.post(names + text, #","visibility":"direct""#))
+        messages.append(message)
+        backup?.changed.insert(message)
+    }
+
+    /// Dan quotes a new post, and Ada withdraws her approval. Not every instance knows the types in these activities.
+    private func withdrawQuote() async throws {
+        let post = try await here.post(text, #","quote_approval_policy":"public""#)
+        let (address, dan) = (Self.address(of: post), TestPeer.id(of: Mock.group[0]))
+        posts.append(post)
+        backup?.changed.insert(address)
+        let quote: JSON = [
+            "id": .string("\(dan)/statuses/\(post)"), "type": "Note", "attributedTo": .string(dan), "content": "Look",
+            "to": "as:Public", "quote": .string(address),
+        ]
+        try await send("QuoteRequest", .string(address), ["instrument": quote], by: dan)
+        _ = try await here.ask("POST", "/api/v1/statuses/\(post)/quotes/\(localID(of: quote.value(at: "id")))/revoke")
     }
 
     // MARK: - Bea and Carl
@@ -125,24 +209,30 @@ final class ConvergenceWorld {
             of: mock.use { Array($0.own.keys) }.filter { authors.contains(Mock.author(of: $0)) && !lost.contains($0) })
     }
 
-    private func changeRemoteData(_ action: Int) async throws {
+    private func changeRemoteData(_ action: ConvergenceAction.Remote) async throws {
         site.pass(milliseconds: 2)
         lastChange = site.clock.now
         let authors = mock.use { $0.isCarlSuspended } ? [Mock.bea] : [Mock.bea, Mock.carl]
         let (text, now) = (text, site.clock.now)
-        switch (action, anyRemotePost(by: action == 5 ? [Mock.bea] : authors)) {
-        case (2, let id?), (3, let id?):
+        switch (action, anyRemotePost(by: action == .pin ? [Mock.bea] : authors)) {
+        case (.editTwice, _):
+            let (id, second) = ("\(Mock.bea)/statuses/\(now)", now - now % 1_000)
+            for (version, updated) in [nil, second - 2, second - 1].enumerated() {
+                mock.use { $0.own[id] = .init(text: "\(text)v\(version)", updated: updated) }
+                try await send(updated == nil ? "Create" : "Update", id)
+            }
+        case (.edit, let id?):
             mock.use { $0.own[id] = .init(text: text, updated: now, isPinned: $0.own[id]?.isPinned == true) }
             try await send("Update", id)
-        case (4, let id?): try await delete(id)
-        case (5, let id?):
+        case (.delete, let id?): try await delete(id)
+        case (.pin, let id?):
             let isPinned = mock.use { $0.own[id]?.isPinned == true }
             mock.use { $0.own[id]?.isPinned = !isPinned }
             backup?.changed.insert(id)
             try await send(isPinned ? "Remove" : "Add", .string(id), ["target": .string("\(Mock.bea)/featured")])
             // This makes the site fetch the list of pins, which comes from the cache.
             try await send("Update", Mock.bea)
-        case (6, _), (7, _):
+        case (.suspend, _):
             mock.use { $0.isCarlSuspended.toggle() }
             // Somebody else looks at the actor, which fills the cache.
             if random.isOne(in: 2) { mock.fillCache(with: Mock.carl) }
@@ -172,23 +262,18 @@ final class ConvergenceWorld {
 
     // MARK: - Faults
 
-    private func disturb(_ action: Int) async throws {
-        switch action {
-        case 0: try await loseEndOfFollow()
-        case 1:
-            for _ in 0..<2 { try await changeAdasPost(random.number(below: 10)) }
-            try await during(outageOf: Mock.beaHost) { try await changeAdasPost(random.number(below: 10)) }
-        case 2: try await during(outageOf: Mock.carlHost) { try await changeRemoteData(random.number(below: 8)) }
-        case 3: try await endThingsDuringBlock()
-        case 4:
-            // Bea's instance keeps its copies, and shows them to her again when she returns.
-            try await expectAgreement()
-            try await beaUnfollows()
-            if !posts.isEmpty { try await changeAdasPost(4 + random.number(below: 3)) }
-            try await beaFollows()
-        default:
-            if backup == nil { backup = (try await site.backUp(), []) } else { wantsRestore = true }
-        }
+    private func replaceKey() async throws {
+        let old = await mock.keyring.publishedKey(of: Mock.ada)
+        try await site.replaceSecrets()
+        try await eventually("the site has a new key") { await mock.keyring.publishedKey(of: Mock.ada) ?? old != old }
+    }
+
+    /// Bea's instance keeps its copies, and shows them to her again when she returns.
+    private func leaveAndReturn() async throws {
+        try await expectAgreement()
+        try await beaUnfollows()
+        if !posts.isEmpty { try await changeAdasPost(random.one(of: [.edit, .edit, .delete])) }
+        try await beaFollows()
     }
 
     private func during(outageOf host: String, _ act: () async throws -> Void) async throws {
@@ -208,7 +293,8 @@ final class ConvergenceWorld {
         _ = try await here.ask("POST", "/api/v1/accounts/\(ids.bea)/follow")
         try await expectAgreement()
         let follow = mock.use { $0.adasFollow }
-        if random.isOne(in: 2) {
+        // The site cannot name the id of a follow that it no longer has.
+        if random.isOne(in: 2) || mock.traits.undoesByID {
             mock.use { $0.adasFollow = nil }
         } else {
             _ = try await here.ask("POST", "/api/v1/accounts/\(ids.bea)/unfollow")
@@ -216,7 +302,7 @@ final class ConvergenceWorld {
             mock.use { $0.adasFollow = follow }
         }
         let note: JSON = [
-            "id": .string("\(Mock.bea)/private/\(history.count)"), "type": "Note", "attributedTo": .string(Mock.bea),
+            "id": .string("\(Mock.bea)/private/\(activities)"), "type": "Note", "attributedTo": .string(Mock.bea),
             "content": "secret", "to": .string("\(Mock.bea)/followers"),
         ]
         try await send("Create", note, headers: [mock.synchronization])
@@ -263,10 +349,11 @@ final class ConvergenceWorld {
         let activity: JSON = [
             "id": .string("\(actor)#\(activities)"), "type": .string(type), "actor": .string(actor), "object": object,
         ]
-        let peer = try #require(site.peer)
+        let (peer, signer) = (try #require(site.peer), actor == Mock.carl ? Mock.bea : actor)
+        tell("\(actor) sends \(type) \(object.id ?? "")")
         try await eventually("the site takes the \(type)") {
             let reply = try await peer.send(
-                activity.adding(more), by: Mock.bea, to: here.client, date: site.clock.now / 1_000, headers: headers)
+                activity.adding(more), by: signer, to: here.client, date: site.clock.now / 1_000, headers: headers)
             return ![401, 503].contains(reply.status)
         }
     }

@@ -8,6 +8,7 @@ import Gateways
 @testable import Microblog
 import Synchronization
 @testable import TestGateway
+import TestKeys
 import Testing
 @testable import TupleSpace
 
@@ -25,7 +26,7 @@ final class RestorableSite {
     }
 
     private static let beginning = Task { try await begin() }
-    private static let hosts = [MastodonMock.beaHost, MastodonMock.carlHost]
+    private static let hosts = [InstanceMock.beaHost, InstanceMock.carlHost]
     /// The time between a site's end and the start of its copy. All claims and caches expire meanwhile.
     private static let downtime: UInt64 = 600_000
 
@@ -34,6 +35,8 @@ final class RestorableSite {
     /// Nil while no server runs.
     private(set) var running: FederatedSite?
     private let offset = Offset()
+    /// The first key is that of the beginning.
+    private let makeKey = ReusedKeys.maker(from: 1)
     private let start: Beginning
     private var store: InMemoryTupleStore
     private var restores: UInt64 = 0
@@ -84,6 +87,7 @@ final class RestorableSite {
                 FederatedSite.configure(&$0, peer, Self.hosts)
                 $0.limitsRequests = false
                 $0.microblog.restored = restored
+                $0.microblog.makeSigningKey = makeKey
                 Self.configure(&$0.federationTimes)
             }
         ) { client in
@@ -106,6 +110,13 @@ final class RestorableSite {
         (times.tick, times.quiet, times.idle) = (.milliseconds(20), .zero, .milliseconds(20))
         // The clock may jump past several retries while a busy machine makes one, so they must not run out.
         times.thirdInstance = times.thirdInstance.prefix(3) + Array(repeating: .seconds(200), count: 1_000)
+    }
+
+    /// Does what `starling admin replace-secrets` does.
+    func replaceSecrets() async throws {
+        var settings = Microblog.Settings()
+        settings.makeSigningKey = makeKey
+        _ = try await Microblog(store: store, settings: settings).secrets.replace(byOperator: "operator")
     }
 
     // MARK: - Backups
