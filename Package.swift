@@ -48,13 +48,13 @@ let base = folder(
         module("Sodium", imports: "CSodium"),
         module("ZeroMQ", imports: "CZeroMQ", "StarlingThreads", "WebBasics"),
         module("Zlib", imports: "CZlib"),
-        module("SMTP", imports: "CCurl", "StarlingThreads", "WebBasics"),
         module("Base64Coding"),
         module("HexCoding"),
         module(
             "Certificates", imports: "Base64Coding", "HexCoding", "InputFiles", "Sodium", "StarlingCrypto", "WebBasics",
             "ZeroMQ"),
-        module("OutgoingHTTP", imports: "CCurl", "InputFiles", "StarlingSockets", "StarlingThreads", "WebBasics"),
+        module("OutgoingHTTP", imports: "CCurl", "InputFiles", "StarlingThreads", "WebBasics"),
+        module("SMTP", imports: "CCurl", "OutgoingHTTP", "StarlingThreads", "Timeouts", "WebBasics"),
         module("StarlingClocks"),
         module("FileSystems"),
     ])
@@ -91,8 +91,8 @@ let engine = folder(
             "StarlingThreads", "Storage", "Timeouts", "TupleFiles", "TupleSpace", "WebBasics", "WriteAheadLog",
             "ZeroMQ", needs: "CProcessID", exclude: "README.md"),
         module(
-            "ObjectStorage", imports: "Blobs", "FileSystems", "HexCoding", "InputFiles", "OutgoingHTTP", "Sodium",
-            "WebBasics"),
+            "ObjectStorage", imports: "Base64Coding", "Blobs", "FileSystems", "HexCoding", "InputFiles", "OutgoingHTTP",
+            "Sodium", "StarlingCrypto", "WebBasics"),
     ])
 
 /// The microblog: accounts, posts, pictures and federation.
@@ -298,7 +298,7 @@ let baseTests = folder(
             "ZeroMQ"),
         tests(
             "OutgoingHTTPTests", imports: "CCurl", "Certificates", "CMemory", "OutgoingHTTP", "Repository", "SMTP",
-            "StarlingSockets", "StarlingThreads", "TestPlan", "TestReceiver", "Waiting", "WebBasics", "ZeroMQ",
+            "StarlingThreads", "TestPlan", "TestReceiver", "Waiting", "WebBasics", "ZeroMQ",
             needs: "CDescriptorGuard"),
         tests("Base64CodingTests", imports: "Base64Coding"),
         tests("HexCodingTests", imports: "HexCoding"),
@@ -379,8 +379,8 @@ let webTests = folder(
         tests(
             "ConnectionRulesTests", imports: "ByteCoding", "HTTPMessages", "HTTPServer", "StarlingSockets", "TestPlan"),
         tests(
-            "HTTPConnectionTests", imports: "HTTPMessages", "HTTPServer", "ServerLogging", "StarlingCrypto",
-            "StarlingSockets", "Waiting"),
+            "HTTPConnectionTests", imports: "HTTPMessages", "HTTPServer", "Repository", "ServerLogging",
+            "StarlingCrypto", "StarlingSockets", "StarlingThreads", "Waiting"),
         tests(
             "HTTPServerTests", imports: "CMemory", "Gateways", "HTTPMessages", "HTTPServer", "Microblog",
             "MicroblogHTTP", "Repository", "ServerLogging", "StarlingSockets", "TestGateway", "TupleSpace", "Waiting",

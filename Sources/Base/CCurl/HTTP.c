@@ -28,7 +28,8 @@ struct starling_http_pool {
 struct starling_http_transfer {
     starling_http_pool *pool;
     void *handle;
-    struct curl_list *headers, *proxy_headers, *connect_to, *resolve;
+    struct curl_list *headers, *proxy_headers, *connect_to;
+    starling_trust *trust;
     starling_http_callbacks callbacks;
     bool is_repeatable;
     bool was_sent;
@@ -93,6 +94,12 @@ static long number(starling_http_transfer *transfer, int info) {
     return value;
 }
 
+static int begin_handshake(void *handle, void *ssl_context, void *context) {
+    starling_http_transfer *transfer = context;
+    transfer->callbacks.note_handshake(transfer->callbacks.context);
+    return starling_trust_apply(handle, ssl_context, transfer->trust);
+}
+
 // libcurl calls this when it has a connection, before each attempt to send the request.
 static int allow_request(void *context, char *remote_address, char *own_address, int remote_port, int own_port) {
     starling_http_transfer *transfer = context;
@@ -101,6 +108,7 @@ static int allow_request(void *context, char *remote_address, char *own_address,
     // Input on an idle connection is a TLS close_notify or a 408 response. libcurl 7.88 takes it for a sign of life.
     transfer->needs_other_connection = number(transfer, CURLINFO_NUM_CONNECTS) == 0 && has_input(transfer->pool, own_port);
     if (transfer->needs_other_connection) return CURL_PREREQFUNC_ABORT;
+    if (!transfer->callbacks.may_send(transfer->callbacks.context)) return CURL_PREREQFUNC_ABORT;
     transfer->was_sent = true;
     return CURL_PREREQFUNC_OK;
 }
@@ -128,7 +136,6 @@ static int set_route(starling_http_transfer *transfer, const starling_http_reque
     // The newer CURLOPT_PROTOCOLS_STR is missing in Ubuntu 22.04.
     SET(CURLOPT_PROTOCOLS, request->trust ? CURLPROTO_HTTPS : CURLPROTO_HTTP);
     SET(CURLOPT_CONNECT_TO, transfer->connect_to);
-    SET(CURLOPT_RESOLVE, transfer->resolve);
     // Without these two options, the environment would decide about the proxy.
     SET(CURLOPT_PROXY, request->proxy);
     SET(CURLOPT_NOPROXY, "");
@@ -143,14 +150,15 @@ static int set_route(starling_http_transfer *transfer, const starling_http_reque
 }
 
 // libcurl verifies the certificate and its name by default.
-static int set_encryption(void *handle, starling_trust *trust) {
+static int set_encryption(starling_http_transfer *transfer) {
+    void *handle = transfer->handle;
     int code = starling_curl.shares_openssl ? 0 : starling_curl_other_tls;
     SET(CURLOPT_SSLVERSION, CURL_SSLVERSION_TLSv1_2);
     // By default libcurl would read the system's authorities again for each connection.
     SET(CURLOPT_CAINFO, NULL);
     SET(CURLOPT_CAPATH, NULL);
-    SET(CURLOPT_SSL_CTX_FUNCTION, starling_trust_apply);
-    SET(CURLOPT_SSL_CTX_DATA, trust);
+    SET(CURLOPT_SSL_CTX_FUNCTION, begin_handshake);
+    SET(CURLOPT_SSL_CTX_DATA, transfer);
     // A resumed session would skip the check of the certificate, whose authority may have been removed since.
     SET(CURLOPT_SSL_SESSIONID_CACHE, 0L);
     return code;
@@ -188,13 +196,13 @@ static int prepare(starling_http_transfer *transfer, const starling_http_request
     void *handle = transfer->handle = starling_curl.easy_init();
     bool has_memory = handle && append_lines(&transfer->headers, request->headers)
         && append_lines(&transfer->proxy_headers, request->proxy_headers)
-        && append_lines(&transfer->connect_to, request->connect_to) && append_lines(&transfer->resolve, request->resolve);
+        && append_lines(&transfer->connect_to, request->connect_to);
     int code = has_memory ? 0 : starling_curl_no_memory;
     SET(CURLOPT_PRIVATE, transfer);
     SET(CURLOPT_ERRORBUFFER, transfer->error);
     SET(CURLOPT_NOSIGNAL, 1L);
     if (!code) code = set_route(transfer, request);
-    if (!code && request->trust) code = set_encryption(handle, request->trust);
+    if (!code && request->trust) code = set_encryption(transfer);
     return code ? code : set_message(transfer, request);
 }
 
@@ -205,6 +213,7 @@ starling_http_transfer *starling_http_add(starling_http_pool *pool, const starli
     starling_http_transfer *transfer = calloc(1, sizeof *transfer);
     if (!transfer) return NULL;
     transfer->pool = pool;
+    transfer->trust = request->trust;
     transfer->callbacks = request->callbacks;
     transfer->is_repeatable = request->is_repeatable;
     *code = prepare(transfer, request);
@@ -222,7 +231,6 @@ void starling_http_remove(starling_http_transfer *transfer) {
     starling_curl.slist_free_all(transfer->headers);
     starling_curl.slist_free_all(transfer->proxy_headers);
     starling_curl.slist_free_all(transfer->connect_to);
-    starling_curl.slist_free_all(transfer->resolve);
     free(transfer);
 }
 
@@ -280,9 +288,9 @@ void starling_http_close(starling_http_pool *pool) {
     free(pool);
 }
 
-void starling_http_advance(starling_http_pool *pool) {
+bool starling_http_advance(starling_http_pool *pool) {
     int running;
-    starling_curl.multi_perform(pool->multi, &running);
+    return starling_curl.multi_perform(pool->multi, &running) == 0;
 }
 
 void starling_http_wait(starling_http_pool *pool, int milliseconds) {

@@ -28,9 +28,16 @@ static size_t read_message(char *buffer, size_t size, size_t count, void *contex
     return length;
 }
 
+struct dialogue {
+    const starling_smtp_request *request;
+    starling_smtp_failure *failure;
+};
+
 static size_t note_reply(char *line, size_t size, size_t count, void *context) {
-    starling_smtp_failure *failure = context;
+    struct dialogue *dialogue = context;
+    starling_smtp_failure *failure = dialogue->failure;
     size_t length = size * count;
+    if (length >= 3 && line[0] == '2' && !dialogue->request->may_send(dialogue->request->context)) return 0;
     if (length >= 3 && (line[0] == '4' || line[0] == '5'))
         snprintf(failure->refusal, sizeof failure->refusal, "%.*s", (int)length, line);
     return length;
@@ -41,18 +48,20 @@ static int check_cancellation(void *context, int64_t to_receive, int64_t receive
     return request->is_cancelled(request->context);
 }
 
-static int perform(void *handle, const starling_smtp_request *request, starling_smtp_failure *failure) {
+static int perform(void *handle, struct dialogue *dialogue) {
+    const starling_smtp_request *request = dialogue->request;
     const char *rest = request->message;
-    struct curl_list recipients = {request->recipient, NULL};
+    struct curl_list recipients = {request->recipient, NULL}, connect_to = {request->connect_to, NULL};
     struct curl_blob authority = {request->authority, strlen(request->authority), 0};
     int code = 0;
-    SET(CURLOPT_ERRORBUFFER, failure->error);
+    SET(CURLOPT_ERRORBUFFER, dialogue->failure->error);
     SET(CURLOPT_URL, request->url);
+    SET(CURLOPT_CONNECT_TO, &connect_to);
     // Otherwise libcurl would take a proxy from the environment.
     SET(CURLOPT_PROXY, "");
     SET(CURLOPT_NOSIGNAL, 1L);
-    SET(CURLOPT_TIMEOUT, request->timeout_seconds);
-    SET(CURLOPT_SERVER_RESPONSE_TIMEOUT, request->timeout_seconds);
+    SET(CURLOPT_TIMEOUT_MS, request->timeout_milliseconds);
+    SET(CURLOPT_SERVER_RESPONSE_TIMEOUT, request->timeout_milliseconds / 1000 + 1);
     // libcurl verifies the certificate and its name by default.
     SET(CURLOPT_SSLVERSION, CURL_SSLVERSION_TLSv1_2);
     if (request->requires_tls) {
@@ -64,6 +73,7 @@ static int perform(void *handle, const starling_smtp_request *request, starling_
     if (*request->user) {
         SET(CURLOPT_USERNAME, request->user);
         SET(CURLOPT_PASSWORD, request->password);
+        SET(CURLOPT_LOGIN_OPTIONS, request->mechanisms);
     }
     SET(CURLOPT_MAIL_FROM, request->sender);
     SET(CURLOPT_MAIL_RCPT, &recipients);
@@ -71,7 +81,7 @@ static int perform(void *handle, const starling_smtp_request *request, starling_
     SET(CURLOPT_READFUNCTION, read_message);
     SET(CURLOPT_READDATA, &rest);
     SET(CURLOPT_HEADERFUNCTION, note_reply);
-    SET(CURLOPT_HEADERDATA, failure);
+    SET(CURLOPT_HEADERDATA, dialogue);
     SET(CURLOPT_XFERINFOFUNCTION, check_cancellation);
     SET(CURLOPT_XFERINFODATA, request);
     SET(CURLOPT_NOPROGRESS, 0L);
@@ -86,7 +96,9 @@ int starling_smtp_send(const starling_smtp_request *request, starling_smtp_failu
     void *handle = starling_curl.easy_init();
     if (!handle) return starling_curl_no_memory;
     starling_block_sigpipe();
-    code = perform(handle, request, failure);
+    // The cleanup may still read the reply to QUIT.
+    struct dialogue dialogue = {request, failure};
+    code = perform(handle, &dialogue);
     starling_curl.easy_cleanup(handle);
     if (code && !*failure->error) snprintf(failure->error, sizeof failure->error, "%s", starling_curl.easy_strerror(code));
     return code;

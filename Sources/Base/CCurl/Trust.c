@@ -38,6 +38,8 @@ starling_trust *starling_trust_make(const char *list, const char *folder, const 
         store = NULL;
     }
     if (store) {
+        // An installed intermediate authority counts without its root, as in the store that libcurl makes for mail.
+        X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
         X509_STORE_load_path(store, folder);
         if (*extra) add_certificate(store, extra);
     }

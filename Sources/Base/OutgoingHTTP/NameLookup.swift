@@ -3,12 +3,15 @@ import StarlingThreads
 import WebBasics
 
 /// Asks the system for the addresses of names. An answer may take long, and a question cannot be cancelled, so each question has its own thread.
-final class NameLookup: Sendable {
+package final class NameLookup: Sendable {
     /// Runs a function on a new thread. It returns false if the process cannot have another thread.
     typealias StartThread = @Sendable (@escaping @Sendable () -> Void) -> Bool
 
     /// The maximum number of open questions. Others wait for their turn. A quarter is reserved for names that were found quickly last time.
     static let limit = 64
+
+    /// The lookup for hosts that the operator names.
+    package static func ofSystem() -> NameLookup { NameLookup { askSystem($0, inAllFamilies: true) } }
 
     private let turns = HostTurns(inAll: limit)
     private let ask: @Sendable (String) -> [IPAddress]
@@ -26,7 +29,7 @@ final class NameLookup: Sendable {
     }
 
     /// Finds the addresses of a name. If the task is cancelled, it returns at once, without addresses.
-    func addresses(of name: String) async -> [IPAddress] {
+    package func addresses(of name: String) async -> [IPAddress] {
         let (answers, answer) = AsyncStream.makeStream(of: [IPAddress].self)
         // An open question keeps its place until it is answered, even if nobody waits for it any more.
         let question = Task { [turns, ask, start] in

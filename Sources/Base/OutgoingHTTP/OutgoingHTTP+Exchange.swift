@@ -1,4 +1,5 @@
 internal import CCurl
+import Synchronization
 
 extension OutgoingHTTP {
     /// Runs an exchange within the limits for its whole time and for silence.
@@ -40,26 +41,58 @@ extension OutgoingHTTP {
         )
     }
 
+    /// The end of a transfer by one route.
+    private struct Attempt {
+        var outcome: Transfer.Outcome
+        /// Whether the head of a response has arrived.
+        var hasAnswered: Bool
+
+        var hasConnected: Bool {
+            if case .failure(let failure) = outcome { failure.stage != .connection } else { true }
+        }
+    }
+
     private func exchange(
         _ request: OutgoingRequest, _ limits: Limits, _ streams: OutgoingStreams, _ progress: RequestProgress
     ) async throws(OutgoingFailure) -> OutgoingReply {
         let url = request.url
-        let route = try await route(to: url)
+        let routes = try await routes(to: url)
+        // The routes differ only in their addresses.
+        let route = routes[0]
         let trust = route.isSecure ? authorities.current : nil
         guard trust != nil || !route.isSecure else {
             throw OutgoingFailure(TransferFailure(startCode: starling_curl_no_memory), of: url.host)
         }
-        let transfer = Transfer(request, by: route, trust: trust, limits: limits, streams: streams, progress: progress)
         // libcurl's own limit counts connections by address, so a slow host would block the other hosts at its address.
-        let outcome = await turns.run(url.origin) { (await pool.run(transfer), nil) }
-        switch outcome ?? .failure(.cancelled) {
+        let attempt = await turns.run(url.origin) { [pool] in
+            let attempt = await race(routes, to: url) { route, entry in
+                let transfer = Transfer(
+                    request, by: route, entry: entry, trust: trust, limits: limits, streams: streams, progress: progress
+                )
+                return Attempt(outcome: await pool.run(transfer), hasAnswered: transfer.head.isComplete)
+            }
+            return (attempt, nil)
+        }
+        guard let attempt else { throw OutgoingFailure(.cancelled, of: url.host) }
+        switch attempt.outcome {
         case .success(let reply): return reply
         case .failure(let failure) where failure.stage == .size:
             throw OutgoingFailure(.refused, "the response from \(url.host) has more than \(limits.replyBytes) bytes")
         case .failure(let failure):
-            guard !transfer.head.isComplete else { throw OutgoingFailure(failure, of: url.host) }
-            noteFailure(of: route, to: url)
+            guard !attempt.hasAnswered else { throw OutgoingFailure(failure, of: url.host) }
             throw route.proxy?.server.failure(failure, reaching: url) ?? OutgoingFailure(failure, of: url.host)
         }
+    }
+
+    private func race(
+        _ routes: [Route], to url: OutgoingURL,
+        by transfer: @escaping @Sendable (Route, AddressRace.Entry) async -> Attempt
+    ) async -> Attempt {
+        // While this request waited for its turn, another may have found a dead address.
+        let routes = routes.count == 1 ? routes : hosts.withLock { $0.use(url.origin)?.routes } ?? routes
+        let (attempt, winner) = await AddressRace.run(
+            routes, headStart: limits.headStart, preferring: \.hasConnected, attempt: transfer)
+        if winner != routes[0] || !attempt.hasAnswered { note(winner, to: url, hasAnswered: attempt.hasAnswered) }
+        return attempt
     }
 }

@@ -24,6 +24,8 @@ public final class OutgoingHTTP: Sendable {
         public var cutsReplies = false
         /// The maximum number of connections to one host.
         public var connections = 4
+        /// How long an address may stay silent before the next one is tried, too (RFC 8305, section 5).
+        var headStart = Duration.milliseconds(250)
 
         public init() {}
     }
@@ -73,23 +75,17 @@ public final class OutgoingHTTP: Sendable {
         return url.hasName ? nil : "the URL must have a host name, not an IP address"
     }
 
-    /// - Parameters:
-    ///   - addresses: all addresses of the name. A single one that is not public is enough to refuse the name, because it suggests an attack.
-    ///   - last: the address of the last requests. It stays the same, so that their connections can be used, unless the host did not answer there.
-    static func address(
-        among addresses: [IPAddress], of name: String, last: IPAddress? = nil, hasFailed: Bool = false
-    ) throws(OutgoingFailure) -> IPAddress {
-        guard let first = addresses.first else { throw OutgoingFailure(.unknownName, "\(name) cannot be resolved") }
+    /// - Parameter addresses: all addresses of the name. A single one that is not public is enough to refuse the name, because it suggests an attack.
+    static func requirePublic(_ addresses: [IPAddress], of name: String) throws(OutgoingFailure) {
+        guard !addresses.isEmpty else { throw OutgoingFailure(.unknownName, "\(name) cannot be resolved") }
         guard addresses.allSatisfy(\.isPublic) else {
             throw OutgoingFailure(.refused, "\(name) is not on the public Internet")
         }
-        guard let last, let index = addresses.firstIndex(of: last) else { return first }
-        return hasFailed ? addresses[(index + 1) % addresses.count] : last
     }
 
     /// Sends one request. It follows no redirect: see `get`.
     /// - Parameters:
-    ///   - timeout: how long this request may take, if that is less than the limit for all.
+    ///   - timeout: as `inAll` in `Limits`, for this request.
     ///   - silence: as in `Limits`, for this request.
     ///   - replyBytes: as in `Limits`, for this request.
     /// - Throws: if there is no complete answer in time, or the request is not allowed.
@@ -110,7 +106,7 @@ public final class OutgoingHTTP: Sendable {
         }
         if streams.upload != nil { request.headers.append((name: "Expect", value: "100-continue")) }
         var limits = limits
-        limits.inAll = min(timeout ?? limits.inAll, limits.inAll)
+        limits.inAll = timeout ?? limits.inAll
         limits.silence = silence ?? limits.silence
         limits.replyBytes = replyBytes ?? limits.replyBytes
         return try await send(request, limits, streams)

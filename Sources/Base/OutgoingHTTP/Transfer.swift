@@ -13,6 +13,7 @@ final class Transfer: @unchecked Sendable {
 
     private let request: OutgoingRequest
     private let route: Route
+    private let entry: AddressRace.Entry
     private let trust: TrustedAuthorities.Store?
     private let limits: OutgoingHTTP.Limits
     private let streams: OutgoingStreams
@@ -25,11 +26,13 @@ final class Transfer: @unchecked Sendable {
 
     /// - Parameter trust: nil only if the route has no encryption.
     init(
-        _ request: OutgoingRequest, by route: Route, trust: TrustedAuthorities.Store?, limits: OutgoingHTTP.Limits,
+        _ request: OutgoingRequest, by route: Route, entry: AddressRace.Entry, trust: TrustedAuthorities.Store?,
+        limits: OutgoingHTTP.Limits,
         streams: OutgoingStreams, progress: RequestProgress
     ) {
         self.request = request
         self.route = route
+        self.entry = entry
         self.trust = trust
         self.limits = limits
         self.streams = streams
@@ -43,7 +46,7 @@ final class Transfer: @unchecked Sendable {
     func add(to pool: OpaquePointer) throws(TransferFailure) -> OpaquePointer {
         let strings: [String] = [
             request.method, route.origin(of: request.url.host), request.url.target, request.headerLines,
-            route.connectTo, route.resolve(request.url.host), route.proxyOrigin,
+            route.connectTo, route.proxyOrigin,
             route.proxy?.server.headerLines ?? "",
         ]
         let texts = strings.map { $0.withCString { strdup($0) } }
@@ -52,7 +55,7 @@ final class Transfer: @unchecked Sendable {
         var settings = starling_http_request(
             method: texts[0], origin: texts[1], target: texts[2], headers: texts[3],
             body_bytes: bodyBytes > 0 || request.expectsBody ? Int64(bodyBytes) : -1, connect_to: texts[4],
-            resolve: texts[5], proxy: texts[6], proxy_headers: texts[7], trust: trust?.pointer,
+            proxy: texts[5], proxy_headers: texts[6], trust: trust?.pointer,
             connect_milliseconds: max(1, Int(limits.connecting / .milliseconds(1))),
             continue_milliseconds: Int((streams.upload?.continueTimeout ?? .zero) / .milliseconds(1)),
             is_repeatable: bodyBytes == 0 && ["GET", "HEAD"].contains(request.method), callbacks: callbacks)
@@ -77,14 +80,20 @@ final class Transfer: @unchecked Sendable {
     private var callbacks: starling_http_callbacks {
         starling_http_callbacks(
             context: Unmanaged.passUnretained(self).toOpaque(),
+            note_handshake: { Transfer.of($0)?.entry.noteHandshake() },
+            may_send: { Transfer.of($0)?.entry.claim() ?? false },
             read: { Transfer.active($0)?.read(into: UnsafeMutableRawBufferPointer(start: $1, count: $2)) ?? -1 },
             take_line: { Transfer.active($0)?.take(line: UnsafeRawBufferPointer(start: $1, count: $2)) ?? false },
             take_body: { Transfer.active($0)?.take(piece: UnsafeRawBufferPointer(start: $1, count: $2)) ?? false })
     }
 
-    /// The transfer of a callback. Each callback means that bytes have moved.
+    private static func of(_ context: UnsafeMutableRawPointer?) -> Transfer? {
+        context.map { Unmanaged<Transfer>.fromOpaque($0).takeUnretainedValue() }
+    }
+
+    /// The transfer of a callback that moves bytes of the request or the response.
     private static func active(_ context: UnsafeMutableRawPointer?) -> Transfer? {
-        let transfer = context.map { Unmanaged<Transfer>.fromOpaque($0).takeUnretainedValue() }
+        let transfer = of(context)
         transfer?.progress.note()
         return transfer
     }

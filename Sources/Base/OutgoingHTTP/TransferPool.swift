@@ -11,6 +11,8 @@ final class TransferPool: Sendable {
     private static let keptConnections = 1_000
     /// The time after which an idle connection is no longer used.
     private static let idleSeconds = 30
+    /// libcurl 8.21 can miss a wake-up, so no wait is longer than this.
+    private static let waitMilliseconds: Int32 = 1_000
 
     private struct Job {
         let transfer: Transfer
@@ -92,7 +94,7 @@ final class TransferPool: Sendable {
             advance(pool, &running)
             if isInUse { lastUse = .now }
             if running.isEmpty, retire(isIdle: .now - lastUse >= .seconds(Self.idleSeconds)) { return }
-            starling_http_wait(pool, Int32(Self.idleSeconds * 1_000))
+            starling_http_wait(pool, Self.waitMilliseconds)
         }
     }
 
@@ -118,12 +120,17 @@ final class TransferPool: Sendable {
     }
 
     private func advance(_ pool: OpaquePointer, _ running: inout [OpaquePointer: Job]) {
-        starling_http_advance(pool)
+        let isSound = starling_http_advance(pool)
         var result = starling_http_result()
         while let handle = starling_http_next_finished(pool, &result) {
             starling_http_remove(handle)
             guard let job = running.removeValue(forKey: handle) else { continue }
             job.continuation.resume(returning: job.transfer.outcome(of: result))
+        }
+        guard !isSound else { return }
+        for (handle, job) in exchange(&running, with: [:]) {
+            starling_http_remove(handle)
+            job.continuation.resume(returning: .failure(TransferFailure(.response, "libcurl failed on this machine")))
         }
     }
 

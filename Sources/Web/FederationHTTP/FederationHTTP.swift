@@ -100,7 +100,7 @@ package final class FederationHTTP: Sendable {
         answers.cutsReplies = true
         answers.connections = DeliveryLimits.connections
         inboxes = OutgoingHTTP(reach: .publicHosts(and: hosts), limits: answers)
-        blocklists = OutgoingHTTP(reach: .publicHosts(and: hosts))
+        blocklists = OutgoingHTTP(reach: .publicHosts(and: hosts), limits: Self.blocklistLimits)
     }
 
     /// The state of federation on this server. While its index is incomplete, other instances must wait: they would

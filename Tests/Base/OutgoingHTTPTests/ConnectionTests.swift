@@ -36,8 +36,8 @@ struct ConnectionTests {
         try await client.ask()
         // The receiver listens only at 127.0.0.1.
         let route = Route(
-            destination: .pinned(try #require(IPAddress("127.0.0.2"))), port: receiver.port, isSecure: false)
-        client.hosts.withLock { $0.set(.init(route: route, until: .now + .seconds(60)), for: "https://a.example") }
+            address: IPAddress("127.0.0.2"), port: receiver.port, isSecure: false)
+        client.hosts.withLock { $0.set(.init(routes: [route], until: .now + .seconds(60)), for: "https://a.example") }
         await #expect(throws: OutgoingFailure(.unanswered, "a.example does not answer: connection refused")) {
             try await client.ask()
         }
@@ -135,11 +135,7 @@ struct ConnectionTests {
         }
         let request = Task { try await OutgoingHTTP.pinned(to: listener.port).ask() }
         try await eventually("the request arrives") { isAsked.load(ordering: .acquiring) }
-        if !isAnswered {
-            // A timer of libcurl ends the thread's first waits. After it, only the cancellation can wake the thread.
-            try await Task.sleep(for: .milliseconds(400))
-            request.cancel()
-        }
+        if !isAnswered { request.cancel() }
         let reply = try? await request.value
         #expect(reply?.status == (isAnswered ? 202 : nil))
         try await eventually("the connection closes") { isClosed.load(ordering: .acquiring) }
@@ -162,5 +158,15 @@ struct ConnectionTests {
             }
             try await group.waitForAll()
         }
+    }
+
+    @Test("give a request the time that it asks for, also beyond the client's usual limit")
+    func ownTimeout() async throws {
+        let receiver = try await Receiver.start { _, _ in .init(after: .milliseconds(100)) }
+        var limits = OutgoingHTTP.Limits.patient
+        limits.inAll = .zero
+        let client = try OutgoingHTTP.pinned(to: receiver.port, limits: limits)
+        let url = try #require(OutgoingURL("https://a.example/"))
+        #expect(try await client.get(url, within: .seconds(60)).reply.status == 201)
     }
 }

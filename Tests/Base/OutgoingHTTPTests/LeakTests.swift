@@ -2,7 +2,6 @@
 import Foundation
 import Repository
 import SMTP
-import StarlingSockets
 import TestPlan
 import TestReceiver
 import Testing
@@ -172,8 +171,6 @@ struct LeakTests {
                 reach: .anywhere, limits: .patient,
                 authorities: TrustedAuthorities(lists: ["\(folder.path)/list.crt"], folder: folder.path),
                 lookup: NameLookup { _ in addresses })
-            // libuv ends the process if it cannot set up its first loop. A server has loops before it sends any request.
-            _ = try EventLoop(name: "first")
             try await ProcessUsage.withoutFreeDescriptors {
                 for scheme in ["http", "https"] {
                     let failure = await #expect(throws: OutgoingFailure.self) {
@@ -183,7 +180,6 @@ struct LeakTests {
                 }
             }
             let url = try #require(OutgoingURL("https://site.example:\(receiver.port)/"))
-            try #require(try await client.route(to: url).destination == .named(addresses.reversed()))
             #expect(try await client.ask("GET", url.description).status == 201)
             withExtendedLifetime((dead, folder)) {}
         }

@@ -36,7 +36,7 @@ struct LibraryDefaultsTests {
         defer { for text in texts { free(UnsafeMutablePointer(mutating: text)) } }
         var request = starling_http_request()
         (request.origin, request.method, request.target, request.body_bytes) = (texts[0], texts[1], texts[2], -1)
-        (request.headers, request.connect_to, request.resolve) = (texts[2], texts[2], texts[2])
+        (request.headers, request.connect_to) = (texts[2], texts[2])
         (request.proxy, request.proxy_headers) = (texts[2], texts[2])
         guard let transfer = starling_http_add(pool, &request, &code) else { return nil }
         defer { starling_http_remove(transfer) }

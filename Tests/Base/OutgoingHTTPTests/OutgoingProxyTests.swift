@@ -32,11 +32,11 @@ struct OutgoingProxyTests {
     func guards() async throws {
         let url = try #require(OutgoingURL("https://peer.example/"))
         let open = client(.publicHosts(and: []), finding: ["2a00::1", "11.0.0.1"])
-        let route = try await open.route(to: url)
+        let route = try await open.routes(to: url)[0]
         #expect(route.proxyOrigin == "http://127.0.0.1:3128" && route.connectTo == "::11.0.0.1:443")
         for addresses in [["11.0.0.1", "127.0.0.1"], ["10.0.0.1"], []] {
             await #expect(throws: OutgoingFailure.self) {
-                try await client(.publicHosts(and: []), finding: addresses).route(to: url)
+                try await client(.publicHosts(and: []), finding: addresses).routes(to: url)
             }
         }
     }
@@ -46,9 +46,9 @@ struct OutgoingProxyTests {
         let (url, named) = try (
             #require(OutgoingURL("https://own.example/")), #require(OutgoingHost("own.example=10.0.0.1"))
         )
-        #expect(try await client(.publicHosts(and: [named]), finding: []).route(to: url).proxy == nil)
-        #expect(try await client(.anywhere, finding: ["10.0.0.1"]).route(to: url).proxy == nil)
-        #expect(try await client(.anywhere, finding: ["11.0.0.1"]).route(to: url).proxy != nil)
+        #expect(try await client(.publicHosts(and: [named]), finding: []).routes(to: url)[0].proxy == nil)
+        #expect(try await client(.anywhere, finding: ["10.0.0.1"]).routes(to: url)[0].proxy == nil)
+        #expect(try await client(.anywhere, finding: ["11.0.0.1"]).routes(to: url)[0].proxy != nil)
     }
 
     @Test(
@@ -97,8 +97,7 @@ struct OutgoingProxyTests {
             try await OutgoingHTTP.own([:], proxy: "http://proxy.example").ask()
         }
         let client = OutgoingHTTP.own(["proxy.example": ["127.0.0.1", "::1"]], proxy: "http://proxy.example")
-        let route = try await client.route(to: #require(OutgoingURL("https://a.example/")))
-        #expect(route.proxyOrigin == "http://proxy.example:80")
-        #expect(route.resolve("a.example") == "proxy.example:80:127.0.0.1,[::1]")
+        let routes = try await client.routes(to: #require(OutgoingURL("https://a.example/")))
+        #expect(routes.map(\.proxyOrigin) == ["http://127.0.0.1:80", "http://[::1]:80"])
     }
 }

@@ -19,7 +19,7 @@ struct ProcessUsage {
             try? String(contentsOfFile: "/proc/self/task/\($0)/comm", encoding: .utf8)
         }
         threads = names.count
-        ownThreads = names.count(where: ["outgoing-http\n", "name-lookup\n", "address-race\n"].contains)
+        ownThreads = names.count(where: ["outgoing-http\n", "name-lookup\n"].contains)
         let heap = mallinfo2()
         bytes = heap.uordblks + heap.hblkhd
     }

@@ -70,14 +70,14 @@ struct PublicIPAddressTests {
     @Test("a name is refused if one of its addresses is not public, and unknown without any")
     func names() throws {
         let (inside, outside) = (try #require(IPAddress("10.0.0.1")), try #require(IPAddress("1.1.1.1")))
-        #expect(try OutgoingHTTP.address(among: [outside, outside], of: "a.example") == outside)
+        try OutgoingHTTP.requirePublic([outside, outside], of: "a.example")
         for addresses in [[inside], [outside, inside], [inside, outside]] {
             #expect(throws: OutgoingFailure(.refused, "a.example is not on the public Internet")) {
-                try OutgoingHTTP.address(among: addresses, of: "a.example")
+                try OutgoingHTTP.requirePublic(addresses, of: "a.example")
             }
         }
         #expect(throws: OutgoingFailure(.unknownName, "a.example cannot be resolved")) {
-            try OutgoingHTTP.address(among: [], of: "a.example")
+            try OutgoingHTTP.requirePublic([], of: "a.example")
         }
     }
 }

@@ -15,16 +15,6 @@ struct RecentEntriesTests {
         #expect(["a", "c", "d"].map { entries.use($0) } == [0, nil, 3])
     }
 
-    @Test("keep using one address of a host until it fails, and then try the next")
-    func addresses() throws {
-        let all = try ["192.0.1.1", "192.0.1.2", "192.0.1.3"].map { try #require(IPAddress($0)) }
-        #expect(try OutgoingHTTP.address(among: all, of: "a.example") == all[0])
-        #expect(try OutgoingHTTP.address(among: all, of: "a.example", last: all[1]) == all[1])
-        #expect(try OutgoingHTTP.address(among: all, of: "a.example", last: all[1], hasFailed: true) == all[2])
-        #expect(try OutgoingHTTP.address(among: all, of: "a.example", last: all[2], hasFailed: true) == all[0])
-        #expect(try OutgoingHTTP.address(among: [all[0]], of: "a.example", last: all[1]) == all[0])
-    }
-
     @Test("A request may take long while bytes move, and only a pause has a short limit")
     func progress() {
         let began = ContinuousClock.now

@@ -1,6 +1,6 @@
 @testable import OutgoingHTTP
 import Certificates
-import SMTP
+@testable import SMTP
 import Testing
 import WebBasics
 import ZeroMQ
@@ -62,10 +62,14 @@ extension SMTPServer {
         (host, self.port, security) = ("127.0.0.1", port, .unencrypted)
     }
 
-    func sendSample() async throws -> SMTPFailure? {
+    /// - Parameter addresses: stands in for the name server.
+    func sendSample(finding addresses: @escaping @Sendable (String) -> [String] = { _ in [] }) async throws
+        -> SMTPFailure?
+    {
         let address = try #require(MailAddress("ada@a.example"))
         let message = MailMessage(from: address, to: address, subject: "Tea", body: "At five.", id: 1, seconds: 0)
-        return await send(message, within: .seconds(60))
+        return await send(
+            message, within: .seconds(60), lookup: NameLookup { addresses($0).compactMap { IPAddress($0) } })
     }
 }
 

@@ -45,6 +45,28 @@ struct TrustTests {
         #expect(try await client.ask().status == 201)
     }
 
+    @Test("counts if only its intermediate authority is installed, but not if a sibling of that is")
+    func intermediate() async throws {
+        let folder = try OpenSSLFolder()
+        for (name, issuer) in [("root", nil), ("issuing", "root"), ("sibling", "root"), ("host", "issuing")] {
+            let signature = issuer.map { "-CA \($0).pem -CAkey \($0).key" } ?? ""
+            let purpose = name == "host" ? "subjectAltName=IP:127.0.0.1" : "keyUsage=keyCertSign"
+            try folder.run(
+                "req -x509 -newkey ed25519 -nodes -subj /CN=\(name) -addext \(purpose) -keyout \(name).key -out \(name).pem \(signature)"
+            )
+        }
+        let receiver = try await Self.receiver(
+            (folder.read("host.pem") + folder.read("issuing.pem"), folder.read("host.key")))
+        func ask(trusting name: String) async throws -> Int {
+            let authorities = TrustedAuthorities(lists: ["\(folder.path)/\(name).pem"], folder: folder.path)
+            let client = OutgoingHTTP(reach: .anywhere, limits: .patient, authorities: authorities)
+            return try await client.ask("GET", "https://127.0.0.1:\(receiver.port)/").status
+        }
+        #expect(try await ask(trusting: "issuing") == 201)
+        let failure = await #expect(throws: OutgoingFailure.self) { try await ask(trusting: "sibling") }
+        #expect(failure?.kind == .untrusted)
+    }
+
     @Test("is checked again for each connection, so a removed authority no longer counts")
     func removedLater() async throws {
         let (folder, authority) = (try OpenSSLFolder(), try TestAuthority())

@@ -66,7 +66,8 @@ public final class LoopbackConnection {
         return poll(&watch, 1, Int32(clamping: Int((time / .milliseconds(1)).rounded(.up)))) > 0
     }
 
-    private func readLine() -> String? {
+    /// The next line without its CR LF; nil if the connection has closed.
+    public func readLine() -> String? {
         while true {
             if let end = unread.firstIndex(of: UInt8(ascii: "\n")) {
                 defer { unread.removeFirst(end + 1) }

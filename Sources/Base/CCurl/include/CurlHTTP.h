@@ -14,6 +14,10 @@ typedef struct starling_http_transfer starling_http_transfer;
 /// These functions run within `starling_http_advance`.
 typedef struct {
     void *context;
+    /// The host has accepted a new connection, and the TLS handshake begins.
+    void (*note_handshake)(void *context);
+    /// The connection is ready. False ends the transfer before it sends any part of the request.
+    bool (*may_send)(void *context);
     /// Fills the buffer with the next bytes of the request's body, and returns their number. A negative number ends the transfer.
     ptrdiff_t (*read)(void *context, void *buffer, size_t capacity);
     /// Gets each line of a response's head or trailer with its line break. False ends the transfer.
@@ -34,9 +38,7 @@ typedef struct {
     int64_t body_bytes;
     /// `::ADDRESS:PORT` to connect there instead of to the origin, or an empty string.
     const char *connect_to;
-    /// `NAME:PORT:ADDRESS,…` for the name that libcurl would look up otherwise, or an empty string.
-    const char *resolve;
-    /// `http://HOST:PORT`, or an empty string.
+    /// `http://ADDRESS:PORT`, or an empty string.
     const char *proxy;
     /// The headers of the `CONNECT` request, in the same form as `headers`.
     const char *proxy_headers;
@@ -72,8 +74,8 @@ starling_http_transfer *starling_http_add(starling_http_pool *pool, const starli
 /// Frees a transfer. If it has not finished, its connection is closed.
 void starling_http_remove(starling_http_transfer *transfer);
 
-/// Sends and receives as much as is possible without waiting.
-void starling_http_advance(starling_http_pool *pool);
+/// Sends and receives as much as is possible without waiting. If it returns false, all transfers must be removed before the next call.
+bool starling_http_advance(starling_http_pool *pool);
 /// Returns each finished transfer once, and then NULL.
 starling_http_transfer *starling_http_next_finished(starling_http_pool *pool, starling_http_result *result);
 /// Returns when a transfer can advance, after `starling_http_wake`, or after this time.

@@ -15,11 +15,20 @@ extension FederationHTTP {
         }
     }
 
+    /// A host may need most of the time to put its list together.
+    static var blocklistLimits: OutgoingHTTP.Limits {
+        var limits = OutgoingHTTP.Limits()
+        limits.inAll = .seconds(30)
+        limits.silence = limits.inAll
+        limits.replyBytes = Blocklist.maximumBytes
+        return limits
+    }
+
     private func download(_ address: String, for site: SiteAddress) async -> BlocklistService.Download {
         guard let url = OutgoingURL(written: address) else { return .failure("the address is invalid") }
         do throws(OutgoingFailure) {
             let reply = try await blocklists.get(
-                url, within: .seconds(30), replyBytes: Blocklist.maximumBytes,
+                url,
                 headers: { _ in
                     [
                         (name: "Accept", value: "text/csv, text/plain, application/json, */*;q=0.1"),
