@@ -67,11 +67,12 @@ extension BackupLocation {
     ///   - snapshot: the path of a snapshot file.
     ///   - needed: its pictures.
     ///   - kept: the number of sound backups of servers that stay.
-    /// - Returns: the numbers of new pictures and of those that the source does not have, and why some backups cannot be read.
+    /// - Returns: the numbers of new pictures and of those that the source does not have, why some backups cannot be read, and why old files
+    ///   could not be deleted. A bucket may lock its files for some time, so the next backup tries again.
     /// - Throws: if the backup is not complete. Then all earlier ones are still here.
     func add(
         _ snapshot: String, needing needed: Set<BlobID>, as name: String, kept: Int, from source: PictureSource
-    ) async throws -> (new: Int, missing: Int, damaged: [String: String]) {
+    ) async throws -> (new: Int, missing: Int, damaged: [String: String], undeleted: String?) {
         let lock = try await lockPictures {}
         defer { lock?.close() }
         // The pictures come first, so that a stop leaves no backup without them.
@@ -80,16 +81,21 @@ extension BackupLocation {
         // Without a lock, another server may have taken the new pictures for unused ones.
         if lock == nil { _ = try await save(needed.subtracting(saved.missing).subtracting(pictures()), from: source) }
         var sound: (names: Set<String>, pictures: Set<BlobID>) = ([name], needed)
+        var undeleted: String?
         // A backup goes only if enough newer ones were read without an error just now.
         for old in try await earlier(than: name).reversed() {
             if sound.names.count >= kept {
-                try await delete(old.name)
+                do { try await delete(old.name) } catch { undeleted = undeleted ?? "\(error)" }
             } else if let needed = try? await pictures(neededBy: old.name) {
                 sound.names.insert(old.name)
                 sound.pictures.formUnion(needed)
             }
         }
-        return (saved.new, saved.missing.count, try await deleteUnusedPictures(knowing: sound).damaged)
+        var damaged: [String: String] = [:]
+        do { damaged = try await deleteUnusedPictures(knowing: sound).damaged } catch {
+            undeleted = undeleted ?? "\(error)"
+        }
+        return (saved.new, saved.missing.count, damaged, undeleted)
     }
 
     /// The other backups that servers of the same cluster made. People may have added backups of their own, and other clusters may use this place.
@@ -141,7 +147,13 @@ extension BackupLocation {
         }
         guard damaged.isEmpty else { return (0, damaged) }
         let unused = all.subtracting(used)
-        for picture in unused { try await delete(picture) }
+        // A locked picture must not keep the others.
+        var problem: (any Error)?
+        for picture in unused {
+            try Task.checkCancellation()
+            do { try await delete(picture) } catch { problem = problem ?? error }
+        }
+        if let problem { throw problem }
         return (unused.count, [:])
     }
 }

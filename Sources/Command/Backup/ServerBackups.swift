@@ -117,6 +117,11 @@ final class ServerBackups: SiteBackups {
         report.missingPictures = saved.missing
         report.damaged = saved.damaged
         log.say("the backup \(report.file) is complete, with \(saved.new) new pictures")
+        if let reason = saved.undeleted {
+            log.warn(
+                "old backups or pictures stay in \(location), and the next backup tries again to delete them: \(reason)"
+            )
+        }
         return report
     }
 

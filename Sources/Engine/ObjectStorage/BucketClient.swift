@@ -1,7 +1,9 @@
+import Base64Coding
 import Blobs
 import Glibc
 import OutgoingHTTP
 import Sodium
+import StarlingCrypto
 
 /// Sends requests to a bucket. If the service is busy, a request is repeated while there is time.
 struct BucketClient: Sendable {
@@ -53,7 +55,6 @@ struct BucketClient: Sendable {
         timeouts: Timeouts = .ofPeople, objectBytes: Int = 64 << 20, now: @escaping @Sendable () -> Int = { time(nil) }
     ) {
         var limits = OutgoingHTTP.Limits()
-        limits.inAll = Timeouts.inBackground.perTry
         limits.replyBytes = objectBytes
         limits.connections = 32
         self.bucket = bucket
@@ -79,8 +80,10 @@ struct BucketClient: Sendable {
     /// - Parameter hash: the SHA-256 of the content. The service compares it with what arrives.
     @discardableResult
     func put(_ name: String, _ content: [UInt8], hash: [UInt8]) async throws(BlobFailure) -> String? {
-        let request = OutgoingRequest(
+        var request = OutgoingRequest(
             "PUT", bucket.address(of: name), headers: [("Content-Type", "application/octet-stream")], body: content)
+        // A bucket with Object Lock demands a checksum. Some services refuse the newer `x-amz-checksum-sha256`.
+        if let sum = try? MD5.hash(content) { request.headers.append((RequestSignature.checksum, Base64.encode(sum))) }
         guard let reply = try await send(request, hash: hash) else { throw missingBucket }
         return reply.header("ETag").flatMap(Self.version)
     }
@@ -208,8 +211,7 @@ struct BucketClient: Sendable {
         }
         let refusal = BucketRefusal(reply, of: bucket, now: now())
         if reply.status == 404, refusal.code != "NoSuchBucket" { return .nothing }
-        guard reply.status >= 500 || [408, 429].contains(reply.status) else { return .refused(refusal.advice) }
-        return .busy(refusal.quotation)
+        return refusal.isTemporary ? .busy(refusal.quotation) : .refused(refusal.advice)
     }
 
     /// Whether this is a page for people. A proxy may send one with the status 200 while the service is away, and the object is lost.

@@ -41,6 +41,12 @@ struct BucketRefusal {
         return String(message[start.upperBound...].prefix { $0 != "'" })
     }
 
+    /// Whether the same request may succeed later. An upload that stalls or is damaged on its way gets the status 400.
+    var isTemporary: Bool {
+        reply.status >= 500 || [408, 429].contains(reply.status)
+            || ["RequestTimeout", "IncompleteBody", "BadDigest", "OperationAborted"].contains(code)
+    }
+
     /// The answer itself.
     var quotation: String {
         let words = [bucket.url.host, "answers \(reply.status)", code].filter { !$0.isEmpty }.joined(separator: " ")

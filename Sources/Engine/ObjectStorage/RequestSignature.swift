@@ -5,6 +5,9 @@ import Sodium
 
 /// Signs requests for Amazon S3 and similar services, by Signature Version 4.
 struct RequestSignature {
+    /// The only header of the caller that is signed.
+    static let checksum = "Content-MD5"
+
     let bucket: Bucket
     /// The time of the signature, such as `20261221T040000Z`.
     let time: String
@@ -28,14 +31,16 @@ struct RequestSignature {
     func signed(_ request: OutgoingRequest, hash: [UInt8]) -> OutgoingRequest {
         let halves = request.url.target.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
         let body = Hex.encode(hash)
-        let names = "host;x-amz-content-sha256;x-amz-date"
+        let added = [(name: "x-amz-content-sha256", value: body), (name: "x-amz-date", value: time)]
+        // The names must be in alphabetical order.
+        let headers =
+            request.headers.filter { $0.name == Self.checksum } + [(name: "host", value: request.url.authority)] + added
+        let names = headers.map { $0.name.lowercased() }.joined(separator: ";")
         let canonical = """
             \(request.method)
             \(halves[0])
             \(halves.count > 1 ? halves[1] : "")
-            host:\(request.url.authority)
-            x-amz-content-sha256:\(body)
-            x-amz-date:\(time)
+            \(headers.map { "\($0.name.lowercased()):\($0.value)" }.joined(separator: "\n"))
 
             \(names)
             \(body)
@@ -48,8 +53,7 @@ struct RequestSignature {
         let signature = Hex.encode(SHA256.authenticationCode(of: Array(text.utf8), key: key))
 
         var signed = request
-        signed.headers.append((name: "x-amz-content-sha256", value: body))
-        signed.headers.append((name: "x-amz-date", value: time))
+        signed.headers += added
         let proof = "Credential=\(bucket.keyID)/\(scopeText),SignedHeaders=\(names),Signature=\(signature)"
         signed.headers.append((name: "Authorization", value: "AWS4-HMAC-SHA256 \(proof)"))
         return signed

@@ -14,6 +14,8 @@ private final class PlaceInMemory: BackupLocation {
         var backups: [String: Set<BlobID>]
         var pictures: Set<BlobID>
         var damaged: Set<String> = []
+        /// The backups and pictures that cannot be deleted.
+        var locked: Set<String> = []
     }
 
     let description = "memory"
@@ -43,7 +45,13 @@ private final class PlaceInMemory: BackupLocation {
     }
     func save(_ snapshot: String, as name: String) async throws { state.withLock { $0.backups[name] = needed } }
     func fetch(_ name: String, to file: String) async throws {}
-    func delete(_ name: String) async throws { state.withLock { $0.backups[name] = nil } }
+    private func requireUnlocked(_ name: String) throws {
+        if state.withLock({ $0.locked.contains(name) }) { throw CLIError(.failed, "locked") }
+    }
+    func delete(_ name: String) async throws {
+        try requireUnlocked(name)
+        state.withLock { $0.backups[name] = nil }
+    }
     func pictures(neededBy name: String) async throws -> Set<BlobID> {
         guard !state.withLock({ $0.damaged.contains(name) }) else { throw CLIError(.failed, "damaged") }
         return state.withLock { $0.backups[name] ?? [] }
@@ -58,7 +66,10 @@ private final class PlaceInMemory: BackupLocation {
     func save(_ content: [UInt8], as picture: BlobID) async throws {
         _ = state.withLock { $0.pictures.insert(picture) }
     }
-    func delete(_ picture: BlobID) async throws { _ = state.withLock { $0.pictures.remove(picture) } }
+    func delete(_ picture: BlobID) async throws {
+        try requireUnlocked(picture.description)
+        _ = state.withLock { $0.pictures.remove(picture) }
+    }
     func latestState(of cluster: ClusterID, upTo count: Int?) async throws -> [UInt8]? { nil }
     func save(latestState: [UInt8], of cluster: ClusterID) async throws {}
 }
@@ -70,6 +81,19 @@ struct BackupPlaceTests {
     private let new = BlobID(of: [2])
 
     private struct Full: Error {}
+
+    @Test("Locked files neither fail a backup nor keep other old files, and a locked backup keeps its pictures")
+    func locked() async throws {
+        let unused = Set((10..<30).map { BlobID(of: [$0]) })
+        let place = PlaceInMemory(
+            .init(
+                backups: [Self.names[0]: unused, Self.names[1]: [old]], pictures: unused.union([old, new]),
+                locked: [Self.names[1], new.description]))
+        let added = try await place.add("", needing: [], as: Self.names[2], kept: 1) { _ in nil }
+        #expect(added.undeleted?.contains("locked") == true)
+        #expect(place.names == [Self.names[1], Self.names[2]])
+        #expect(try await place.pictures() == [old, new])
+    }
 
     @Test("Earlier backups stay until a new one is complete with its pictures")
     func incomplete() async throws {
