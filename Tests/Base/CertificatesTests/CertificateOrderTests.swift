@@ -131,6 +131,54 @@ struct CertificateOrderTests {
                 == "https://x.example is not an ACME certificate authority: the directory cannot be read")
     }
 
+    /// Orders at an authority whose replies at these paths are not ready until the order has paused for `seconds`.
+    private func slowOrder(
+        at paths: [String], seconds: Int, retryAfter: String?, status: Int = 200
+    ) async -> (pauses: [Int], problem: AuthorityProblem?) {
+        let site = Site("new.example")
+        let authority = FakeAuthority(fetch: site.fetch)
+        let pauses = Mutex<[Int]>([])
+        var order = CertificateOrder(
+            at: FakeAuthority.directory, by: Self.account, email: nil, pause: .seconds(2),
+            send: { method, url, body in
+                var reply = try await authority.send(method, url, body)
+                guard paths.contains(where: { url.contains($0) }), pauses.withLock({ $0.reduce(0, +) }) < seconds else {
+                    return reply
+                }
+                let state = paths.contains("/name/") ? "pending" : "processing"
+                let text = String(decoding: reply.body, as: UTF8.self).replacing("\"valid\"", with: "\"\(state)\"")
+                reply.headers.append(("Date", "Mon, 21 Dec 2026 04:00:00 GMT"))
+                if let retryAfter { reply.headers.append(("Retry-After", retryAfter)) }
+                return (status, reply.headers, Array(text.utf8))
+            },
+            answer: { token, text in site.answers.withLock { $0[token] = text } })
+        order.authority.sleep = { pause in pauses.withLock { $0.append(Int(pause.components.seconds)) } }
+        var problem: AuthorityProblem?
+        do throws(AuthorityProblem) { _ = try await order.certificate(for: "new.example") } catch { problem = error }
+        return (pauses.withLock { $0 }, problem)
+    }
+
+    @Test("wait as long as Retry-After says", arguments: ["90", "Mon, 21 Dec 2026 04:01:30 GMT"])
+    func patience(retryAfter: String) async {
+        let checked = await slowOrder(at: ["/challenge/", "/name/"], seconds: 180, retryAfter: retryAfter)
+        #expect(checked.pauses == [90, 90] && checked.problem == nil)
+        let issued = await slowOrder(at: ["/finalize/", "/order/"], seconds: 180, retryAfter: retryAfter)
+        #expect(issued.pauses == [2, 90, 90] && issued.problem == nil)
+        let busy = await slowOrder(at: ["/order/"], seconds: 60, retryAfter: retryAfter, status: 503)
+        #expect(busy.pauses == [2, 90] && busy.problem == nil)
+        let closed = await slowOrder(at: [FakeAuthority.directory], seconds: 60, retryAfter: retryAfter, status: 503)
+        #expect(closed.problem?.pause == .seconds(90))
+    }
+
+    @Test(
+        "give up after ten minutes, or after one if the authority asks for no time",
+        arguments: [("86400", 120, 5), (String?.none, 2, 30)])
+    func impatience(retryAfter: String?, pause: Int, count: Int) async {
+        let (pauses, problem) = await slowOrder(at: ["/challenge/", "/name/"], seconds: .max, retryAfter: retryAfter)
+        #expect(pauses == Array(repeating: pause, count: count))
+        #expect(problem == AuthorityProblem("the authority did not finish validating new.example"))
+    }
+
     @Test("come from the same account each time")
     func account() throws {
         // An upgrade must keep the account, so the derivation may never change.

@@ -9,18 +9,15 @@ public struct CertificateOrder {
     public typealias Send = @Sendable (_ method: String, _ url: String, _ body: [UInt8]) async throws -> Reply
     public typealias Answer = @Sendable (_ token: String, _ text: String) async throws -> Void
 
-    private var authority: AuthorityConnection
+    var authority: AuthorityConnection
     private let email: String?
     private let answer: Answer
     private let pause: Duration
 
-    /// How often the authority is asked whether it is ready.
-    private static let questions = 30
-
     /// - Parameters:
     ///   - authority: the address of its directory.
     ///   - email: where the authority may write about problems.
-    ///   - pause: the time before the authority is asked again whether it is ready.
+    ///   - pause: the time before the authority is asked again whether it is ready, unless it names another time.
     ///   - answer: has all servers answer the challenge with this token by this text.
     public init(
         at authority: String, by account: AuthorityAccount, email: String?, pause: Duration,
@@ -88,8 +85,8 @@ public struct CertificateOrder {
         let key = try P256PrivateKey()
         let request = AuthorityMessages.SigningRequest(
             csr: Base64URL.encode(try SigningRequest.der(for: names, key: key)))
-        _ = try await authority.post(request, to: order.finalize)
-        let url = try await issued(at: place)
+        let finalized = try await authority.post(request, to: order.finalize)
+        let url = try await issued(at: place, after: finalized)
         let chain = try await authority.post(nil, to: url)
         return .certificate(
             try PageCertificate(
@@ -99,7 +96,8 @@ public struct CertificateOrder {
     /// Proves that a name leads here.
     /// - Returns: nil, or why the authority does not believe it. A former name must not keep the site from getting a certificate for the others.
     private mutating func prove(_ url: String) async throws -> (name: String, problem: AuthorityProblem)? {
-        var state: AuthorityMessages.Authorization = try await authority.resource("a name", at: url)
+        var reply = try await authority.post(nil, to: url)
+        var state: AuthorityMessages.Authorization = try authority.read(reply, "a name")
         let name = state.identifier.value.lowercased()
         // The authority remembers for some time that it has checked a name.
         if state.status == "pending" {
@@ -108,11 +106,13 @@ public struct CertificateOrder {
                 return (name, AuthorityProblem("the authority offers no HTTP challenge for \(name)"))
             }
             try await answer(token, "\(token).\(try authority.account.thumbprint)")
-            _ = try await authority.post(AuthorityMessages.Empty(), to: challenge.url)
+            reply = try await authority.post(AuthorityMessages.Empty(), to: challenge.url)
         }
-        for _ in 0..<Self.questions where state.status == "pending" {
-            try await Task.sleep(for: pause)
-            state = try await authority.resource("a name", at: url)
+        var polling = AuthorityPolling(every: pause)
+        while state.status == "pending", let pause = polling.pause(after: reply) {
+            try await authority.sleep(pause)
+            reply = try await authority.post(nil, to: url)
+            state = try authority.read(reply, "a name")
         }
         switch state.status {
         case "valid": return nil
@@ -126,15 +126,21 @@ public struct CertificateOrder {
 
     /// Waits for the certificate.
     /// - Returns: its address.
-    private mutating func issued(at place: String) async throws -> String {
-        for _ in 0..<Self.questions {
-            let order: AuthorityMessages.Order = try await authority.resource("the order", at: place)
+    private mutating func issued(at place: String, after finalized: Reply) async throws -> String {
+        var polling = AuthorityPolling(every: pause)
+        // The reply to the signing request is the order, too. Unless it asks for a pause, the first question follows at once.
+        var reply = finalized
+        if AuthorityConnection.pause(after: reply) == nil { reply = try await authority.post(nil, to: place) }
+        while true {
+            let order: AuthorityMessages.Order = try authority.read(reply, "the order")
             if order.status == "valid", let certificate = order.certificate { return certificate }
             guard order.status != "invalid" else {
                 throw AuthorityProblem(
                     "the authority refuses the certificate: \(order.error?.words ?? "it does not say why")")
             }
-            try await Task.sleep(for: pause)
+            guard let pause = polling.pause(after: reply) else { break }
+            try await authority.sleep(pause)
+            reply = try await authority.post(nil, to: place)
         }
         throw AuthorityProblem("the authority did not issue the certificate in time")
     }

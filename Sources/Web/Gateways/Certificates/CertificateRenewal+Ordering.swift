@@ -9,7 +9,7 @@ import TupleSpace
 
 /// One server at a time orders a certificate, and all servers together keep to the authority's limits.
 extension CertificateRenewal {
-    /// The server that orders a certificate has the work for this time. Few orders take a minute. If the server dies, another one takes over then.
+    /// The server that orders a certificate extends its claim by this time. If the server dies, another one takes over then.
     private static let lease = Duration.seconds(300)
 
     /// - Parameter shared: the certificate that the servers have shared so far.
@@ -20,11 +20,13 @@ extension CertificateRenewal {
         guard known.mayTry(at: now, isPrompted: isNew) else { return try note(known.problem) }
         let claim = microblog.site.orderClaim(for: settings.name)
         guard try await claim.state() == .free, try await claim.take(for: Self.lease) else { return }
-        do {
-            try await order(insteadOf: shared, at: now)
-        } catch {
+        let problem = await claim.extended(by: Self.lease) { () async -> (any Error)? in
+            do { try await order(insteadOf: shared, at: now) } catch { return error }
+            return nil
+        }
+        if let problem {
             try? await claim.release()
-            throw error
+            throw problem
         }
         try await BackOff.whileBusy { try await claim.release() }
     }
