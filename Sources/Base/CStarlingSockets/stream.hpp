@@ -12,6 +12,9 @@ struct starling_tls {
     bool is_client;
 };
 
+/// Gives a context a key for session tickets that can be erased. Returns false if memory is short.
+bool starling_use_ticket_key(SSL_CTX *context);
+
 /// The head, body and tail of one write.
 using Parts = std::array<std::string_view, 3>;
 

@@ -43,6 +43,7 @@ bool configure(SSL_CTX *context, starling_tls_role role) {
         SSL_CTX_set_alpn_select_cb(context, choose_protocol, nullptr);
         // OpenSSL would make two for each connection. One is enough, because a resumed session gets a new one.
         SSL_CTX_set_num_tickets(context, 1);
+        if (!starling_use_ticket_key(context)) return false;
     } else {
         // A resumed session shows no certificate, so the owner could not judge it.
         SSL_CTX_set_options(context, SSL_OP_NO_TICKET);
@@ -117,6 +118,8 @@ starling_tls *starling_tls_new(starling_tls_role role, const starling_bytes *cha
 }
 
 void starling_tls_free(starling_tls *tls) {
+    // Open connections keep the context.
+    starling_tls_erase_ticket_key(tls);
     SSL_CTX_free(tls->context);
     delete tls;
 }

@@ -12,7 +12,7 @@ public final class TLSSettings: Sendable {
 
     public enum Problem: Error { case badCertificate, badKey, keyOfOtherCertificate }
 
-    /// The context never changes, so OpenSSL lets any thread use it.
+    /// The context never changes, so OpenSSL lets any thread use it. Its ticket key has a lock.
     nonisolated(unsafe) let handle: OpaquePointer
 
     /// - Parameters:
@@ -33,6 +33,9 @@ public final class TLSSettings: Sendable {
     }
 
     deinit { starling_tls_free(handle) }
+
+    /// Makes all session tickets useless, so their clients make one full handshake. Open connections go on, and later tickets get a new key.
+    public func eraseTicketKey() { starling_tls_erase_ticket_key(handle) }
 }
 
 extension TLSSettings.Role {

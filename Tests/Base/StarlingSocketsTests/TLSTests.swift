@@ -171,13 +171,19 @@ struct TLSTests {
         #expect(output.contains(alert) && !output.contains("hello\n"))
     }
 
-    @Test("lets web clients resume a session", arguments: ["-tls1_2", "-tls1_3"])
+    @Test("lets web clients resume a session, until the ticket key is erased", arguments: ["-tls1_2", "-tls1_3"])
     func resumption(_ version: String) async throws {
         let file = FileManager.default.temporaryDirectory.appendingPathComponent("starling-\(UUID())").path
         defer { unlink(file) }
         let settings = try Identity().settings(.webServer)
         #expect(try await talk(to: settings, [version, "-sess_out", file]).contains("New, TLS"))
         #expect(try await talk(to: settings, [version, "-sess_in", file]).contains("Reused, TLS"))
+        settings.eraseTicketKey()
+        // The second of these connections meets the new key.
+        #expect(try await talk(to: settings, [version, "-sess_in", file]).contains("New, TLS"))
+        #expect(try await talk(to: settings, [version, "-sess_in", file, "-sess_out", file]).contains("New, TLS"))
+        let resumed = try await talk(to: settings, [version, "-msg", "-sess_in", file])
+        #expect(resumed.contains("Reused, TLS") && resumed.contains(", NewSessionTicket") == (version == "-tls1_3"))
     }
 
     @Test(

@@ -63,8 +63,10 @@ final class EchoServer: Sendable {
         return der
     }
 
+    var port: Int { Int(socket.address.port) }
+
     func connect() async throws -> SocketClient {
-        try await SocketClient(port: Int(socket.address.port), tls: kind == .plain ? nil : clientSettings)
+        try await SocketClient(port: port, tls: kind == .plain ? nil : clientSettings)
     }
 
     private var listener: HTTPListener {

@@ -71,6 +71,8 @@ starling_tls *starling_tls_new(starling_tls_role role, const starling_bytes *cha
                                starling_tls_problem *problem);
 /// Thread-safe, and allowed while streams still use these settings.
 void starling_tls_free(starling_tls *tls);
+/// Makes all session tickets useless. Later tickets get a new key. Thread-safe.
+void starling_tls_erase_ticket_key(starling_tls *tls);
 
 // MARK: - Streams
 

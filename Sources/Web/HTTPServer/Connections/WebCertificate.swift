@@ -13,6 +13,8 @@ package final class WebCertificate: Sendable {
         var lookedAt: ContinuousClock.Instant
         /// When the log last had a warning about the dates, in seconds since 1970.
         var warnedAt: UInt64?
+        /// The day of the last check, counted from 1970.
+        var day: UInt64?
     }
 
     package let files: WebCertificateFiles
@@ -70,12 +72,16 @@ package final class WebCertificate: Sendable {
     /// When the certificate expires, in seconds since 1970.
     package var expires: UInt64 { inForce.withLock { $0.loaded.notValidAfter } }
 
-    /// Reads changed files, and logs a warning once a day if browsers refuse the certificate, or will soon. Call this regularly.
+    /// Reads changed files. Once a day, it changes the key of session tickets, and warns if browsers refuse the certificate, or will soon.
+    /// Call this regularly.
     /// - Parameter now: seconds since 1970.
     /// - Returns: whether the certificate has expired, or will soon.
     package func check(now: UInt64) -> Bool {
         inForce.withLock { state in
             renew(&state, retries: true)
+            let today = now / 86_400
+            if let day = state.day, day != today { state.loaded.settings.eraseTicketKey() }
+            state.day = today
             if state.warnedAt.map({ now >= $0 + 86_400 }) ?? true,
                 let warning = files.warning(about: state.loaded, now: now)
             {
