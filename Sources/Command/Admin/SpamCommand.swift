@@ -137,6 +137,7 @@ struct SpamFindCommand: AsyncParsableCommand {
               starling admin spam find --state held --then release
 
             A suspension hides all posts of the account.
+            Some instances, such as those that run GoToSocial, go on showing the posts of a suspended member.
             """)
 
     @Argument(help: "A part of a post, of a link or of the author's name.") var text: String?

@@ -62,6 +62,8 @@ struct UserDisableCommand: AsyncParsableCommand {
               starling admin user disable mallory
               starling admin user disable bob --days 7 --rule 2 --reason 'Insults, again.'
               starling admin user disable $(cat spam.txt)
+
+            Some instances, such as those that run GoToSocial, go on showing the posts of a suspended member.
             """)
 
     @OptionGroup var change: AccountChange

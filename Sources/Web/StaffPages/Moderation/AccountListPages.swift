@@ -114,7 +114,7 @@ final class AccountListPages: Sendable {
                     figures: say("\(count) posts"),
                     since: say.date(clock.time(of: account.id)))
             },
-            isAdmin: isAdmin, allURL: Self.address(ofPeople: query, "&all=yes"),
+            isAdmin: isAdmin, isFederated: viewer.isFederated, allURL: Self.address(ofPeople: query, "&all=yes"),
             olderURL: next.map { Self.address(ofPeople: ["q": text, "before": $0.description]) })
         return .page(view, template: "adminpeople", status: outcome.status)
     }
@@ -148,6 +148,7 @@ struct AdminPeopleView: FramedView {
     let reasonLength = BlogLimits.suspensionReasonLength
     /// Admins can also delete accounts.
     var isAdmin: Bool
+    var isFederated: Bool
     /// The address of this page with everybody chosen.
     var allURL: String
     /// The address of the page with earlier accounts.

@@ -117,10 +117,15 @@ final class Measures: Sendable {
                 fields: [field]))
     }
 
+    static func limitOfSuspension(_ say: Language) -> String {
+        say("Some instances, such as those that run GoToSocial, go on showing the posts of a suspended member.")
+    }
+
     /// - Parameter base: `/admin` or `/moderation`.
-    func forms(about account: Account, at base: String, cited: [CitedRule] = [], _ say: Language)
+    func forms(about account: Account, at base: String, cited: [CitedRule] = [], _ viewer: Viewer)
         -> [MeasureForm]
     {
+        let say = viewer.say
         let (isRemote, rules) = (account.remote != nil, site.ruleChoices(say, cited: cited))
         let spans =
             [Choice(value: "", label: say("Until a moderator lifts it"))]
@@ -149,7 +154,7 @@ final class Measures: Sendable {
                 "suspend", say("Suspend"),
                 say(
                     "They are signed out, and cannot sign in. Their profile and posts are hidden until the suspension ends."
-                ), hasSpans: true),
+                ) + (viewer.isFederated ? " " + Self.limitOfSuspension(say) : ""), hasSpans: true),
         ]
     }
 }

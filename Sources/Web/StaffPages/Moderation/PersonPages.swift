@@ -160,7 +160,7 @@ final class PersonPages: Sendable {
                 separator: " · "),
             isSuspended: account.standing == .suspended, reason: reason.isEmpty ? nil : reason, isSelf: isSelf,
             canModerate: !isSelf && (account.role < user.role || isAdmin), canAdminister: !isSelf && isAdmin,
-            measures: measures.forms(about: account, at: "/admin", say),
+            measures: measures.forms(about: account, at: "/admin", viewer),
             roles: Account.Role.allCases.map {
                 .init(value: $0.rawValue, label: $0.label(say), isChosen: $0 == account.role)
             },

@@ -207,7 +207,7 @@ final class ReportPages: Sendable {
             deletable.append(
                 Choice(value: id.description, label: say("Also delete for good: “\(post.excerpt(say).prefix(80))”")))
         }
-        var measures = account.map { self.measures.forms(about: $0, at: "/moderation", cited: cited, say) } ?? []
+        var measures = account.map { self.measures.forms(about: $0, at: "/moderation", cited: cited, viewer) } ?? []
         for index in measures.indices where deletable.count <= Measures.decidedPosts {
             measures[index].deletable = deletable
         }

@@ -49,7 +49,7 @@ final class SpamWavePages: Sendable {
                 // Undo sends several names of accounts in each field. Those have no spaces.
                 let listed = form.all("names").flatMap { $0.split(separator: " ").map(String.init) }
                 let (say, names) = (viewer.say, (form.all("name") + listed).map { AccountName($0) })
-                if action == .suspend, form["confirmed"] == nil, let questions = questions(beforeSuspending: names, say)
+                if action == .suspend, form["confirmed"] == nil, let questions = questions(beforeSuspending: names, viewer)
                 {
                     throw await confirmation(say("Suspend"), of: "suspend", form, viewer, questions)
                 }
@@ -108,12 +108,14 @@ final class SpamWavePages: Sendable {
     }
 
     /// Nil for one remote account that has no follows here.
-    private func questions(beforeSuspending names: [AccountName], _ say: Language) -> [String]? {
+    private func questions(beforeSuspending names: [AccountName], _ viewer: Viewer) -> [String]? {
+        let say = viewer.say
         // Lifting a suspension does not bring a remote follower back.
         let (linked, members) = (spam.membersLinked(to: names), names.count { !$0.isRemote })
         guard names.count > 1 || members > 0 || linked > 0 else { return nil }
+        let limits = members > 0 && viewer.isFederated ? [Measures.limitOfSuspension(say)] : []
         return [say("Accounts to suspend: \(names.count). Members of this site among them: \(members).")]
-            + (linked > 0 ? [say("Members who lose follows: \(linked)")] : [])
+            + (linked > 0 ? [say("Members who lose follows: \(linked)")] : []) + limits
     }
 
     private static func undo(suspending names: [AccountName]) -> FlashMessage.Undo? {

@@ -62,7 +62,8 @@ final class FollowPages: Sendable {
             tabs: peopleLists.peopleTabs(of: account.name, on: path, viewer),
             emptyText: isHidden ? say("\(name) keeps this private.") : say("Nobody yet."),
             people: found.accounts.map { peopleLists.personInList($0, back: WayBack.address(context), viewer) },
-            nextURL: !found.hasOlder ? nil : found.oldest.map { "\(path)?before=\($0)" })
+            nextURL: !found.hasOlder ? nil : found.oldest.map { "\(path)?before=\($0)" },
+            warnsOfRemoval: kind == .followers && reader?.name == account.name && found.accounts.contains { $0.name.isRemote })
         return .page(view, template: "follows")
     }
 }
@@ -88,4 +89,6 @@ struct FollowsView: FramedView {
     var emptyText: String
     var people: [Person]
     var nextURL: String?
+    /// Whether these are the viewer's followers, and one of them is remote.
+    var warnsOfRemoval = false
 }
