@@ -106,6 +106,7 @@ extension BlogIndex.State {
     package var previewCards: PreviewCards { PreviewCards(state: self) }
     package var quoteRules: QuoteRules { QuoteRules(state: self) }
     package var reactions: Reactions { Reactions(state: self) }
+    package var boostRules: BoostRules { BoostRules(state: self) }
     package var replyRules: ReplyRules { ReplyRules(state: self) }
     package var reportRules: ReportRules { ReportRules(state: self) }
     package var retentionFacts: RetentionFacts { RetentionFacts(state: self) }

@@ -38,6 +38,8 @@ package struct SiteAddress: Hashable, Sendable, CustomStringConvertible {
     /// The id of the `Follow` by which a local user asked to follow somebody.
     /// - Parameter fact: the id of the tuple that says so.
     package func follow(by name: String, _ fact: TupleID) -> String { "\(person(name))#follows/\(fact)" }
+    /// The same for the `Announce` of a boost.
+    func boost(by name: String, _ fact: TupleID) -> String { "\(person(name))#boosts/\(fact)" }
     /// The id of an actor's public key. All local actors have the same key, but each publishes it under an id of its
     /// own.
     package static func key(of actor: String) -> String { "\(actor)#main-key" }
@@ -81,10 +83,14 @@ package struct SiteAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Reads an id that `follow(by:_:)` made.
-    func follow(_ id: String) -> (person: String, fact: TupleID)? {
+    func follow(_ id: String) -> (person: String, fact: TupleID)? { activity(id, after: "follows/") }
+    /// Reads an id that `boost(by:_:)` made.
+    func boost(_ id: String) -> (person: String, fact: TupleID)? { activity(id, after: "boosts/") }
+
+    private func activity(_ id: String, after prefix: String) -> (person: String, fact: TupleID)? {
         let parts = id.split(separator: "#", omittingEmptySubsequences: false)
-        guard parts.count == 2, case .person(let name)? = target(of: String(parts[0])), parts[1].hasPrefix("follows/"),
-            let fact = UInt64(parts[1].dropFirst(8)).map(TupleID.init)
+        guard parts.count == 2, case .person(let name)? = target(of: String(parts[0])), parts[1].hasPrefix(prefix),
+            let fact = UInt64(parts[1].dropFirst(prefix.count)).map(TupleID.init)
         else { return nil }
         return (name, fact)
     }

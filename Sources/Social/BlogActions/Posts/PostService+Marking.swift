@@ -11,10 +11,31 @@ extension PostService {
     package func mark(_ id: TupleID, _ mark: Mark, _ isSet: Bool, as user: SignedInUser) async throws -> TupleID? {
         // Nobody may mark a post that they may not see.
         guard let post = try await timelines.posts([id], for: user.reader).first ?? nil else { throw BlogError.noPost }
-        guard mark != .boost || !isSet || !post.visibility.isClosed else {
+        if mark == .boost, isSet { try checkBoost(of: post, by: user.name) }
+        return try await database.set(mark.fact(by: user.name, on: id, of: post.user), isSet, as: user)
+    }
+
+    private func checkBoost(of post: Post, by name: AccountName) throws {
+        guard !post.visibility.isClosed else {
             throw BlogError(.notAllowed, "This post is not for everybody, so nobody can boost it.")
         }
-        return try await database.set(mark.fact(by: user.name, on: id, of: post.user), isSet, as: user)
+        switch permission(toBoost: post.id, for: name) {
+        case .given: break
+        // Older servers would show and send the boost at once.
+        case .needsApproval: try database.require(.boostApprovals)
+        case .refused: throw BlogError(.notAllowed, "The author has limited who can boost this post.")
+        }
+    }
+
+    /// Whether somebody's boost of a post counts only once the author has approved it.
+    package func mustAsk(toBoost post: TupleID, _ name: AccountName) -> Bool {
+        permission(toBoost: post, for: name) == .needsApproval
+    }
+
+    private func permission(toBoost post: TupleID, for name: AccountName) -> ReplyRules.Permission {
+        index.read {
+            $0.boostRules.permission(toBoost: post, for: name, $0.reactions.id(of: .boost, by: name, on: post))
+        }
     }
 
     /// Takes back the user's mark on a post that the user can no longer read, for example after a block.

@@ -143,6 +143,7 @@ extension InboxService {
     /// - Returns: false if the response says nothing new, or is about a reply that needs none.
     func record(_ approval: Approval, _ transaction: inout BlogTransaction) -> Bool {
         let key = approval.key
+        if key.interaction == .boost { return record(approval.id, ofBoost: key.target, from: key.author, &transaction) }
         let (former, hasRule) = index.read {
             ($0.federation.approval(for: key), $0.details(of: key.target)?.replyRule != nil)
         }

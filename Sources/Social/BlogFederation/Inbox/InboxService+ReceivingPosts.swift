@@ -53,25 +53,47 @@ extension InboxService {
         return try await boost(post, activity, &transaction)
     }
 
-    /// Compares a copy with the stored post, however it came here. The later edit wins.
+    /// The stored version of a remote post.
+    struct StoredVersion: Sendable {
+        var post: Post
+        var fields: [Value]
+        var parent: KnownPost?
+
+        var updated: UInt64? { post.limited?.remote?.updated?.milliseconds }
+    }
+
+    /// Nil unless a post of this author has the note's id.
+    func storedVersion(of note: Note, by author: RemotePerson) async throws -> StoredVersion? {
+        let known = index.read { state -> (tuple: TupleID, parent: KnownPost?)? in
+            guard let id = state.federation.posts.post(uri: note.id),
+                state.author(ofPost: id) == AccountName(author.name),
+                let tuple = state.limited.tuple(of: id)
+            else { return nil }
+            return (tuple, state.parent(of: id).map { KnownPost(id: $0.post, author: $0.author.text, isForAll: true) })
+        }
+        guard let known, let (post, fields) = try await database.remotePost(in: known.tuple) else { return nil }
+        return StoredVersion(post: post, fields: fields, parent: known.parent)
+    }
+
+    /// Compares a copy with the stored post, however it came here. The later edit wins. For equal times, see `EditTie`.
     /// - Returns: false if the post is not known here, or has not changed.
     func edit(_ note: Note, by author: RemotePerson, _ transaction: inout BlogTransaction) async throws -> Bool {
-        let name = AccountName(author.name)
-        let known = index.read { state -> (id: TupleID, tuple: TupleID, parent: KnownPost?)? in
-            guard let id = state.federation.posts.post(uri: note.id), state.author(ofPost: id) == name,
-                let tuple = state.limited[id]?.tuple
-            else { return nil }
-            let parent = state.parent(of: id)
-            return (id, tuple, parent.map { KnownPost(id: $0.post, author: $0.author.text, isForAll: true) })
+        guard let stored = try await storedVersion(of: note, by: author) else { return false }
+        if let updated = stored.updated, note.updated ?? updated <= updated {
+            return note.updated ?? updated == updated && refresh((stored.post, stored.fields), from: note, &transaction)
         }
-        guard let known, let (old, fields) = try await database.remotePost(in: known.tuple), let limited = old.limited
-        else { return false }
-        if let updated = limited.remote?.updated?.milliseconds, note.updated ?? updated <= updated {
-            return note.updated ?? updated == updated && refresh((old, fields), from: note, &transaction)
-        }
-        guard
-            var new = post(from: note, answering: known.parent, at: limited.remote?.answers, by: author)
-        else {
+        return try await replace(stored, with: note, by: author, &transaction)
+    }
+
+    /// - Returns: false if the post stays as it is.
+    func replace(
+        _ stored: StoredVersion, with note: Note, by author: RemotePerson, _ transaction: inout BlogTransaction
+    )
+        async throws -> Bool
+    {
+        let (name, old, fields) = (AccountName(author.name), stored.post, stored.fields)
+        guard let limited = old.limited else { return false }
+        guard var new = post(from: note, answering: stored.parent, at: limited.remote?.answers, by: author) else {
             // No local user may read the new version. So the old text must not stay public.
             guard !limited.visibility.isClosed else { return false }
             try await delete(note.id, by: name, &transaction)
@@ -99,7 +121,7 @@ extension InboxService {
         new.limited?.remote?.isRelayed = limited.remote?.isRelayed ?? false
         unlinkQuote(of: old, unlessIn: note, &transaction)
         // One former version is enough: the other instance may send any number.
-        let edits = FactKind.edit.template(by: name, about: .id(known.id))
+        let edits = FactKind.edit.template(by: name, about: .id(old.id))
         let edit = old.formerVersion
         // Earlier releases stored polls as text.
         if note.updated != nil || note.poll == nil || limited.details.poll != nil {
@@ -119,6 +141,8 @@ extension InboxService {
         let poll = note.poll.flatMap { Poll($0, now: min(clock.now, limited.details.poll?.end ?? .distantFuture)) }
         if poll?.question == limited.details.poll?.question { limited.details.poll = poll } else { note.poll = nil }
         limited.remote?.count(note, at: clock.now)
+        // An edit may restore the stored text, and overtake the edit that it takes back.
+        if let updated = note.updated { limited.remote?.updated = WallTime(milliseconds: updated) }
         let old = limited.details
         limited.details.updateRules(from: old, by: note, now: clock.now)
         limited.details.remote?.quote = note.quote
@@ -181,6 +205,7 @@ extension Post {
             details?.quoteRuleSince = nil
             details?.remote?.quote = nil
             details?.quoteRule = nil
+            details?.boostRule = nil
             details?.poll?.end = .epoch
             details?.remote?.quoteApproval = nil
             return details

@@ -64,7 +64,7 @@ package struct InboxService: BlogService {
         }
     }
 
-    private func isKnown(_ digest: [UInt8]) async throws(Failure) -> Bool {
+    func isKnown(_ digest: [UInt8]) async throws(Failure) -> Bool {
         let mark = FederationMark.template(digest)
         return try await server.read(
             mark, from: FederationSpaces.marks, timeout: .none, consistency: .linearizable
@@ -106,6 +106,10 @@ package struct InboxService: BlogService {
             guard try await vote(for: option, in: poll.id, by: name, &transaction) else { return nil }
         case .request(let interaction, let post, let instrument, let note):
             try await respond(to: activity, interaction, about: post, instrument: instrument, note, &transaction)
+        case .response(.boost, let boost, let approval):
+            // Another server may have written the boost a moment ago.
+            if index.read({ $0.facts.boost(boost.id) == nil }) { try await database.catchUp(.linearizable) }
+            guard record(approval ?? "", ofBoost: boost.id, from: name, &transaction) else { return nil }
         case .response(let interaction, let post, let approval):
             guard let key = index.read({ $0.replyRules.key(of: interaction, post.id, by: name) }),
                 record(Approval(approval ?? "", key), &transaction)

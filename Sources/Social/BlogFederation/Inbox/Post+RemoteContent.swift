@@ -99,14 +99,21 @@ extension PostDetails {
 
         replyRule = note.replyRule?.automatic == .everybody ? nil : note.replyRule
         quoteRule = note.quoteRule
+        boostRule = note.limitOnBoosts
     }
 
-    /// Takes over a note's rule for quotes. The rule for replies stays, because a stricter one would hide replies.
+    /// Takes over a note's rules for quotes and boosts. The rule for replies stays, because a stricter one would hide replies.
     mutating func updateRules(from old: PostDetails, by note: Note, now: WallTime) {
         replyRule = old.replyRule
         quoteRule = note.quoteRule
+        boostRule = note.limitOnBoosts
         quoteRuleSince = old.quoteRule == nil && quoteRule != nil ? now : old.quoteRuleSince
     }
+}
+
+extension Note {
+    /// Nil if the visibility alone decides who may boost the note.
+    fileprivate var limitOnBoosts: InteractionRule? { isForAll && boostRule?.automatic != .everybody ? boostRule : nil }
 }
 
 extension RemoteOrigin {

@@ -7,7 +7,7 @@ import RecordCoding
 import TupleJSON
 import TupleSpace
 
-/// The approvals of quotes and replies, as other instances see them.
+/// The approvals of quotes, replies and boosts, as other instances see them.
 extension OutboxService {
     /// Adds the quoted post and the approvals to the note of a local post.
     package func addApprovals(to note: inout OutgoingNote, at site: SiteAddress) async throws {
@@ -35,6 +35,12 @@ extension OutboxService {
         guard let quote, let uri = try await uri(of: quote.post, at: site) else { return }
         note.quote = uri
         note.quoteApproval = quote.approval
+    }
+
+    /// The id of the document by which a remote author has approved a boost.
+    package func approval(ofBoost boost: TupleID, of post: KnownPost) -> String? {
+        let id = index.read { $0.federation.approval(for: .boost(boost, of: post.id, AccountName(post.author))) }
+        return id == "" ? nil : id
     }
 
     /// The document by which the author of a local post approves of a quote or reply; nil if the author does not, or no longer does.

@@ -50,7 +50,13 @@ struct RecipientFinder {
                 // Any instance may have fetched a copy. The totals of a poll change too often to tell them all.
                 hasFollowers: true, isEverybody: entry.action == .edit,
                 names: mentioned + others + relayActors + (entry.action == .post ? [] : holders(of: post)))
-        case .boost, .undoBoost:
+        case .boost:
+            let permission = state.boostRules.permission(
+                toBoost: entry.post, for: AccountName(entry.person), entry.object)
+            guard permission != .refused else { return Audience() }
+            return Audience(
+                hasFollowers: permission == .given, names: [state.author(ofPost: entry.post)].compactMap { $0 })
+        case .undoBoost:
             return Audience(hasFollowers: true, names: [state.author(ofPost: entry.post)].compactMap { $0 })
         // Programs may write these entries, too.
         case .vote

@@ -44,7 +44,7 @@ package struct Reactions {
     }
 
     /// The id of the tuple with a user's favourite or boost.
-    func id(of kind: MarkTable.Kind, by name: AccountName, on post: TupleID) -> TupleID? {
+    package func id(of kind: MarkTable.Kind, by name: AccountName, on post: TupleID) -> TupleID? {
         state.people.number(of: name).flatMap { state.marks.id(of: kind, by: $0, on: post) }
     }
 

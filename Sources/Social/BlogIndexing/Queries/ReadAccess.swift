@@ -10,7 +10,8 @@ import TupleSpace
 /// 1. A closed site shows posts only to its members.
 /// 2. A post that the index lacks is `unknown`.
 /// 3. A block between the reader and the author, or the booster, hides the post.
-/// 4. A boost is hidden if the booster is suspended, or made it for followers only and the reader is none.
+/// 4. A boost is hidden if the booster is suspended, or made it for followers only and the reader is none. Only the
+///    booster sees one that lacks the author's consent.
 /// 5. Authors read their own posts.
 /// 6. The posts of suspended people are hidden.
 /// 7. A private topic shows its posts only to its readers.
@@ -78,15 +79,17 @@ package struct ReadAccess {
         let post = boost?.post ?? id
         guard let header = state.posts[post] else { return .unknown }
         if isBlocked(header.author) { return .denied }
-        if let booster = boost?.by, !allowsBoost(of: post, by: booster) { return .denied }
+        if let booster = boost?.by, !allowsBoost(id, of: post, by: booster) { return .denied }
         if header.author == person { return .allowed }
         if isSuspended(header.author) || closedTopics.contains(header.topic) { return .denied }
         return header.topic != .notPublic || allowsLimited(post, by: header.author) ? .allowed : .denied
     }
 
-    private func allowsBoost(of post: TupleID, by booster: PersonID) -> Bool {
+    private func allowsBoost(_ id: TupleID, of post: TupleID, by booster: PersonID) -> Bool {
         if isBlocked(booster) || isSuspended(booster) { return false }
-        return !state.audiences.isClosedBoost(of: post, by: state.people.name(of: booster)) || follows(booster)
+        let name = state.people.name(of: booster)
+        if booster != person, state.boostRules.permission(toBoost: post, for: name, id) != .given { return false }
+        return !state.audiences.isClosedBoost(of: post, by: name) || follows(booster)
     }
 
     /// Decides about a post outside the public timeline: a remote, unlisted, members-only, followers-only or direct one.

@@ -23,14 +23,16 @@ package struct ReplyRules {
         guard let rule = state.details(of: post)?.replyRule, let author = state.author(ofPost: post) else {
             return .given
         }
+        return isNamed(name, by: post) ? .given : permission(by: rule, of: author, for: name)
+    }
+
+    func isNamed(_ name: AccountName, by post: TupleID) -> Bool {
         let remote = state.federation.handles(mentionedIn: post).compactMap {
             state.federation.account(handle: $0)?.name
         }
-        let isNamed =
-            (state.mentions.notifiedUsers(of: post) + remote).contains(name)
+        return (state.mentions.notifiedUsers(of: post) + remote).contains(name)
             || state.limited.audience(of: post).contains(name)
             || state.parent(of: post)?.author == name
-        return isNamed ? .given : permission(by: rule, of: author, for: name)
     }
 
     /// Whether a stored reply may appear below its parent. Programs can write any reply, so the rule is checked again. A private message is always
@@ -40,8 +42,8 @@ package struct ReplyRules {
             let author = state.author(ofPost: post),
             state.limited.visibility(of: reply) != .direct
         else { return .given }
-        if name.isRemote, !author.isRemote || rule != InteractionRule(automatic: .nobody) { return .given }
         if let approval = approval(of: .reply, reply, by: author) { return approval.isEmpty ? .refused : .given }
+        if name.isRemote, !author.isRemote || rule != InteractionRule(automatic: .nobody) { return .given }
         if let given = state.details(of: reply)?.replySeal, given == seal(ofReplyTo: post, by: name) { return .given }
         return permission(toReplyTo: post, for: name)
     }

@@ -83,6 +83,10 @@ package struct StatusBuilder {
             view.replies = state.threads.replyCount(of: post.id, for: reader.name)
             view.boosts = max(
                 0, state.reactions.shownCount(.boost, on: post.id) - state.federation.closedBoostCount(of: post.id))
+            if view.details.boostRule != nil {
+                let everybody = state.commonAccess(amongMembers: true)
+                view.boosts = state.marks.all(.boost, on: post.id).count { everybody.allows($0.id) }
+            }
             view.favourites = state.reactions.shownCount(.favourite, on: post.id)
             view.isFavourite = person.flatMap { state.marks.id(of: .favourite, by: $0, on: post.id) } != nil
             view.isBoosted = person.flatMap { state.marks.id(of: .boost, by: $0, on: post.id) } != nil
@@ -126,6 +130,10 @@ package struct StatusBuilder {
         (view.mayQuote, view.mustAskToQuote) = (quoting != .refused, quoting == .needsApproval)
         view.mayReply =
             view.details.replyRule == nil || state.replyRules.permission(toReplyTo: id, for: reader.name) != .refused
+        guard view.details.boostRule != nil else { return }
+        let boost = state.reactions.id(of: .boost, by: reader.name, on: id)
+        let boosting = state.boostRules.permission(toBoost: id, for: reader.name, boost)
+        (view.mayBoost, view.mustAskToBoost) = (boosting != .refused, boosting == .needsApproval)
     }
 
     /// The post's own instance knows of more reactions, but not of the local ones since it told its numbers.

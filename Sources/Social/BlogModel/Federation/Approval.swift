@@ -2,7 +2,7 @@ import Federation
 import RecordCoding
 import TupleSpace
 
-/// A remote author's response to a quote of or a reply to one of their posts, or a local author's refusal of a remote quote.
+/// A remote author's response to a quote of, a boost of or a reply to one of their posts, or a local author's refusal of a remote quote.
 package struct Approval: Sendable {
     package struct Key: Hashable, Sendable {
         package var interaction: Interaction
@@ -17,6 +17,11 @@ package struct Approval: Sendable {
             self.post = post
             self.target = target
             self.author = author
+        }
+
+        /// The boosted post comes first, so that the record is deleted with it.
+        package static func boost(_ boost: TupleID, of post: TupleID, _ author: AccountName) -> Key {
+            Key(interaction: .boost, post: post, target: boost, author: author)
         }
     }
 

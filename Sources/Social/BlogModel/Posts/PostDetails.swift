@@ -22,6 +22,8 @@ package struct PostDetails: Hashable, Sendable {
     package var replyRule: InteractionRule?
     /// The same for quotes of a remote post; nil if it does not say. Local posts have a `Fact.quotePolicy`.
     package var quoteRule: InteractionRule?
+    /// The people who may boost a remote post; nil for everybody.
+    package var boostRule: InteractionRule?
     /// Whether this local post shows the remote post that it quotes only once its author has approved.
     package var needsQuoteApproval = false
     /// Proves that the parent's rule allowed this reply when it was written. It then stays if its author unfollows.
@@ -48,6 +50,7 @@ package struct PostDetails: Hashable, Sendable {
         if isRemote {
             quoteRuleSince = entries["ruled"]?.time
             quoteRule = entries["quotes"]?.text.flatMap(InteractionRule.init(text:))
+            boostRule = entries["boosters"]?.text.flatMap(InteractionRule.init(text:))
             remote = RemoteContent(entries)
         }
         warning = entries["warning"]?.text ?? ""
@@ -109,7 +112,7 @@ package struct PostDetails: Hashable, Sendable {
             "warning": warning.isEmpty ? nil : .string(warning), "sensitive": isSensitive ? .bool(true) : nil,
             "language": language.map { .string($0) }, "images": images.isEmpty ? nil : .list(images.map(\.value)),
             "poll": poll?.value, "application": application.map { .string($0) },
-            "local": isMembersOnly ? .bool(true) : nil,
+            "local": isMembersOnly ? .bool(true) : nil, "boosters": boostRule.map { .string($0.text) },
         ])
     }
 }

@@ -122,6 +122,9 @@ package struct PostContent: Equatable, Sendable {
     package var mustAskToQuote = false
     package var mayQuote = false
     package var mayReply = true
+    package var mayBoost = true
+    /// Whether the reader's boost counts only once the author has approved it.
+    package var mustAskToBoost = false
 
     package init(topic: String, message: String, visibility: Visibility = .public) {
         self.topic = topic
@@ -162,6 +165,7 @@ package struct PostContent: Equatable, Sendable {
         content.awaitsCard = false
         content.mustAskToQuote = false
         content.mayReply = true
+        (content.mayBoost, content.mustAskToBoost) = (true, false)
         // The address of the quoted post is for everybody who can read that post.
         content.quote = quote.flatMap { $0.isReadable ? Quote(.accepted, $0.post, by: $0.author) : nil }
         return content

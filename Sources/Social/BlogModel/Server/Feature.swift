@@ -13,7 +13,7 @@ package enum Feature: Sendable {
     case filesInThreads, followersOnlyNotice, mailPlaceholders, maskedFormSecrets, publicRuleDetails, reopenedReports,
         rightsInLatestState, sealedPushTokens, secretVersions
     case collectionMarks, kindsInLatestState, replacedRules, sentIDs
-    case chargedWrites, droppingHiddenTuples, storedAudiences
+    case boostApprovals, chargedWrites, droppingHiddenTuples, storedAudiences
     case logIndexInLatestState
 
     package var level: UInt32 {
@@ -30,7 +30,7 @@ package enum Feature: Sendable {
             .reopenedReports, .rightsInLatestState, .sealedPushTokens, .secretVersions:
             10
         case .collectionMarks, .kindsInLatestState, .replacedRules, .sentIDs: 11
-        case .chargedWrites, .droppingHiddenTuples, .storedAudiences: 11
+        case .boostApprovals, .chargedWrites, .droppingHiddenTuples, .storedAudiences: 11
         case .logIndexInLatestState: 11
         }
     }

@@ -151,6 +151,9 @@ extension TimelineService {
                         !state.isSuspended($0.key)
                             && (kind != .boost || !state.audiences.isClosedBoost(of: id, by: $0.key))
                     }
+                    .filter {
+                        kind != .boost || state.boostRules.permission(toBoost: id, for: $0.key, $0.value) == .given
+                    }
             })
     }
 

@@ -6,6 +6,7 @@ import TupleJSON
 package enum Interaction: String, Sendable, CaseIterable {
     case quote = "Quote"
     case reply = "Reply"
+    case boost = "Announce"
 
     /// The types of the activity that asks, and of the document that proves the approval.
     var request: String { "\(rawValue)Request" }
@@ -33,6 +34,11 @@ package enum Interaction: String, Sendable, CaseIterable {
         guard case .found(let document, let url) = result, RemoteURL.areOfOneHost(id, author),
             RemoteURL.areOfOneHost(url, author)
         else { return false }
+        // GoToSocial's `Accept` is its own proof if it has no `result`.
+        if self == .boost, document.types.contains("Accept") {
+            return document.id == id && document["actor"]?.ids == [author] && document["object"]?.ids == [post]
+                && document["target"]?.ids ?? [target] == [target]
+        }
         return document.types.contains(authorization) && document.id == id && document["attributedTo"]?.ids == [author]
             && document["interactingObject"]?.ids == [post] && document["interactionTarget"]?.ids == [target]
     }
@@ -46,10 +52,12 @@ package enum QuotePolicy: String, Sendable, CaseIterable {
     package var rule: InteractionRule { InteractionRule(automatic: self) }
 }
 
-/// The people who may quote or reply to a post: at once, or if its author approves.
+/// The people who may quote, boost or reply to a post: at once, or if its author approves.
 package struct InteractionRule: Hashable, Sendable {
     package var automatic: QuotePolicy
     package var manual: QuotePolicy
+    /// Whether a rule for boosts lists the people whom the post mentions. They need no approval, and never get one.
+    package var allowsMentioned = false
 
     package init(automatic: QuotePolicy, manual: QuotePolicy = .nobody) {
         self.automatic = automatic
@@ -74,6 +82,14 @@ package struct InteractionRule: Hashable, Sendable {
         }
     }
 
+    /// Reads a rule that may list the mentioned people.
+    init?(_ rule: JSON?, of author: String, mentioning mentioned: [String]) {
+        let listed = Set(["automaticApproval", "always"].flatMap { rule?[$0]?.ids ?? [] })
+        let areListed = !mentioned.isEmpty && listed.isSuperset(of: mentioned)
+        self.init(rule, of: author, besides: areListed ? mentioned : [])
+        allowsMentioned = areListed
+    }
+
     /// - Parameter always: the ids of further actors who need no approval.
     func json(by author: String, also always: [String] = [], at site: SiteAddress) -> JSON {
         let ids =
@@ -86,11 +102,15 @@ package struct InteractionRule: Hashable, Sendable {
     }
 
     /// The stored form, such as `followers public`.
-    package var text: String { manual == .nobody ? automatic.rawValue : "\(automatic.rawValue) \(manual.rawValue)" }
+    package var text: String {
+        let groups = manual == .nobody ? automatic.rawValue : "\(automatic.rawValue) \(manual.rawValue)"
+        return allowsMentioned ? "\(groups) mentioned" : groups
+    }
 
     package init?(text: String) {
         let groups = text.prefix(32).split(separator: " ").compactMap { QuotePolicy(rawValue: String($0)) }
         guard let first = groups.first else { return nil }
         self.init(automatic: first, manual: groups.dropFirst().first ?? .nobody)
+        allowsMentioned = text.hasSuffix(" mentioned")
     }
 }

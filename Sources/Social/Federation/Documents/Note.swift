@@ -41,6 +41,7 @@ package struct Note: Sendable {
     /// Nil if the document does not say.
     package var replyRule: InteractionRule?
     package var quoteRule: InteractionRule?
+    package var boostRule: InteractionRule?
     package var likes: Int?
     package var boosts: Int?
     /// The address of the author.
@@ -68,29 +69,38 @@ package struct Note: Sendable {
         people = ["to", "cc"].flatMap { addressed[$0]?.ids ?? [] } + tags.mentions.map(\.id)
         isSensitive = object["sensitive"]?.isTrue ?? false
         content = NoteContent(object, page: url ?? id)
-        let summary = object.words("summary").replacing(Self.plainBracket, with: "<")
-        // Mastodon sends plain text, and some others send a paragraph.
-        let isHTML = content.page != nil || summary.hasPrefix("<p>") && summary.contains("</p>")
-        warning =
-            content.page != nil && !isSensitive ? "" : isHTML ? HTMLText.text(of: summary) : HTMLText.unescaped(summary)
+        let isLong = content.page != nil
+        warning = isLong && !isSensitive ? "" : NoteWarning.text(of: object.words("summary"), isHTML: isLong)
         if case .object(let languages)? = object["contentMap"], languages.count == 1 { language = languages[0].name }
         language = language ?? object["language"]?["identifier"]?.string
         attachments = Attachment.all(in: object)
         poll = NotePoll(object)
         inReplyTo = object["inReplyTo"]?.values.first?.id
-        vote = inReplyTo != nil && content.source.isEmpty && attachments.isEmpty ? object["name"]?.string : nil
+        let option = inReplyTo != nil && attachments.isEmpty ? object["name"]?.string : nil
+        vote = option != nil && content.isBlank ? option : nil
         quote =
             ["quote", "quoteUri", "quoteUrl", "_misskey_quote"].compactMap { object[$0]?.address }.first
             ?? NoteTags.linkedPost(in: object)
         quoteApproval = object["quoteAuthorization"]?.address
-        replyRule = InteractionRule(object["interactionPolicy"]?["canReply"], of: author, besides: people)
-        quoteRule = InteractionRule(object["interactionPolicy"]?["canQuote"], of: author)
+        let policy = object["interactionPolicy"]
+        replyRule = InteractionRule(policy?["canReply"]?.unlessEmpty, of: author, besides: people)
+        quoteRule = InteractionRule(policy?["canQuote"], of: author)
+        boostRule = InteractionRule(
+            policy?["canAnnounce"]?.unlessEmpty, of: author, mentioning: tags.mentions.map(\.id))
         likes = object["likes"]?.total
         boosts = object["shares"]?.total
     }
 
-    /// The form of `<` in our warnings where it could begin a tag.
-    static let plainBracket = "<\u{2060}"
+    /// Reads a fetched note. It must come from the host in its id, because many instances redirect to any address that a
+    /// stranger puts into a URL.
+    package init?(_ result: FetchResult, id: String) {
+        guard case .found(let document, let url) = result, document["id"]?.string == id,
+            RemoteURL.areOfOneHost(url, id),
+            !Self.types.isDisjoint(with: document.types)
+        else { return nil }
+        self.init(in: .object([JSON.Member("object", document)]))
+        guard RemoteURL.areOfOneHost(author, id) else { return nil }
+    }
 
     /// Whether the note has nothing to show.
     var isEmpty: Bool { attachments.isEmpty && poll == nil && quote == nil && content.text().isEmpty }
@@ -117,5 +127,13 @@ package struct Note: Sendable {
         let (parts, own) = (list.split(separator: "/"), author.split(separator: "/"))
         return parts.contains("followers")
             && (parts.contains(own.last ?? "") || parts.dropLast().elementsEqual(own.dropLast()))
+    }
+}
+
+extension JSON {
+    /// Nil for `{}`, which GoToSocial defines as no rule.
+    fileprivate var unlessEmpty: JSON? {
+        if case .object(let members) = self, members.isEmpty { return .none }
+        return self
     }
 }

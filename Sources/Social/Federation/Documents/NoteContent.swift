@@ -36,6 +36,9 @@ package struct NoteContent: Sendable {
         occasion = ReadableText.filter(facts.compactMap { $0 }.joined(separator: " · ")).shortened(to: 500)
     }
 
+    /// Whether `content` has no words. A vote from snac has a line break there.
+    var isBlank: Bool { HTMLText.text(of: source).allSatisfy(\.isWhitespace) }
+
     /// The title, the links and the words. Links come first, because lists show only the beginning of a long post.
     package func text(_ tags: NoteTags = NoteTags()) -> FormattedText {
         let words =

@@ -28,6 +28,8 @@ package struct OutgoingActivity: Sendable {
     package var object: Object
     /// The ids of the people who are addressed by name, besides the followers.
     package var people: [String] = []
+    /// The id of the document by which the author of a boosted post approves.
+    package var approval: String?
 
     package init(_ entry: OutboxEntry, _ object: Object) {
         self.entry = entry
@@ -65,9 +67,10 @@ package struct OutgoingActivity: Sendable {
                 .adding(["object": ["id": .string(post), "type": "Tombstone"]])
         case .boost:
             let followers = site.followers(of: entry.person)
-            return activity("Announce", "\(actor)#boosts/\(entry.object)", at: site)
+            return activity("Announce", site.boost(by: entry.person, entry.object), at: site)
                 .adding(["published": .time(entry.id.milliseconds)]).adding(everybody)
                 .adding(["cc": .list([followers] + people), "object": target(at: site)])
+                .adding(approval.map { ["approvedBy": .string($0)] } ?? [:])
         case .like: return personal("Like", "\(actor)#likes/\(entry.object)", at: site)
         case .follow: return personal("Follow", site.follow(by: entry.person, entry.object), at: site)
         case .block: return personal("Block", "\(actor)#blocks/\(entry.object)", at: site)

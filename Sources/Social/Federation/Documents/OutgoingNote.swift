@@ -117,7 +117,7 @@ package struct OutgoingNote: Sendable {
 
     /// Mastodon reads a warning as plain text, and GoToSocial as HTML. An invisible word joiner keeps `<rant>` from being a tag.
     private var summary: String {
-        warning.contains("<") ? warning.replacing(#/<(?=[A-Za-z/!?])/#, with: Note.plainBracket) : warning
+        warning.contains("<") ? warning.replacing(#/<(?=[A-Za-z/!?])/#, with: NoteWarning.plainBracket) : warning
     }
 
     private func interactions(at site: SiteAddress) -> JSON {

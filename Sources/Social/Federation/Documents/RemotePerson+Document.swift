@@ -46,8 +46,10 @@ extension RemotePerson {
             .filter { $0.types.contains("PropertyValue") }.prefix(Self.maximumProperties)
             .map { row in
                 let value = FormattedText(html: row["value"]?.string ?? "").shortened(toBytes: Self.maximumValueBytes)
+                // The name is plain text, but snac escapes it.
+                let label = HTMLText.unescaped(row["name"]?.string ?? "")
                 var property = Property(
-                    name: Self.line(row["name"]?.string ?? "", upTo: Self.maximumNameBytes), value: value.text)
+                    name: Self.line(label, upTo: Self.maximumNameBytes), value: value.text)
                 property.spans = value.spans
                 return property
             }

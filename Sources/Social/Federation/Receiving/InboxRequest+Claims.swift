@@ -43,24 +43,31 @@ extension InboxRequest {
         case .notFound
         where activity.type == "Delete" && known.post(uri: id).map({ $0.isForAll || $0.isHidden }) != false:
             return deleted(id, known)
+        // The reply's instance hides it until it has got the same `Accept`. One retry is enough: the reply may be private.
+        case .missing where isFirstLookAtApprovedReply(id), .notFound where isFirstLookAtApprovedReply(id):
+            return finish(Self.unconfirmed)
         case .missing, .notFound, .page: return finish(.answer(202))
         case .gone: return deleted(id, known)
         case .found(let document, _) where document.types.contains("Tombstone"): return deleted(id, known)
-        case .found(let document, let url):
-            // The note must come from the host in its id. Many instances redirect to any address that a stranger puts
-            // into a URL.
+        case .found:
             guard activity.type != "Delete" else { return finish(Self.unconfirmed) }
-            guard document["id"]?.string == id, RemoteURL.areOfOneHost(url, id),
-                !Note.types.isDisjoint(with: document.types),
-                let note = Note(in: .object([JSON.Member("object", document)])),
-                RemoteURL.areOfOneHost(note.author, id), activity.type != "Announce" || note.isForAll
+            guard let note = Note(result, id: id), activity.type != "Announce" || note.isForAll
             else { return finish(.answer(202)) }
+            if activity.type == "Accept" {
+                guard note.isForAll, let parent = note.inReplyTo.flatMap(known.post(uri:)),
+                    parent.author == signer?.name
+                else { return finish(.answer(202)) }
+            }
             guard note.updated ?? 0 >= activity.version ?? 0 else { return finish(Self.unconfirmed) }
             guard let author = note.author == signer?.id ? signer : known.person(id: note.author) else {
                 return search(ActorResolver(id: note.author, now: now), known) { .author($0, note) }
             }
             return apply(note, by: author, known)
         }
+    }
+
+    private func isFirstLookAtApprovedReply(_ id: String) -> Bool {
+        activity?.type == "Accept" && storedDigest == nil && isOfThirdInstance(Fetch(.document, id))
     }
 
     /// Deletes a post that is gone at its own instance.

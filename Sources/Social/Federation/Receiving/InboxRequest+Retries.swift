@@ -16,6 +16,7 @@ extension InboxRequest {
         deferred.actor = activity.actor
         deferred.isClosed = activity.isClosed
         deferred.version = activity.version
+        deferred.approval = activity.approval
         return deferred
     }
 

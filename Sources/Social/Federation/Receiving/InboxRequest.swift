@@ -70,10 +70,10 @@ package struct InboxRequest: Sendable {
         self.now = now
     }
 
-    /// Whether the pending fetch checks a deletion or an edit. A copy from some seconds ago would deny it.
+    /// Whether the pending fetch checks a deletion, an edit or an approval. A copy from some seconds ago would deny it.
     package var needsFreshCopy: Bool {
         switch stage {
-        case .object, .claimed: ["Delete", "Update"].contains(activity?.type)
+        case .object, .claimed: ["Delete", "Update", "Accept"].contains(activity?.type)
         case .signer, .profile, .author, .successor, .done: false
         }
     }
@@ -132,6 +132,7 @@ package struct InboxRequest: Sendable {
     mutating func apply(_ kind: VerifiedActivity.Kind, by person: RemotePerson) -> Step {
         var verified = VerifiedActivity(kind, by: person, id: activity?.id ?? "", digest: digest)
         verified.isClosed = activity?.isClosed ?? false
+        verified.approval = activity?.approval
         if let activity, !isForwarded, activity.actor == signer?.id, person.id == activity.actor {
             verified.followers = request.header(FollowerDigest.header).flatMap { FollowerDigest($0, of: person) }
             // A fetch shows that the activity does not prove its content.

@@ -44,7 +44,8 @@ struct IncomingActivity: Sendable {
         object = .string(deferred.object)
         objectID = deferred.object
         storedVersion = deferred.version
-        document = deferred.isClosed ? ["to": .string(deferred.actor)] : [:]
+        let audience: JSON = deferred.isClosed ? ["to": .string(deferred.actor)] : [:]
+        document = audience.adding(deferred.approval.map { ["approvedBy": .string($0)] } ?? [:])
     }
 
     /// The note in the activity; nil if there is only its id.
@@ -72,6 +73,8 @@ struct IncomingActivity: Sendable {
     /// The quote or reply for which a request asks, and the id of the approval in an `Accept`.
     var instrument: JSON? { document["instrument"]?.values.first }
     var result: String? { document["result"]?.values.first?.address }
+    /// The id of the approval that an `Announce` claims to have.
+    var approval: String? { document["announceAuthorization"]?.address ?? document["approvedBy"]?.address }
     /// The id of the new account in a `Move`, or of the collection in an `Add`.
     var target: String? { document["target"]?.values.first?.id }
     /// The words of a report.

@@ -12,22 +12,44 @@ extension Interpreter {
         return .apply(.request(interaction, about: post, instrument: id, note))
     }
 
-    /// The effect of an `Accept` or `Reject` of a local quote or reply; nil for other activities.
+    /// The effect of an `Accept` or `Reject` of a quote, reply or boost; nil for other activities.
     func effect(ofResponse activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect? {
-        guard ["Accept", "Reject"].contains(activity.type), person != nil else { return nil }
+        guard ["Accept", "Reject"].contains(activity.type), let person else { return nil }
+        let id = activity.object["instrument"]?.id ?? activity.objectID
+        if let boost = site.boost(id) {
+            return response(activity, to: .boost, KnownPost(id: boost.fact, author: boost.person, isForAll: true))
+        }
         // The ids of our requests and of our `Create` begin with that of the post.
-        let id = RemoteURL.document(of: activity.object["instrument"]?.id ?? activity.objectID)
-        guard let post = known.post(uri: id), !post.isRemote else { return nil }
+        guard let post = known.post(uri: RemoteURL.document(of: id)) else {
+            return announcesReply(activity, by: person) && known.allows(id) ? .object(id) : nil
+        }
         let isQuote =
             activity.objectID == site.quoteRequest(for: post.id)
             || activity.object.types.contains(Interaction.quote.request)
-        guard activity.type == "Accept" else {
-            return .apply(.response(isQuote ? .quote : .reply, to: post, approval: nil))
-        }
-        guard let approval = activity.result ?? (isQuote ? nil : activity.id),
+        // A stored remote reply is shown unless it is rejected.
+        guard !post.isRemote || !isQuote && activity.type == "Reject" else { return nil }
+        return response(activity, to: isQuote ? .quote : .reply, post)
+    }
+
+    private func response(_ activity: IncomingActivity, to interaction: Interaction, _ post: KnownPost)
+        -> ActivityEffect
+    {
+        guard activity.type == "Accept" else { return .apply(.response(interaction, to: post, approval: nil)) }
+        guard let approval = activity.result ?? (interaction == .quote ? nil : activity.id),
             RemoteURL.areOfOneHost(approval, activity.actor)
         else { return .nothing }
-        return .apply(.response(isQuote ? .quote : .reply, to: post, approval: approval))
+        return .apply(.response(interaction, to: post, approval: approval))
+    }
+
+    /// Whether a followed author may be telling followers of an approved reply. GoToSocial does not forward the reply itself.
+    private func announcesReply(_ activity: IncomingActivity, by person: RemotePerson) -> Bool {
+        guard activity.type == "Accept", !activity.object.types.contains("Follow"), known.isFollowed(person.name) else {
+            return false
+        }
+        guard let target = activity.target ?? activity.object["object"]?.id else {
+            return activity.people.contains(where: Documents.everybody.contains)
+        }
+        return known.post(uri: target)?.author == person.name
     }
 
     func effect(ofPin activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {

@@ -105,7 +105,7 @@ package struct VerifiedActivity: Sendable {
         case vote(String, in: KnownPost)
         /// Asks for the approval of a quote or reply. The request has its id, and perhaps the note itself.
         case request(Interaction, about: KnownPost, instrument: String, Note?)
-        /// Approves of a local quote or reply, or rejects it if there is no approval.
+        /// Approves of a quote, reply or boost, or rejects it if there is no approval. A boost has its own id here.
         case response(Interaction, to: KnownPost, approval: String?)
         case pin(uri: String, isSet: Bool)
         case relay(RelayEvent)
@@ -137,6 +137,8 @@ package struct VerifiedActivity: Sendable {
     package var id: String
     /// Whether the activity is addressed to some people only. Only the actor's followers see such a boost.
     package var isClosed = false
+    /// The id of the approval that a boost claims to have. It is not verified yet.
+    package var approval: String?
     /// The whole activity, if its author has sent it with a signature inside. Only such a one can be passed on.
     package var signedBody: String?
     /// What the author's instance says about the author's followers here.

@@ -16,6 +16,7 @@ package struct DeferredActivity: Equatable, Sendable {
     var id = ""
     var actor = ""
     var isClosed = false
+    var approval: String?
     /// See `IncomingActivity.version`.
     var version: UInt64?
     package var retries = 0
@@ -41,6 +42,7 @@ package struct DeferredActivity: Equatable, Sendable {
         actor = map["actor"]?.text ?? ""
         isClosed = map["closed"] != nil
         version = map["version"]?.id
+        approval = map["approval"]?.text
         retries = Int(map["retries"]?.id ?? 0)
     }
 
@@ -52,7 +54,7 @@ package struct DeferredActivity: Equatable, Sendable {
             "signer": .string(signer), "object": .string(object), "type": .written(type), "id": .written(id),
             "actor": .written(actor),
             "closed": isClosed ? .bool(true) : nil, "retries": .int(Int64(retries)), "tried": .id(tried),
-            "version": version.map { .id($0) },
+            "version": version.map { .id($0) }, "approval": approval.map { .string($0) },
         ])
         return Self.format.fields {
             switch $0 {

@@ -214,7 +214,9 @@ struct SiteDocuments: Sendable {
             return nil
         }
         let id = author.isRemote ? federation.person(author)?.id : site.person(post.author)
-        return activity(entry, .id(uri), to: id)
+        var mark = activity(entry, .id(uri), to: id)
+        if entry.action == .boost { mark.approval = microblog.outbox.approval(ofBoost: entry.object, of: post) }
+        return mark
     }
 
     private func activity(

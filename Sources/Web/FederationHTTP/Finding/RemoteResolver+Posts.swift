@@ -12,7 +12,7 @@ extension RemoteResolver {
     private static let relayTimeout = Duration.seconds(1)
 
     /// Begins the work that follows an applied activity.
-    /// - Returns: false if the activity must come again, because there is too much such work.
+    /// - Returns: false if the activity must come again, for example because there is too much such work.
     func complete(_ activity: VerifiedActivity, at site: SiteAddress) async -> Bool {
         switch activity.kind {
         case .post(let note, let parent):
@@ -21,8 +21,17 @@ extension RemoteResolver {
                 complete(above: uri, at: site)
             }
             resolveReferences(in: note, at: site)
-        case .edit(let note), .request(_, _, _, let note?): resolveReferences(in: note, at: site)
-        case .boostNote(let fetched): resolveReferences(in: fetched.note, at: site)
+            return await originCheck(at: site).settle(note, by: activity.person, from: activity)
+        case .edit(let note):
+            guard await originCheck(at: site).settle(note, by: activity.person, from: activity) else { return false }
+            resolveReferences(in: note, at: site)
+        case .request(_, _, _, let note?): resolveReferences(in: note, at: site)
+        case .boost(let post): resolveApproval(ofBoost: activity, of: post, at: site)
+        case .boostNote(let fetched):
+            resolveReferences(in: fetched.note, at: site)
+            if let post = federation.post(uri: fetched.note.id) {
+                resolveApproval(ofBoost: activity, of: post, at: site)
+            }
         case .pin(let uri, isSet: true) where federation.post(uri: uri) == nil:
             references.begin("pin \(uri)", at: activity.person.host) { [self] in
                 guard let fetched = await store(uri, at: site) else { return true }
@@ -45,6 +54,19 @@ extension RemoteResolver {
         default: break
         }
         return true
+    }
+
+    private func originCheck(at site: SiteAddress) -> OriginCheck {
+        OriginCheck(microblog: microblog, client: client, site: site)
+    }
+
+    private func resolveApproval(ofBoost activity: VerifiedActivity, of post: KnownPost, at site: SiteAddress) {
+        guard let approval = activity.approval,
+            microblog.posts.mustAsk(toBoost: post.id, AccountName(federation.identify(activity.person).name))
+        else { return }
+        references.begin("boost \(activity.id) \(approval)", at: RemotePerson.host(of: approval)) { [self] in
+            await originCheck(at: site).verify(approval, ofBoost: activity, of: post)
+        }
     }
 
     /// The relay gets its response only when the post is stored, or when another server could retry.
@@ -150,6 +172,7 @@ extension RemoteResolver {
                     NoteSearch(uri, now: microblog.clock.now.milliseconds), at: site)
             else { return false }
             await microblog.log.attempt(to: "store a remote post") { try await microblog.inbox.refresh(fetched) }
+            _ = await originCheck(at: site).settle(fetched.note, by: fetched.author, from: nil)
             resolveReferences(in: fetched.note, at: site)
             return true
         }

@@ -1,3 +1,4 @@
+import Federation
 import HTMLTemplates
 import RichText
 import MicroblogHTTP
@@ -20,7 +21,7 @@ extension Entities {
         if id == status.id, post.isPlain { source.view = .init(post) }
         let written = sources.cache.posts.text(about: status.id, at: origin, in: source.view, of: source) {
             let parts =
-                [common(source), Self.replyPolicy(post.details.replyPolicy)]
+                [common(source), Self.interactionPolicy(post.details)]
                 + (source.view.map { [writtenMarks($0), Self.plain] } ?? [])
             return Self.members(of: parts)
         }
@@ -86,11 +87,20 @@ extension Entities {
         ]
     }
 
-    /// A limit on replies, as GoToSocial describes it.
-    private static func replyPolicy(_ policy: QuotePolicy) -> JSON {
-        guard policy != .everybody else { return [:] }
-        let people: JSON = policy == .followers ? ["author", "followers", "mentioned"] : ["author", "mentioned"]
-        return ["interaction_policy": ["can_reply": ["automatic_approval": people, "manual_approval": []]]]
+    /// The limits on replies and boosts, as GoToSocial describes them.
+    private static func interactionPolicy(_ details: PostDetails) -> JSON {
+        guard details.replyPolicy != .everybody || details.boostRule != nil else { return [:] }
+        func names(_ group: QuotePolicy) -> [JSON] { group == .nobody ? [] : [.string(group.rawValue)] }
+        func json(_ rule: InteractionRule, allowsMentioned: Bool) -> JSON {
+            let mentioned: [JSON] = allowsMentioned ? ["mentioned"] : []
+            let automatic: [JSON] = [.string("author")] + names(rule.automatic) + mentioned
+            return ["automatic_approval": .array(automatic), "manual_approval": .array(names(rule.manual))]
+        }
+        let rules = [
+            details.replyRule.map { JSON.Member("can_reply", json($0, allowsMentioned: true)) },
+            details.boostRule.map { JSON.Member("can_reblog", json($0, allowsMentioned: $0.allowsMentioned)) },
+        ]
+        return ["interaction_policy": .object(rules.compactMap { $0 })]
     }
 
     /// The part that depends on what the reader did, and on what they may see.

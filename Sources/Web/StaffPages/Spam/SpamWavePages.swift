@@ -49,7 +49,8 @@ final class SpamWavePages: Sendable {
                 // Undo sends several names of accounts in each field. Those have no spaces.
                 let listed = form.all("names").flatMap { $0.split(separator: " ").map(String.init) }
                 let (say, names) = (viewer.say, (form.all("name") + listed).map { AccountName($0) })
-                if action == .suspend, form["confirmed"] == nil, let questions = questions(beforeSuspending: names, viewer)
+                if action == .suspend, form["confirmed"] == nil,
+                    let questions = questions(beforeSuspending: names, viewer)
                 {
                     throw await confirmation(say("Suspend"), of: "suspend", form, viewer, questions)
                 }

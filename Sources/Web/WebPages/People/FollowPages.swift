@@ -63,7 +63,8 @@ final class FollowPages: Sendable {
             emptyText: isHidden ? say("\(name) keeps this private.") : say("Nobody yet."),
             people: found.accounts.map { peopleLists.personInList($0, back: WayBack.address(context), viewer) },
             nextURL: !found.hasOlder ? nil : found.oldest.map { "\(path)?before=\($0)" },
-            warnsOfRemoval: kind == .followers && reader?.name == account.name && found.accounts.contains { $0.name.isRemote })
+            warnsOfRemoval: kind == .followers && reader?.name == account.name
+                && found.accounts.contains { $0.name.isRemote })
         return .page(view, template: "follows")
     }
 }

@@ -45,6 +45,10 @@ extension PostView {
         html += quote
         html += hashtagsHTML
         if warning != nil { html += "</details>" }
+        if let boostNotice {
+            let hidden: HTML = boostNotice.isEmpty ? " hidden" : ""
+            html += "<p class=\"quiet boosting\"\(pageLanguage)\(hidden)>\(boostNotice)</p>"
+        }
         for case let notice? in [notice, replyNotice] {
             html += "<p class=\"quiet\"\(pageLanguage)>\(notice)</p>"
         }

@@ -123,6 +123,8 @@ package struct PostView: Sendable {
     var emoji: [CustomEmoji]
     var nameHTML: HTML { author.nameHTML }
     var mayReply: Bool
+    /// Says why the reader cannot boost the post, or why others do not see the boost yet.
+    var boostNotice: String?
     var isVerbatim: Bool
     var isShortened: Bool
     /// Whether the post is so long that lists fold it.
@@ -321,7 +323,13 @@ package struct PostView: Sendable {
             Mark("bookmark", "bookmark", say("Bookmark"), isSet: post.isBookmarked),
         ]
         // Nobody can boost a post that is not for everybody.
-        if post.visibility.isClosed { marks.removeAll { $0.action == "boost" } }
+        if post.visibility.isClosed || !post.mayBoost && !post.isBoosted { marks.removeAll { $0.action == "boost" } }
+        // The script replaces the notice after a boost, so it needs an empty one.
+        if post.details.boostRule != nil { boostNotice = "" }
+        if post.isBoosted, post.mustAskToBoost { boostNotice = say("Your boost is waiting for the author’s approval.") }
+        if !post.mayBoost, isMain || post.isBoosted {
+            boostNotice = say("The author has limited who can boost this post.")
+        }
         if isOwn, post.visibility != .direct {
             let label = post.isPinned ? say("Unpin from your profile") : say("Pin to your profile")
             more.append(Mark("pin", "", label, isSet: post.isPinned))

@@ -54,7 +54,7 @@ final class RenderedPosts: Sendable {
         let post = source.status.original.post
         let key = Key(
             id: source.status.id, reader: source.reader, filters: source.filters,
-            flags: [hasNext, post.isFavourite, post.isBoosted, post.isBookmarked, post.mayQuote])
+            flags: [hasNext, post.isFavourite, post.isBoosted, post.isBookmarked, post.mayQuote, post.mayBoost])
         if let known = entries.withLock({ $0.value(for: key) }), known.source == source { return known }
         let entry = Entry(source, hasNext: hasNext)
         _ = entries.withLock { $0.set(entry, for: key, bytes: entry.bytes) }

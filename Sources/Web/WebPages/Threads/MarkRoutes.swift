@@ -25,6 +25,9 @@ final class MarkRoutes: Sendable {
                 try await forms.pressed(context) { user, form, say in
                     let isSet = form.flag("set")
                     try await posts.mark(try context.postID(), mark, isSet, as: user)
+                    if mark == .boost, isSet, posts.mustAsk(toBoost: try context.postID(), user.name) {
+                        return FlashMessage(say("Your boost is waiting for the author’s approval."))
+                    }
                     return FlashMessage(Self.result(of: mark, isSet, say))
                 }
             }

@@ -74,6 +74,8 @@ package struct LimitedTable {
     /// The same as `self[id]?.tuple`, but faster.
     package func tuple(of id: TupleID) -> TupleID? { rows[id]?.tuple }
 
+    func details(of id: TupleID) -> PostDetails? { rows[id].flatMap { details[$0.details, id] } }
+
     package func isMembersOnly(_ id: TupleID) -> Bool { rows[id]?.isMembersOnly ?? false }
 
     package func audience(of id: TupleID) -> Set<AccountName> { audiences[id] ?? [] }

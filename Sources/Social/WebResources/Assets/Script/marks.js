@@ -74,7 +74,7 @@ document.addEventListener("submit", async (event) => {
     return renewed.focus();
   }
   const parts = post
-    ? [".marks", ".poll", ".counts"].map((part) => [post, renewed].map((one) => one.querySelector(part)))
+    ? [".marks", ".poll", ".counts", ".boosting"].map((part) => [post, renewed].map((one) => one.querySelector(part)))
     : [[button, renewed].map((one) => one.closest(".person") || one)];
   for (const [old, now] of parts) if (old && now) old.replaceWith(document.adoptNode(now));
   // Restore the focus only if it was lost. The user may be typing in a field by now, and each letter would become a
