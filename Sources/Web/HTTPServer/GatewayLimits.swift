@@ -98,7 +98,7 @@ package enum GatewayLimits {
     package static let pageBeats = 5
     /// Bytes of one message that a client sends on a WebSocket.
     package static let messageBytes = 16 << 10
-    /// Messages of a client that the server has not handled yet.
+    /// Messages of a client that the server has not handled yet. Further ones wait in the socket.
     package static let unreadMessages = 64
     /// Bytes of the events that wait for one app to read them.
     package static let unreadEventBytes = 4 << 20

@@ -21,6 +21,35 @@ struct WebSocketRuleTests {
     @Test("a message that comes with the handshake is not lost")
     func early() { #expect(open(sendingEarly: Self.frame(0x81, Array("hi".utf8))).messages == ["hi"]) }
 
+    private static let burst = (0..<200).map { "message \($0)" }
+
+    private func paused() -> SimulatedConnection {
+        let connection = open()
+        connection.feed(.received(Self.burst.flatMap { Self.frame(0x81, Array($0.utf8)) }))
+        #expect(connection.messages.count == GatewayLimits.unreadMessages && !connection.isReading)
+        return connection
+    }
+
+    @Test("a burst of messages waits for a slow handler, and none is lost", arguments: [false, true])
+    func pause(hangsUp: Bool) {
+        let connection = paused()
+        if hangsUp { connection.feed(.inputEnded) }
+        for _ in 0..<5 { connection.feed(.ping) }
+        for _ in Self.burst { connection.feed(.messageRead) }
+        #expect(connection.messages == Self.burst && connection.bytes.isEmpty)
+        #expect(hangsUp ? !connection.isOpen : connection.isOpen && connection.isReading)
+    }
+
+    @Test("a paused WebSocket notices a hang-up, and can be closed")
+    func endDuringPause() {
+        let (left, closed) = (paused(), paused())
+        left.isEstablished = false
+        left.wait(Deadlines.hangUpPause)
+        closed.feed(.closeWebSocket(.goingAway))
+        closed.feed(.received(Self.frame(0x88)))
+        #expect(left.isHungUp && !closed.isOpen)
+    }
+
     @Test("fragments are joined, however the bytes are split", arguments: 1...30)
     func fragments(size: Int) {
         let bytes = Self.frame(0x01, [0x74, 0xc3]) + Self.frame(0x89, [7]) + Self.frame(0x80, [0xa9, 0x65])

@@ -106,10 +106,6 @@ struct WebSocketTests {
             }
             for number in 0...GatewayLimits.streamsPerSocket {
                 try await socket.say(#"{"type":"subscribe","stream":"hashtag","tag":"t\#(number)"}"#)
-                // A client that sends too much at once is disconnected.
-                guard number % 25 == 0, number < 100 else { continue }
-                try await socket.say(#"{"type":"subscribe","stream":"x"}"#)
-                _ = await socket.text(with: "Unknown")
             }
             #expect(await socket.next()?.text.contains("at most 100 streams") == true)
             try await socket.hangUp()

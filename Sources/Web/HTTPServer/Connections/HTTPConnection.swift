@@ -138,7 +138,7 @@ actor HTTPConnection: StreamOwner {
         case .partWritten(let result): handler?.wakeWriters(result.mapError { $0 })
         case .hungUp: for call in handler?.onHangUp ?? [] { call() }
         case .settle(let reply, let isDelivered): if isDelivered { reply.delivered() } else { reply.lost() }
-        case .message(let text): if case .dropped? = handler?.messages?.yield(text) { return .closeWebSocket(.tooMany) }
+        case .message(let text): handler?.messages?.yield(text)
         case .endMessages: handler?.messages?.finish()
         case .notePhase(let phase): open?.phase = phase
         case .noteUnread(let bytes): if let open { port.listener.connections.noteUnread(bytes, open) }

@@ -5,9 +5,16 @@ import TupleJSON
 
 /// A connection that speaks WebSocket (RFC 6455), with text in both directions. Usable from any task.
 package struct WebSocket: Sendable {
-    /// The client's messages, until it hangs up or the connection is closed.
-    package let messages: AsyncStream<String>
+    fileprivate let unread: AsyncStream<String>
     fileprivate let line: HandlerLine
+
+    /// The client's messages, until it hangs up or the connection is closed. The connection stops reading while too many of them wait.
+    package var messages: AsyncMapSequence<AsyncStream<String>, String> {
+        unread.map { [line] message in
+            line.send(.input(.messageRead))
+            return message
+        }
+    }
 
     /// Returns when the socket has taken the text.
     /// - Throws: if the client has gone.
@@ -38,7 +45,7 @@ extension RequestContext {
         let (messages, source) = AsyncStream.makeStream(
             of: String.self, bufferingPolicy: .bufferingOldest(GatewayLimits.unreadMessages))
         connection.line.send(.listen(source))
-        let socket = WebSocket(messages: messages, line: connection.line)
+        let socket = WebSocket(unread: messages, line: connection.line)
         return Response(status: .switchingProtocols, headers: headers, body: ResponseBody { _ in await body(socket) })
     }
 

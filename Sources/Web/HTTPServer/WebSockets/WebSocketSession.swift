@@ -11,7 +11,6 @@ struct WebSocketSession {
         static func violation(_ reason: String) -> Closure { Closure(code: 1_002, reason: reason) }
         static let binary = Closure(code: 1_003, reason: "binary messages are not supported")
         static let notUTF8 = Closure(code: 1_007, reason: "text is UTF-8")
-        static let tooMany = Closure(code: 1_008, reason: "more than \(GatewayLimits.unreadMessages) messages at once")
         static let tooLarge = Closure(code: 1_009, reason: "a message has at most \(GatewayLimits.messageBytes) bytes")
 
         var frame: WebSocketFrame { WebSocketFrame(.close, [UInt8(code >> 8), UInt8(code & 0xff)] + reason.utf8) }
@@ -34,6 +33,8 @@ struct WebSocketSession {
     /// The beginning of a message of which more is to come.
     private var begun: [UInt8]?
     private var pings = 0
+    /// The number of messages that the handler has not taken yet.
+    private var unread = 0
     /// The answer to the client's latest ping, until it is sent.
     private var pong: WebSocketFrame?
     /// Whether the server has sent its close frame. It sends nothing after that.
@@ -46,10 +47,16 @@ struct WebSocketSession {
 
     mutating func receive(_ bytes: [UInt8]) { reader?.append(bytes) }
 
-    /// Nil if more bytes must arrive.
+    /// Whether further frames wait for the handler. A closing session drops messages, so it never waits.
+    var isPaused: Bool { unread >= GatewayLimits.unreadMessages && !isClosing }
+
+    mutating func noteRead() { unread -= 1 }
+
+    /// Nil if more bytes must arrive, or the session is paused.
     mutating func next(mayPong: Bool) -> Step? {
         while true {
             if mayPong, !isClosing, let pong = pong.take() { return .pong(pong) }
+            guard !isPaused else { return nil }
             let frame: WebSocketFrame?
             do {
                 frame = try reader?.next()
@@ -97,7 +104,9 @@ struct WebSocketSession {
             begun = message
             return nil
         }
-        return String(validating: message, as: UTF8.self).map(Step.message) ?? .close(.notUTF8)
+        guard let text = String(validating: message, as: UTF8.self) else { return .close(.notUTF8) }
+        unread += 1
+        return .message(text)
     }
 
     /// Repeats the client's code and reason, unless no endpoint may send them (RFC 6455, 7.4).

@@ -35,7 +35,7 @@ extension HTTPConnectionState {
             }
         }
         writePongs()
-        if !isAwaitingAnswer, isInputEnded { endWebSocket() }
+        if !isAwaitingAnswer, isInputEnded, webSocket?.isPaused != true { endWebSocket() }
     }
 
     mutating func send(message: [UInt8]) {
@@ -44,7 +44,8 @@ extension HTTPConnectionState {
 
     /// A client that did not answer the last pings loses its connection.
     mutating func ping() {
-        guard webSocket?.isClosing == false else { return }
+        // A paused session would not see the answer.
+        guard webSocket?.isClosing == false, webSocket?.isPaused == false else { return }
         if let ping = webSocket?.ping() { write(ping) } else { abort() }
     }
 

@@ -34,6 +34,8 @@ struct HTTPConnectionState {
         /// A part of the body, or a message on a WebSocket. The effect `partWritten` answers this.
         case writePart([UInt8])
         case endResponse
+        /// The handler has taken one of the WebSocket's messages.
+        case messageRead
         case ping
         case closeWebSocket(WebSocketSession.Closure)
 
@@ -177,6 +179,7 @@ struct HTTPConnectionState {
         case .respond(let response): respond(response)
         case .writePart(let bytes): writePart(bytes)
         case .endResponse: endResponse()
+        case .messageRead: webSocket?.noteRead()
         case .ping: ping()
         case .closeWebSocket(let closure): closeWebSocket(closure)
         case .stop: stop()
@@ -226,7 +229,7 @@ struct HTTPConnectionState {
 
     /// The connection also reads during a handler, so that it notices a hang-up.
     private mutating func updateReading() {
-        let hasRoom = stage != .open || parser.unusedCount < GatewayLimits.bufferedBytes
+        let hasRoom = stage != .open || parser.unusedCount < GatewayLimits.bufferedBytes && webSocket?.isPaused != true
         guard hasRoom != isReading else { return }
         isReading = hasRoom
         emit(.setReading(hasRoom))
