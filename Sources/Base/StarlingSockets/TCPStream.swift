@@ -140,6 +140,9 @@ public final class TCPStream {
         setOption(SO_KEEPALIVE, at: SOL_SOCKET, of: descriptor, to: 1)
     }
 
+    /// Turns the probes of `keepAlive` off, or on again with the same times.
+    public func setKeepAlive(_ isOn: Bool) { setOption(SO_KEEPALIVE, at: SOL_SOCKET, of: descriptor, to: isOn ? 1 : 0) }
+
     var descriptor: CInt { openHandle.map(starling_stream_descriptor) ?? -1 }
 
     private var openHandle: OpaquePointer? {

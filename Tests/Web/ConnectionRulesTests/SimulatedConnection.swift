@@ -40,6 +40,7 @@ final class SimulatedConnection {
     private(set) var unread = 0
     private(set) var socketWrites = 0
     private(set) var isReading = true
+    private(set) var hasKeepAlive = true
     private(set) var isHungUp = false
     private(set) var isOutputFinished = false
     /// Nil while the socket is open.
@@ -122,6 +123,7 @@ final class SimulatedConnection {
                     isEstablished: isEstablished, isClosed: isReset)
                 state.apply(.kernel(counts), at: now)
             case .setReading(let isReading): self.isReading = isReading
+            case .setKeepAlive(let isOn): hasKeepAlive = isOn
             case .setTimer(let time): timer = time
             case .close(let reset): (closedByReset, timer) = (reset, nil)
             case .handle(let request, _, _): requests.append(request)

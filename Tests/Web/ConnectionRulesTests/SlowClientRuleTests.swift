@@ -22,6 +22,18 @@ struct SlowClientRuleTests {
         return connection
     }
 
+    @Test("keepalive spares a client that still sends its request, and watches one that waits for the response")
+    func silence() {
+        let connection = SimulatedConnection()
+        for (part, seconds) in [("POST / HTTP/1.1\r\n", 70), ("Content-Length: 2\r\n\r\na", 115)] {
+            connection.send(part)
+            connection.wait(.seconds(seconds))
+            #expect(!connection.hasKeepAlive)
+        }
+        connection.send("b")
+        #expect(connection.read() == .success(Array("ab".utf8)) && connection.hasKeepAlive)
+    }
+
     @Test("a body that comes a byte at a time is not waited for for ever")
     func slowBody() {
         let connection = uploading()

@@ -1,4 +1,5 @@
 import Glibc
+import HTTPMessages
 import Testing
 
 @testable import HTTPServer
@@ -17,6 +18,23 @@ struct KeepAliveTests {
                 + [TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT].map { (CInt(IPPROTO_TCP), $0) }
             let found = Self.sockets(at: client.port).map { socket in options.map { Self.option($0, $1, of: socket) } }
             #expect(found.contains([1, 15, 5, 3]), "\(found)")
+            try await connection.close()
+        }
+    }
+
+    @Test("the kernel does not ask during an upload, and asks again after it")
+    func upload() async throws {
+        try await withListener { request, _ in
+            _ = try await request.body.collect(upTo: 2) { _ in }
+            return .text("ok\n")
+        } _: { client in
+            let connection = try await client.connect()
+            for (part, count) in [("", 1), ("POST / HTTP/1.1\r\nContent-Length: 2\r\n\r\na", 0), ("b", 1)] {
+                if !part.isEmpty { try await connection.send(part) }
+                try await eventually("\(count) sockets have keepalive") {
+                    Self.sockets(at: client.port).count { Self.option(SOL_SOCKET, SO_KEEPALIVE, of: $0) == 1 } == count
+                }
+            }
             try await connection.close()
         }
     }

@@ -131,6 +131,7 @@ actor HTTPConnection: StreamOwner {
             return wrote
         case .askKernel: return .kernel(stream?.counts)
         case .setReading(let isReading): stream?.isReading = isReading
+        case .setKeepAlive(let isOn): stream?.setKeepAlive(isOn)
         case .setTimer(let time): stream?.setTimer(time - state.now)
         case .close(let reset): close(reset: reset)
         case .handle(let head, let body, let id): startHandler(head, body: body, id: id)

@@ -25,6 +25,7 @@ struct Observations {
     /// The count of unsent bytes that the server was last told.
     var unread = 0
     var isStopping = false
+    var hasKeepAlive = true
     var isToldOfHangUp = false
     /// For how many milliseconds the client has been gone without the handler being told.
     var unnoticedHangUp = 0
@@ -113,6 +114,7 @@ extension ConnectionSimulation {
         try require(isCounted, .boundedBuffers, "\(unsent) bytes are unsent, but the server counts \(observed.unread)")
         let waitsForClient = handler == nil || handler?.wait != nil || waitsForReader
         try require(!waitsForClient || self[.timer] != nil, .deadline, "the connection waits without a timer")
+        try require(handler?.wait != .body || !observed.hasKeepAlive, .deadline, "keepalive may end a silent upload")
         try checkWebSocket()
     }
 

@@ -138,6 +138,7 @@ final class ConnectionSimulation {
         case .setReading(let isReading):
             socket.isReading = isReading
             socket.lateAllowance = plan.usesTLS ? ModelSocket.lateBytes : 0
+        case .setKeepAlive(let isOn): observed.hasKeepAlive = isOn
         case .setTimer(let time):
             self[.timer] = max(now, Int(((time - start) / .milliseconds(1)).rounded())) + random.pick([0, 0, 3])
         case .close(let reset): try close(reset: reset)

@@ -53,6 +53,8 @@ struct HTTPConnectionState {
         case finishOutput
         case askKernel
         case setReading(Bool)
+        /// Turns TCP keepalive off or on. It is on at first.
+        case setKeepAlive(Bool)
         /// Replaces the only timer.
         case setTimer(Instant)
         /// With `reset`, the kernel drops the data that it has not sent.
@@ -127,6 +129,7 @@ struct HTTPConnectionState {
     /// All bytes that were written since the connection began.
     private(set) var written: UInt64 = 0
     private(set) var isReading = true
+    private var hasKeepAlive = true
 
     private var phase: OpenConnection.Phase
     /// The number of effects whose answers are outstanding. Decisions wait for them, so that they rest on the socket's true state.
@@ -213,6 +216,7 @@ struct HTTPConnectionState {
         closeIfDone()
         guard stage != .closed, !isAwaitingAnswer else { return }
         updateReading()
+        updateKeepAlive()
         updatePhase()
         updateTimer()
     }
@@ -233,6 +237,15 @@ struct HTTPConnectionState {
         guard hasRoom != isReading else { return }
         isReading = hasRoom
         emit(.setReading(hasRoom))
+    }
+
+    /// Keepalive finds dead clients that wait for a tuple or for events. A client that still sends its request has deadlines that allow a longer
+    /// silence, as in a tunnel.
+    private mutating func updateKeepAlive() {
+        let isNeeded = !hasPartialHead && exchange?.isReceiving != true
+        guard isNeeded != hasKeepAlive else { return }
+        hasKeepAlive = isNeeded
+        emit(.setKeepAlive(isNeeded))
     }
 
     private mutating func updatePhase() {
