@@ -74,6 +74,15 @@ struct ServerTests {
         }
     }
 
+    @Test("serves a page whose link has an unused parameter in Latin-1, but refuses one that counts")
+    func foreignParameter() async throws {
+        try await withServer { client in
+            let (page, api) = (try await client.get("/about?from=caf%E9"), try await client.get("/v1/spaces?a=caf%E9"))
+            #expect(page.status == 200 && api.status == 400 && api.body.contains("UTF-8"))
+            #expect(try await client.get("/search?q=caf%E9").status == 400)
+        }
+    }
+
     @Test("closes connections that speak something else")
     func notHTTP() async throws {
         try await withServer { client in

@@ -162,12 +162,9 @@ package final class GatewayResponder: Sendable {
             let queryMemory = text.utf8.count > 256 ? memory.reservation(for: context.origin.network) : nil
             defer { withExtendedLifetime(queryMemory) {} }
             try queryMemory?.add(body: Array(text.utf8))
-            guard let query = PercentCoding.pairs(text) else {
-                throw APIError.malformed("the query is not percent-encoded UTF-8")
-            }
+            try context.decode(query: text)
             context.pattern = route.pattern
             context.parameters = parameters
-            context.query = query
             if let admission, !context.request.head.asksForLiveness { context.caller = try await admission(context) }
             context.memory = memory.reservation(for: context.payer)
             defer { context.memory = nil }

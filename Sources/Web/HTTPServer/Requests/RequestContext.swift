@@ -1,4 +1,5 @@
 import HTTPMessages
+import WebBasics
 
 /// One request, as a handler sees it.
 package struct RequestContext: Sendable {
@@ -31,6 +32,8 @@ package struct RequestContext: Sendable {
     /// The path's variable components by name, percent-decoded.
     package var parameters: [String: String] = [:]
     package var query: [(name: String, value: String)] = []
+    /// The names of the parameters that `query` lacks, because they are not UTF-8.
+    private var undecodable: [String] = []
     package var caller = Caller()
     package var refusal: Refusal { arrival.refusal }
     /// Counts the request's memory until the handler returns, or as long as a response's body keeps it. Nil before the caller is known.
@@ -69,9 +72,25 @@ package struct RequestContext: Sendable {
         ResponseBody { writer in try await amongStreams { try await produce(writer) } }
     }
 
+    private static let notUTF8 = APIError.malformed("the query is not percent-encoded UTF-8")
+
+    /// Sets `query`. A page refuses only the parameters that it reads, because other sites add their own to links, in any encoding.
+    mutating func decode(query text: String) throws(APIError) {
+        if let pairs = PercentCoding.pairs(text) { return query = pairs }
+        guard !options.isForPrograms else { throw Self.notUTF8 }
+        for part in text.split(separator: "&") {
+            if let pair = PercentCoding.pairs(String(part)) {
+                query += pair
+            } else {
+                undecodable.append(String(part.prefix { $0 != "=" }))
+            }
+        }
+    }
+
     /// - Throws: 400 if a query parameter is given twice, or if a program sends an unknown one, so that nothing is silently ignored. Pages ignore
     ///   unknown parameters, because other sites add their own to links.
     package func query(allowing names: String...) throws(APIError) -> [String: String] {
+        guard !undecodable.contains(where: names.contains) else { throw Self.notUTF8 }
         var values: [String: String] = [:]
         for (name, value) in query {
             guard names.contains(name) else {
