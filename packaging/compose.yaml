@@ -8,7 +8,8 @@ name: starling
 x-server: &server
   image: ${STARLING_IMAGE:-localhost/starling}
   restart: unless-stopped
-  stop_grace_period: 30s
+  # A stopping server waits up to 60 s for uploads and downloads.
+  stop_grace_period: 90s
   read_only: true
   tmpfs: [/tmp]
   cap_drop: [ALL]

@@ -55,7 +55,8 @@ spec:
       automountServiceAccountToken: false
       # Their variables would begin with STARLING_, as settings do.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 160
+      # 125 s for the hook below, 60 s for uploads and downloads, and the rest for the stop itself.
+      terminationGracePeriodSeconds: 220
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001

@@ -1,6 +1,7 @@
 import Cluster
 import ClusterStatus
 import Foundation
+import HTTPServer
 import Microblog
 import OutgoingHTTP
 import Synchronization
@@ -94,7 +95,7 @@ final class DemoCluster: Sendable {
         guard let child = children.withLock({ $0[name] }), child.isRunning else { return nil }
         _ = expected.withLock { $0.insert(child.pid) }
         child.send(SIGCONT)
-        return await child.stop()
+        return await child.stop(within: .seconds(GatewayLimits.stopTransferSeconds + 10))
     }
 
     /// - Returns: false if the server is not running.

@@ -347,6 +347,7 @@ struct ServerProcess {
             group.addTask {
                 for await _ in signals.requests {
                     log.say("stopping (a second signal stops it at once)")
+                    await gateway.finishTransfers()
                     break
                 }
                 return .asked
@@ -379,7 +380,7 @@ struct ServerProcess {
                 if count == 0 || (count < 0 && errno != EINTR) { break }
             }
             kill(getpid(), SIGTERM)
-            sleep(8)
+            sleep(UInt32(GatewayLimits.stopTransferSeconds) + 8)
             _exit(ExitCode.failed.rawValue)
         }
     }

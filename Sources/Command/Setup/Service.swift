@@ -1,4 +1,5 @@
 import Foundation
+import HTTPServer
 
 /// The systemd unit `starling@NAME`.
 struct Service: ServerService {
@@ -58,7 +59,7 @@ struct Service: ServerService {
         _ = try systemctl.run(["reset-failed", unit.name])
         _ = try systemctl.run([verb, "--no-block", unit.name])
         var said = ""
-        let deadline = ContinuousClock.now + .seconds(300)
+        let deadline = ContinuousClock.now + .seconds(GatewayLimits.stopTransferSeconds + 300)
         // `--no-block` returns before systemd has begun.
         try await Task.sleep(for: .milliseconds(200))
         while true {

@@ -1,3 +1,5 @@
+import HTTPServer
+
 /// Decides when to start, stop and restart one server, and when to consider it hanging. It has no clock and no process: its input is what happened,
 /// and its output is what to do. All times come from one monotonic clock.
 struct Supervisor {
@@ -13,6 +15,8 @@ struct Supervisor {
         var hangsAtStartAfter = Duration.seconds(600)
         /// The time between the request to end and the kill.
         var endsWithin = Duration.seconds(10)
+        /// For so long after that request, each answer postpones the kill, because the server may be finishing transfers.
+        var finishesWithin = Duration.seconds(GatewayLimits.stopTransferSeconds)
     }
 
     enum Input: Equatable, Sendable {
@@ -42,7 +46,8 @@ struct Supervisor {
         /// The process runs, but does not serve yet.
         case starting(since: Duration, heardAt: Duration)
         case serving(since: Duration, answeredAt: Duration)
-        case ending(since: Duration, isKilled: Bool)
+        /// `killsAt` is nil after the kill.
+        case ending(since: Duration, killsAt: Duration?)
         case waiting(until: Duration)
         case over
     }
@@ -90,6 +95,9 @@ struct Supervisor {
         case .serving(let since, _):
             state = .serving(since: since, answeredAt: now)
             if now - since >= rules.settledAfter { delay = rules.firstDelay }
+            return []
+        case .ending(let since, _?):
+            state = .ending(since: since, killsAt: min(now, since + rules.finishesWithin) + rules.endsWithin)
             return []
         case .idle, .ending, .waiting, .over: return []
         }
@@ -139,11 +147,11 @@ struct Supervisor {
         case .idle, .over: return []
         case .starting(_, let heardAt): return end(ifSilent: rules.hangsAtStartAfter, since: heardAt, at: now)
         case .serving(_, let answeredAt): return end(ifSilent: rules.hangsAfter, since: answeredAt, at: now)
-        case .ending(let since, let isKilled):
-            guard !isKilled, now - since >= rules.endsWithin else { return [] }
-            state = .ending(since: since, isKilled: true)
+        case .ending(let since, let killsAt):
+            guard let killsAt, now >= killsAt else { return [] }
+            state = .ending(since: since, killsAt: nil)
             return [
-                .say("server \(name) does not end by itself within \(Figures.text(rules.endsWithin)), and is killed"),
+                .say("server \(name) does not end by itself within \(Figures.text(killsAt - since)), and is killed"),
                 .kill,
             ]
         case .waiting(let until): return now >= until ? start(at: now) : []
@@ -153,7 +161,7 @@ struct Supervisor {
     private mutating func end(ifSilent limit: Duration, since heardAt: Duration, at now: Duration) -> [Action] {
         let silence = now - heardAt
         guard silence >= limit else { return [] }
-        state = .ending(since: now, isKilled: false)
+        state = .ending(since: now, killsAt: now + rules.endsWithin)
         return [
             .say("server \(name) runs, but has not answered for \(Figures.text(silence)): it hangs, and is stopped"),
             .terminate,
@@ -163,7 +171,7 @@ struct Supervisor {
     private mutating func restart(at now: Duration) -> [Action] {
         switch state {
         case .starting, .serving:
-            state = .ending(since: now, isKilled: false)
+            state = .ending(since: now, killsAt: now + rules.endsWithin)
             return [.terminate]
         case .idle, .ending, .waiting, .over: return []
         }
@@ -174,7 +182,7 @@ struct Supervisor {
         isStopping = true
         switch state {
         case .starting, .serving:
-            state = .ending(since: now, isKilled: false)
+            state = .ending(since: now, killsAt: now + rules.endsWithin)
             return [.terminate]
         case .ending, .over: return []
         case .idle, .waiting:

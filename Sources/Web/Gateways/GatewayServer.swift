@@ -309,6 +309,9 @@ package struct GatewayServer: Sendable {
         await microblog.saveBeforeStop()
     }
 
+    /// See `HTTPListener.finishTransfers()`.
+    package func finishTransfers() async { await listener.finishTransfers() }
+
     private func listen(_ onReady: @escaping @Sendable (_ port: Int) async -> Void) async throws {
         guard let plainListener else { return try await listener.run(onReady: onReady) }
         try await withThrowingTaskGroup(of: Void.self) { group in

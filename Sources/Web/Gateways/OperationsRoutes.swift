@@ -102,8 +102,15 @@ struct OperationsRoutes: Sendable {
     }
 
     private var stopping: HealthCheck {
-        HealthCheck("not-stopping", problem: openRequests.isStopping ? "this server is stopping" : nil)
+        get async {
+            var isStopping = openRequests.isStopping
+            if !isStopping, openRequests.isStopAnnounced { isStopping = await hasOtherServers() }
+            return HealthCheck("not-stopping", problem: isStopping ? "this server is stopping" : nil)
+        }
     }
+
+    /// The only server of a site stays ready as long as it can serve, because a load balancer has no better one.
+    private func hasOtherServers() async -> Bool { await cluster.snapshot().members.count > 1 }
 
     private func report(_ question: HealthCheck.Question, _ context: RequestContext) async throws -> Response {
         let isVerbose = try Self.isVerbose(context)

@@ -16,6 +16,12 @@ package enum GatewayLimits {
     /// else all that are left.
     package static let leastBytes = 12_000
     package static let leastBytesSeconds = 120
+    /// Seconds for which a planned stop waits for uploads and downloads. The units and container files in `packaging` must allow for them.
+    package static let stopTransferSeconds = 60
+    /// Seconds for which it waits for a transfer's first progress.
+    package static let stopStallSeconds = 5
+    /// Seconds for which a transfer may pause after that.
+    package static let stopPauseSeconds = 15
     /// Bytes that the connections of one address keep in memory: unread responses and events, long heads, and input that no handler has read.
     package static let unreadBytes = 128 << 20
     /// The memory of a request that is not counted, so that ordinary requests pass beside any flood. The number of connections bounds the sum.

@@ -77,24 +77,40 @@ enum Ports {
         }
     }
 
+    /// A connection to a local port. It closes when it is released.
+    final class Line {
+        private let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
+
+        init?(port: Int) {
+            var limit = timeval(tv_sec: 30, tv_usec: 0)
+            setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
+            guard Ports.withLoopback(port, { connect(descriptor, $0, $1) }) == 0 else { return nil }
+        }
+
+        deinit { close(descriptor) }
+
+        /// - Returns: false if the connection is broken.
+        func write(_ text: String) -> Bool {
+            send(descriptor, text, text.utf8.count, Int32(MSG_NOSIGNAL)) == text.utf8.count
+        }
+
+        /// Reads until the connection ends, or the text has this ending.
+        func read(until ending: String? = nil) -> String {
+            var answer: [UInt8] = []
+            var buffer = [UInt8](repeating: 0, count: 65_536)
+            while case let count = recv(descriptor, &buffer, buffer.count, 0), count > 0 {
+                answer += buffer[..<count]
+                if let ending, answer.suffix(ending.utf8.count).elementsEqual(ending.utf8) { break }
+            }
+            return String(decoding: answer, as: UTF8.self)
+        }
+    }
+
     /// The response of a local HTTP server to a GET, with its head; empty if there is none.
     static func ask(_ path: String, port: Int, headers: [String] = []) -> String {
-        let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
-        defer { close(descriptor) }
-        var limit = timeval(tv_sec: 30, tv_usec: 0)
-        setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
-        guard withLoopback(port, { connect(descriptor, $0, $1) }) == 0 else { return "" }
         let request =
             "GET \(path) HTTP/1.1\r\nHost: 127.0.0.1:\(port)\r\nConnection: close\r\n\(headers.map { $0 + "\r\n" }.joined())\r\n"
-        guard send(descriptor, request, request.utf8.count, Int32(MSG_NOSIGNAL)) == request.utf8.count else {
-            return ""
-        }
-        var answer: [UInt8] = []
-        var buffer = [UInt8](repeating: 0, count: 65_536)
-        while true {
-            let count = recv(descriptor, &buffer, buffer.count, 0)
-            guard count > 0 else { return String(decoding: answer, as: UTF8.self) }
-            answer += buffer[..<count]
-        }
+        guard let line = Line(port: port), line.write(request) else { return "" }
+        return line.read()
     }
 }

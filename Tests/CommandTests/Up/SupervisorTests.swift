@@ -128,6 +128,14 @@ import Testing
         #expect(watched.wait(atMost: 100).actions.isEmpty && watched.supervisor.isOver)
     }
 
+    @Test("A stopping server that still answers gets the time for its transfers, and no more") func transfers() {
+        var watched = Watched()
+        watched.serve()
+        #expect(watched.commands(.restart) == [.terminate])
+        for _ in 0..<34 { #expect(watched.commands(.tick, after: 2).isEmpty && watched.commands(.answered).isEmpty) }
+        #expect(watched.commands(.tick, after: 2) == [.kill])
+    }
+
     @Test("At shutdown, a running server is terminated, and a pending restart is cancelled") func stops() {
         var running = Watched()
         running.serve()

@@ -97,6 +97,15 @@ final class SimulatedConnection {
         performEffects()
     }
 
+    var transfer: Transfer? { state.transfer(request: UInt64(requests.count), askKernel()) }
+
+    private func askKernel() -> TCPCounts {
+        if acknowledges { acknowledged = written - queued.count }
+        return TCPCounts(
+            acknowledged: UInt64(acknowledged), isEverything: acknowledged == written,
+            isEstablished: isEstablished, isClosed: isReset)
+    }
+
     private func flush() {
         let count = min(room, queued.count)
         bytes += queued.prefix(count)
@@ -116,12 +125,7 @@ final class SimulatedConnection {
             case .finishOutput:
                 isOutputFinished = true
                 state.apply(.wrote(unsent: queued.count, written: UInt64(written)), at: now)
-            case .askKernel:
-                if acknowledges { acknowledged = written - queued.count }
-                let counts = TCPCounts(
-                    acknowledged: UInt64(acknowledged), isEverything: acknowledged == written,
-                    isEstablished: isEstablished, isClosed: isReset)
-                state.apply(.kernel(counts), at: now)
+            case .askKernel: state.apply(.kernel(askKernel()), at: now)
             case .setReading(let isReading): self.isReading = isReading
             case .setKeepAlive(let isOn): hasKeepAlive = isOn
             case .setTimer(let time): timer = time

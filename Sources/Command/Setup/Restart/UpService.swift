@@ -1,5 +1,6 @@
 import Foundation
 import Glibc
+import HTTPServer
 
 /// The systemd unit `starling-up`. Its supervisor starts a server that has ended with the program that is installed.
 struct UpService: ServerService {
@@ -16,7 +17,7 @@ struct UpService: ServerService {
 
     func restart(_ server: RunningServer) async throws {
         if server.mustBeKilled { try await server.killIfNeeded() } else { kill(server.pid, SIGTERM) }
-        let deadline = ContinuousClock.now + .seconds(300)
+        let deadline = ContinuousClock.now + .seconds(GatewayLimits.stopTransferSeconds + 300)
         while ContinuousClock.now < deadline {
             // The supervisor notifies nobody.
             try await Task.sleep(for: .milliseconds(200))

@@ -87,6 +87,8 @@ actor HTTPConnection: StreamOwner {
         }
     }
 
+    var transfer: Transfer? { stream?.counts.flatMap { state.transfer(request: handlers, $0) } }
+
     /// Ends the connection once no request is being answered on it.
     func stop() { feed(.stop) }
 

@@ -1,11 +1,17 @@
 import HTTPMessages
 import ServerLogging
 import StarlingSockets
+import Synchronization
 
 /// A port at which HTTP is answered, with the limits for every connection.
 package struct HTTPListener: Sendable {
     package typealias Responder = @Sendable (Request, Connection) async throws -> Response
 
+    private final class Running: Sendable {
+        let port = Mutex<ServedPort?>(nil)
+    }
+
+    private let running = Running()
     package let host: String
     /// The port, or 0 for any free one.
     package let port: Int
@@ -44,6 +50,13 @@ package struct HTTPListener: Sendable {
         self.logger = logger
     }
 
+    /// Returns when no upload or download moves any more, or after `GatewayLimits.stopTransferSeconds`, and ends those that have stalled.
+    /// The listener serves everybody meanwhile. Call this before a planned stop.
+    package func finishTransfers() async {
+        openRequests.announceStop()
+        await running.port.withLock { $0 }?.finishTransfers()
+    }
+
     /// Serves until the task is cancelled, then lets requests in progress end and returns.
     /// - Parameter onReady: called once with the port on which it listens.
     /// - Throws: `GatewayError` if it cannot listen.
@@ -57,6 +70,8 @@ package struct HTTPListener: Sendable {
         if runsHandlersOnLoops { loops.removeLast(loops.count / 2) }
         let socket = try socket ?? ListeningSocket(host: host, port: port)
         let served = ServedPort(self, at: socket, on: loops)
+        running.port.withLock { $0 = served }
+        defer { running.port.withLock { $0 = nil } }
         let accepting = served.open()
         let (cancellation, cancel) = AsyncStream<Never>.makeStream()
         await withTaskCancellationHandler {

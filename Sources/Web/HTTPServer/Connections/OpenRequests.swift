@@ -9,6 +9,7 @@ package final class OpenRequests: Sendable {
     }
 
     private struct State {
+        var isStopAnnounced = false
         var isStopping = false
         var isCutOff = false
         var nextID: UInt64 = 0
@@ -77,8 +78,12 @@ package final class OpenRequests: Sendable {
 
     package var counts: (streams: Int, waits: Int) { state.withLock { ($0.streams, $0.waits) } }
     package var isStopping: Bool { state.withLock { $0.isStopping } }
+    /// Whether the server will stop once its transfers are done. It refuses nothing until then.
+    package var isStopAnnounced: Bool { state.withLock { $0.isStopAnnounced } }
     /// Whether clients that listen for events should do so at another server.
     package var leadsListenersAway: Bool { reasonToLeave(.stream) != nil }
+
+    func announceStop() { state.withLock { $0.isStopAnnounced = true } }
 
     private func reasonToLeave(_ kind: Kind) -> APIError? {
         state.withLock { $0.isStopping ? Self.stopping : $0.isCutOff && kind == .stream ? Self.cutOff : nil }

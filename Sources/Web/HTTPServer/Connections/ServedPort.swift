@@ -2,6 +2,7 @@ import HTTPMessages
 import ServerLogging
 import StarlingSockets
 import Synchronization
+import Timeouts
 import WebBasics
 
 /// A listener while it runs: accepts connections, starts their handlers, and ends them when the server stops.
@@ -59,6 +60,35 @@ final class ServedPort: Sendable {
             state.connections[ObjectIdentifier(connection)] = nil
             return state.connections.isEmpty ? state.onEmpty.take() : nil
         }?.resume()
+    }
+
+    /// See `HTTPListener.finishTransfers()`.
+    func finishTransfers() async {
+        var watch = TransferWatch<ObjectIdentifier>(at: .now)
+        var open = await transfers()
+        guard !open.isEmpty else { return }
+        listener.logger.notice(
+            "the stop waits up to \(GatewayLimits.stopTransferSeconds) s for uploads and downloads: \(open.count)")
+        while watch.mustWait(for: open, at: .now) {
+            // The kernel reports no acknowledgements, so it must be asked.
+            guard await Task.pause(for: .milliseconds(200)) else { return }
+            open = await transfers()
+        }
+        if !open.isEmpty { listener.logger.notice("the stop goes on despite unfinished transfers: \(open.count)") }
+        // Otherwise `close` would wait for these a second time.
+        let stalled = watch.stalled(at: .now)
+        for connection in connections where stalled.contains(ObjectIdentifier(connection)) {
+            connection.post { $0.cancel() }
+        }
+    }
+
+    private func transfers() async -> [ObjectIdentifier: Transfer] {
+        await withTaskGroup(of: (ObjectIdentifier, Transfer?).self) { group in
+            for connection in connections { group.addTask { (ObjectIdentifier(connection), await connection.transfer) } }
+            var found: [ObjectIdentifier: Transfer] = [:]
+            for await (id, transfer) in group { found[id] = transfer }
+            return found
+        }
     }
 
     /// Closes the port, and returns when all connections have ended.

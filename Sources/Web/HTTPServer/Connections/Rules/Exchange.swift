@@ -29,12 +29,15 @@ struct Exchange {
     var isReceiving = true
     /// The bytes of the body that the handler has not read.
     var body: [UInt8] = []
+    /// The size of the body so far.
+    var bodyBytes = 0
     var bodyFailure: ConnectionError?
     var speed = MinimumSpeed()
     /// When the server began to wait for more of the body; nil if it does not wait.
     var waitsSince: ConnectionTime?
 
     var answer = Answer.awaited
+    var isEventStream = false
     /// The response's head, until it leaves in one packet with the first part of the body.
     var heldHead: [UInt8] = []
     var expectedReply: ExpectedReply?

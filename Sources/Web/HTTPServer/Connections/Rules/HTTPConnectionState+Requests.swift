@@ -101,6 +101,8 @@ extension HTTPConnectionState {
         guard exchange?.answer != .complete else { return drop(bytes.count) }
         exchange?.awaitsContinue = false
         exchange?.speed.note(moved: bytes.count)
+        exchange?.bodyBytes += bytes.count
+        bodyBytes += UInt64(bytes.count)
         if exchange?.body.isEmpty == true { exchange?.body = bytes } else { exchange?.body += bytes }
     }
 

@@ -21,7 +21,9 @@ extension HTTPConnectionState {
             emit(.write(head, hasBody ? bytes : []))
             completeResponse()
         // The first event of a stream may take long, and its client must see the status before.
-        case .parts where response.body.contentLength == nil: emit(.write(head))
+        case .parts where response.body.contentLength == nil:
+            self.exchange?.isEventStream = response.headers[.contentType] == "text/event-stream"
+            emit(.write(head))
         case .parts: self.exchange?.heldHead = head
         }
     }

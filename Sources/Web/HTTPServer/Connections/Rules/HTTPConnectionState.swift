@@ -124,6 +124,8 @@ struct HTTPConnectionState {
     var hasPartialHead = false
     /// Bytes that were dropped since the last response.
     var dropped = 0
+    /// The size of all requests' bodies since the connection began.
+    var bodyBytes: UInt64 = 0
     /// Bytes that wait for the socket to take them.
     private(set) var unsent = 0
     /// All bytes that were written since the connection began.
