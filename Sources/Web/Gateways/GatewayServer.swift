@@ -351,11 +351,13 @@ package struct GatewayServer: Sendable {
         }
     }
 
-    /// Waits until this server can write, but not longer than `readyWithin`.
+    /// Waits until this server can write, but not longer than `readyWithin`. The build of an index, as after an upgrade, gets three times as long.
     private func becomeReady() async {
-        let deadline = ContinuousClock.now + configuration.readyWithin
-        while ContinuousClock.now < deadline, !Task.isCancelled {
-            if await operations.checks(for: .writes).allSatisfy(\.isOK) { return }
+        let began = ContinuousClock.now
+        while began.duration(to: .now) < configuration.readyWithin * (view == .loading ? 3 : 1), !Task.isCancelled {
+            // Only searches need to wait for the search file.
+            let checks = await operations.checks(for: .writes).filter { $0.name != OperationsRoutes.searchCheck }
+            if checks.allSatisfy(\.isOK) { return }
             // This pause is short, because connections wait at the open port meanwhile.
             try? await Task.sleep(for: .milliseconds(20))
         }

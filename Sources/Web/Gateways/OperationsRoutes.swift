@@ -146,7 +146,15 @@ struct OperationsRoutes: Sendable {
             case .superseded(let server): "server \(server) has a newer history of this site"
             case .stopped: "this server is stopping"
             }
-        return await cluster.readiness() + [HealthCheck("index-built", problem: problem)]
+        return await cluster.readiness() + [HealthCheck("index-built", problem: problem)] + searchChecks()
+    }
+
+    static let searchCheck = "search-built"
+
+    /// Only an upgrade counts. After a restore, all servers build the file at once, and must serve meanwhile.
+    private func searchChecks() async -> [HealthCheck] {
+        guard microblog.timelines.words.isUpgrading, microblog.view.isServing, await hasOtherServers() else { return [] }
+        return [HealthCheck(Self.searchCheck, problem: "this server is building its search file after an upgrade")]
     }
 
     private static func isVerbose(_ context: RequestContext) throws(APIError) -> Bool {

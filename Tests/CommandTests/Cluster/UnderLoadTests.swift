@@ -132,6 +132,30 @@ import Testing
         }
     }
 
+    @Test("A ready server answers searches, although its search file was lost or is another release's")
+    func searches() async throws {
+        try await withCluster(servers: 3) { cluster in
+            let posts = (1...3_000).map { #"{"name":"ada","event":"write","message":["ada","birds","wren number \#($0)"]}"# + "\n" }.joined()
+            let written = try await cluster.run(["import", "-"], input: posts)
+            try #require(written.code == 0, "\(written)")
+            for (name, isUpgrade) in [("a", true), ("b", false)] {
+                #expect(try await cluster.stop(name) == 0)
+                if isUpgrade {
+                    _ = try cluster.directory.write("", to: "data-\(name)/search.sqlite.boot")
+                } else {
+                    let data = "\(cluster.directory.path)/data-\(name)"
+                    for file in try FileManager.default.contentsOfDirectory(atPath: data) where file.hasPrefix("search.") {
+                        try FileManager.default.removeItem(atPath: "\(data)/\(file)")
+                    }
+                }
+                try cluster.start(name)
+                try await cluster.waitUntilReady(name)
+                let page = Ports.ask("/search?q=wren", port: try cluster.httpPort(name))
+                #expect(page.hasPrefix("HTTP/1.1 200") && page.contains("number 3000"), "\(page.prefix(300))")
+            }
+        }
+    }
+
     @Test("Data directories that were swapped are noticed, and left as they are") func swappedDirectories() async throws
     {
         try await withCluster(servers: 3) { cluster in

@@ -179,9 +179,7 @@ final class TestCluster {
         return try await eventually("`\(arguments.joined(separator: " "))` has the expected result") {
             let result = try await run(arguments, at: servers, environment: environment)
             if holds(result) { return result }
-            // A server that has just started builds its search index in the background.
-            let isIndexing = result.errors.contains("still being indexed")
-            try #require(hasFault || isIndexing || result.code != unavailable, "\(result)")
+            try #require(hasFault || result.code != unavailable, "\(result)")
             if ![0, notFound].contains(result.code) { failures.append(result) }
             return nil
         }

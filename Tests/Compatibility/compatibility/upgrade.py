@@ -17,6 +17,8 @@ READING = (
     ["cluster", "status", "--json"],
     ["cluster", "members"],
 )
+# A server must answer these as soon as it is ready, although an upgrade may rebuild its index and its search file.
+PAGES = ("/search?q=post", "/topics/upgrades")
 
 
 class Clients:
@@ -85,6 +87,8 @@ def replace_servers(cluster, clients, program):
             cluster.servers[name].program = program
             cluster.start(name)
             cluster.wait(name)
+            for path in PAGES:
+                yield from differences(200, cluster.ask("GET", path, server=name)[0], f"{path} at the upgraded server {name}")
             clients.read()
     finally:
         clients.is_over.set()

@@ -204,6 +204,27 @@ struct SearchFileTests {
         #expect(try !machine.hasOnDisk("ylophone") && machine.log == [])
     }
 
+    @Test("counts as upgrading only in place of another release's file, and searches wait", arguments: [false, true])
+    func upgrading(isOfOtherRelease: Bool) async throws {
+        let machine = try Machine()
+        let post = try await machine.post("needle")
+        try await machine.run { try await waitUntil($0, finds: "needle", in: [post]) }
+        if isOfOtherRelease { try machine.database().execute("UPDATE origin SET origin = 'words 7 in parts'") }
+        // The build cannot begin before this index follows the store.
+        let index = BlogIndex()
+        try await machine.run(restored: WallTime(milliseconds: 5), kept: index) { words in
+            try await eventually("the file is replaced") {
+                let origin = try? await words.write { try $0.rows("SELECT origin FROM origin") }
+                return origin?.first?[0].hasSuffix("restored 5") == true
+            }
+            #expect(words.isUpgrading == isOfOtherRelease)
+            let following = Task { await index.follow(machine.store) }
+            defer { following.cancel() }
+            await words.readiness.wait()
+            #expect(try words.search("needle", above: 0, below: .max, limit: 9) == [post] && !words.isUpgrading)
+        }
+    }
+
     @Test("is rebuilt with a message if a page is damaged, also one that only searches read", arguments: [false, true])
     func damage(isReadAtStart: Bool) async throws {
         let machine = try Machine()

@@ -45,6 +45,8 @@ final class SearchFile: Sendable {
     /// The answer to searches while the file is closed or incomplete.
     static var notReady: BlogError { BlogError(.notReady, "The posts are still being indexed. Try again in a moment.") }
 
+    private static let form = "words \(SearchWords.version) in parts"
+
     private let path: String
     private let isTemporary: Bool
     private let files: any FileSystem
@@ -64,7 +66,7 @@ final class SearchFile: Sendable {
         path =
             directory.map { "\($0)/search.sqlite" }
             ?? "\(NSTemporaryDirectory())/starling-search-\(UInt64.random(in: 1 ... .max)).sqlite"
-        origin = "words \(SearchWords.version) in parts, restored \(restored ?? .epoch)"
+        origin = "\(Self.form), restored \(restored ?? .epoch)"
     }
 
     // Nobody is left to hear of a failure.
@@ -73,10 +75,11 @@ final class SearchFile: Sendable {
     // MARK: - Opening and closing
 
     /// Opens the file unless it is open. It is made anew if it is missing, or if it has another `origin`.
+    /// - Parameter onUpgrade: called before the file of another release is deleted.
     /// - Returns: whether an existing file was opened.
-    func open() throws -> Bool {
+    func open(onUpgrade: () -> Void = {}) throws -> Bool {
         guard file.withLock({ $0 == nil }) else { return false }
-        try removeFileOfEarlierRelease()
+        try removeFileOfEarlierRelease(onUpgrade)
         let opened = try DatabaseFile(path: path, in: files)
         file.withLock { $0 = opened }
         let known = try write { [origin] database in
@@ -86,6 +89,7 @@ final class SearchFile: Sendable {
             return nil
         }
         guard let known, known != origin else { return known != nil }
+        if !known.hasPrefix(Self.form) { onUpgrade() }
         try discard()
         return try open()
     }
@@ -103,9 +107,10 @@ final class SearchFile: Sendable {
 
     /// The files of releases up to 0.2.0 have no checksums. Those releases trust a file only if their note lies beside it. So they discard ours
     /// after a downgrade, and the note must go last.
-    private func removeFileOfEarlierRelease() throws {
+    private func removeFileOfEarlierRelease(_ onUpgrade: () -> Void) throws {
         let note = path + ".boot"
         guard try isFound({ try files.open(note, .read).close() }) else { return }
+        onUpgrade()
         try DatabaseFile.remove(path: path, in: files)
         for other in [path + "-shm", note] { _ = try isFound { try files.remove(other) } }
     }

@@ -21,14 +21,14 @@ extension SearchIndex {
 
     /// Returns when the task is cancelled, or when the index has been replaced.
     func followUntilFailure(_ store: any SharedTupleStore, _ index: BlogIndex) async throws {
-        if try await thread.run({ [file] in try file.open() }) {
+        if try await thread.run({ [file, readiness] in try file.open { readiness.stage = .upgrading } }) {
             nextCompaction.withLock { $0 = min($0, .now + Self.earlyCompaction) }
         }
         var progress = try await write { try $0.searchProgress() }
         var hasResumed = false
         while !Task.isCancelled {
             if let failure = file.failure { throw failure }
-            ready.withLock { $0 = progress.isBuilt }
+            if progress.isBuilt { readiness.stage = .ready }
             if nextCompaction.withLock({ $0 <= .now }) {
                 let pause = try await compact(at: index.clock.now)
                 nextCompaction.withLock { $0 = .now + pause }
@@ -98,7 +98,7 @@ extension SearchIndex {
         if progress.reviewed == nil { progress.isBuilt = true }
         try await update(next, progress, store, index)
         // The pause limits the review to half of a core, and leaves the disk's caches to others now and then.
-        if progress.reviewed != nil { await Task.pause(for: .now - began) }
+        if progress.reviewed != nil, !readiness.isAwaited { await Task.pause(for: .now - began) }
     }
 
     /// Writes the rows of posts, and the progress together with the last ones. A tuple may be newer than the index. Its post is then noted again.

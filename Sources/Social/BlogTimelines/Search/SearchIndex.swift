@@ -20,8 +20,10 @@ package final class SearchIndex: Sendable {
     /// When the file was last unreadable, and how often in a row.
     private let readFailures = Mutex((last: ContinuousClock.now, count: 0))
     private let log: FailureLog
-    /// Whether searches may use the file.
-    let ready = Mutex(false)
+    let readiness = SearchReadiness()
+
+    /// Whether the file is being built in place of another release's. The other servers can search meanwhile.
+    package var isUpgrading: Bool { readiness.stage == .upgrading }
 
     /// The memory of the search indexes in this process, in bytes.
     package static var memory: Int { SQLiteDatabase.memory }
@@ -62,7 +64,7 @@ package final class SearchIndex: Sendable {
         guard cause != nil || error is StorageError else {
             return log.record(error, failingTo: "update the search index")
         }
-        ready.withLock { $0 = false }
+        readiness.stage = .failed
         // The index can always be rebuilt from the tuplespace, and on a full disk the log needs its space.
         let isKept = cause.map(mayPass) ?? false
         log.record(error, failingTo: isKept ? "open the search index" : "use the search index, which is now rebuilt")
@@ -104,14 +106,14 @@ package final class SearchIndex: Sendable {
     }
 
     private func read<Result: Sendable>(_ body: @Sendable (SQLiteDatabase) throws -> Result) throws -> Result {
-        guard ready.withLock({ $0 }) else { throw SearchFile.notReady }
+        guard readiness.stage == .ready else { throw SearchFile.notReady }
         do {
             let result = try file.read(body)
             // The file may have been replaced by an empty one since the check above.
-            guard ready.withLock({ $0 }) else { throw SearchFile.notReady }
+            guard readiness.stage == .ready else { throw SearchFile.notReady }
             return result
         } catch let error as StorageError {
-            if file.failure == nil, ready.withLock({ $0 }) { throw error }
+            if file.failure == nil, readiness.stage == .ready { throw error }
             throw SearchFile.notReady
         }
     }

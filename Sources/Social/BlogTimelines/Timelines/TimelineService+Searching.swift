@@ -28,6 +28,7 @@ extension TimelineService {
         guard let query = index.read({ SearchConditions(state: $0).resolved(query, for: reader.name) }),
             let expression = query.expression(by: author, completions: words.completions)
         else { return FoundPosts() }
+        await words.readiness.wait()
         let (above, below) = query.bounds
         let first = max(above, bounds.above ?? .zero)
         var found = [TupleID]()
