@@ -63,7 +63,7 @@ class Site:
         self.admin("user create ada --role admin", given=PASSWORD)
         key = run("curl", "-fsS", "-F", "name=ada", "-F", f"password={PASSWORD}", f"{self.url}/api/starling/keys")
         self.token = json.loads(key)["token"]
-        until(lambda: self.admin("federation on"))
+        self.admin("federation on")
 
     def admin(self, words, given=""):
         return self.cluster.operate("admin", *words.split(), given=given)

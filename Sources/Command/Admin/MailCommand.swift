@@ -108,7 +108,7 @@ struct MailSetCommand: AsyncParsableCommand {
             settings.server.user = login
             settings.server.password = try Passwords.ask("Password of \(login) at \(host): ")
         }
-        try await OperatorStore.use(connection) { microblog in
+        try await OperatorStore.use(connection, needsAddress: true) { microblog in
             guard try await !microblog.accounts.confirmNoAccounts() else {
                 throw CLIError(.failed, "there are no accounts yet: starling admin user create NAME --role admin")
             }

@@ -11,6 +11,8 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
     private let server: StarlingClient
     let clock: ClusterClock
     private let featureLevel: UInt32?
+    /// The public address of the server that answers, if it has one.
+    private let served: ServedAddress?
     var base: any TupleStore { own }
 
     private init(_ settings: Settings) async throws {
@@ -23,6 +25,7 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
             let status = try await Self.settledStatus(own)
             clock = status.clock
             featureLevel = status.supportedFeatureLevel
+            served = status.publicAddress.map { ServedAddress(server: status.server, address: $0) }
         } catch {
             await own.close()
             await server.close()
@@ -44,7 +47,8 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
         return status
     }
 
-    static func use<Result>(_ connection: ConnectionOptions, _ body: (Microblog) async throws -> Result) async throws
+    /// - Parameter needsAddress: whether the body reads the site's address, which a new server may not have recorded yet.
+    static func use<Result>(_ connection: ConnectionOptions, needsAddress: Bool = false, _ body: (Microblog) async throws -> Result) async throws
         -> Result
     {
         let store = try await OperatorStore(try connection.settings())
@@ -55,7 +59,11 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
                     "internal error: \(location) read an index that only servers have, so check the result on the site, and report this"
                 )
             }
-            let result = try await body(Microblog(store: store, settings: settings))
+            let microblog = Microblog(store: store, settings: settings)
+            if needsAddress, let served = store.served, try await !microblog.site.awaitRecord(of: served, within: .seconds(30)) {
+                Terminal.complain("server \(served.server) has not recorded its address \(served.address) yet: see starling cluster status")
+            }
+            let result = try await body(microblog)
             await store.close()
             return result
         } catch {
@@ -69,7 +77,7 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
         _ connection: ConnectionOptions, _ change: (FederationAdmin) async throws -> Void = { _ in }
     ) async throws -> FederationOverview {
         let status = try await connection.withClient(as: .operator) { try await $0.clusterStatus() }
-        return try await use(connection) { microblog in
+        return try await use(connection, needsAddress: true) { microblog in
             try await change(microblog.federationAdmin)
             return try await microblog.federationAdmin.overview(among: status.members.map(\.name), in: "\(status.id)")
         }

@@ -45,7 +45,7 @@ class Community:
     def federate(self, instances: Instances) -> None:
         files = ["--client-file", self.cluster.client_file, "--operator-file", self.cluster.operator_file]
         # A server announces its public address a moment after its start.
-        wait_until(lambda: self.cluster.program.run("admin", "federation", "on", *files).returncode == 0, "federation is on")
+        self.cluster.program.must("admin", "federation", "on", *files)
         wait_until(lambda: self.server.request("GET", "/actor", headers={"Host": HOST}).status == 200, "the site has a key")
         actor = actor_of(REMOTE_FOLLOWER)
         for name in WRITERS:

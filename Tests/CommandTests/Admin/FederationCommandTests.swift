@@ -38,7 +38,7 @@ import Testing
 
     private func federate(_ cluster: TestCluster) async throws {
         _ = try await cluster.run(["admin", "user", "create", "ada", "--role", "admin"], input: AppUser.password)
-        let switched = try await cluster.run(["admin", "federation", "on"]) { $0.code == 0 }
+        let switched = try await cluster.run(["admin", "federation", "on"])
         try #require(switched.code == 0)
         // The server names its cluster in the setting before it makes the key.
         let port = try cluster.httpPort("a")
@@ -71,7 +71,7 @@ import Testing
         defer { cluster.end() }
         try await cluster.startAll(["--password-rounds", "10", "--public-address", "https://blog.example"])
         _ = try await cluster.run(["admin", "user", "create", "ada", "--role", "admin"], input: AppUser.password)
-        let on = try await cluster.run(["admin", "federation", "on", "--only-allowed", "on"]) { $0.code == 0 }
+        let on = try await cluster.run(["admin", "federation", "on", "--only-allowed", "on"])
         try #require(on.code == 0, "\(on.errors)")
         func run(_ arguments: String..., input: String = "") async throws -> Program.Result {
             try await cluster.run(["admin", "federation"] + arguments, input: input)

@@ -15,10 +15,8 @@ struct MailCommandTests {
             let script = Repository.url("Tests/CommandTests/Admin/mail_server.py").path
             let smtp = try RunningProgram(at: "/usr/bin/python3", [script, "\(port)"], in: cluster.directory)
             defer { smtp.kill() }
-            _ = try await cluster.run(["admin", "user", "create", "ada", "--role", "admin"], input: AppUser.password)
             try await smtp.waitUntil(says: "listening")
-            // The servers record their address a moment after the first account was made.
-            _ = try await cluster.run(Self.set("127.0.0.1", port)) { $0.code == 0 }
+            _ = try await cluster.run(["admin", "user", "create", "ada", "--role", "admin"], input: AppUser.password)
             try await body(cluster, smtp)
         }
     }

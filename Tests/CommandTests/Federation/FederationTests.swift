@@ -24,7 +24,7 @@ struct FederationTests {
             try #require(made.code == 0, "\(made.errors)")
         }
         // The servers tell their address a moment after the first account was made.
-        let on = try await cluster.run(["admin", "federation", "on"]) { $0.code == 0 }
+        let on = try await cluster.run(["admin", "federation", "on"])
         try #require(on.code == 0, "\(on.errors)")
         try await body(cluster, settings)
     }

@@ -1,6 +1,7 @@
 import BlogIndexing
 import BlogModel
 import BlogStore
+import Timeouts
 import TupleSpace
 
 /// The site's former addresses. Links with them lead to today's.
@@ -33,4 +34,17 @@ extension SiteService {
         return true
     }
 
+    /// Waits until a server has recorded its address, which it does soon after its start or the first account. The program need not have an index.
+    /// - Returns: false if the time has run out.
+    package func awaitRecord(of served: ServedAddress, within time: Duration) async throws -> Bool {
+        guard try await !accounts.confirmNoAccounts() else { return true }
+        let deadline = ContinuousClock.now + time
+        repeat {
+            let records = try await server.readAllPages(ServedAddress.template, from: BlogSpaces.settings)
+            let latest = records.compactMap { ServedAddress($0.tuple.fields) }.last { $0.server == served.server }
+            if latest == served { return true }
+            // A waiting read would not do: after a move back to a former address, it would find the old record.
+        } while await Task.pause(for: .milliseconds(50)) && ContinuousClock.now < deadline
+        return false
+    }
 }
