@@ -171,7 +171,8 @@ let web = folder(
         module(
             "HTTPServer", imports: "Base64Coding", "ByteCoding", "Certificates", "ClusterStatus", "HexCoding",
             "HTTPMessages", "InputFiles", "Localization", "ServerLogging", "Sodium", "StarlingCollections",
-            "StarlingCrypto", "StarlingSockets", "TupleJSON", "TupleSpace", "WebBasics", "WebResources", "Zlib",
+            "StarlingCrypto", "StarlingSockets", "Timeouts", "TupleJSON", "TupleSpace", "WebBasics", "WebResources",
+            "Zlib",
             exclude: "README.md"),
         module(
             "MicroblogHTTP", imports: "Base64Coding", "Blobs", "ClusterStatus", "Federation", "HexCoding",

@@ -48,7 +48,9 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
     }
 
     /// - Parameter needsAddress: whether the body reads the site's address, which a new server may not have recorded yet.
-    static func use<Result>(_ connection: ConnectionOptions, needsAddress: Bool = false, _ body: (Microblog) async throws -> Result) async throws
+    static func use<Result>(
+        _ connection: ConnectionOptions, needsAddress: Bool = false, _ body: (Microblog) async throws -> Result
+    ) async throws
         -> Result
     {
         let store = try await OperatorStore(try connection.settings())
@@ -60,8 +62,12 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
                 )
             }
             let microblog = Microblog(store: store, settings: settings)
-            if needsAddress, let served = store.served, try await !microblog.site.awaitRecord(of: served, within: .seconds(30)) {
-                Terminal.complain("server \(served.server) has not recorded its address \(served.address) yet: see starling cluster status")
+            if needsAddress, let served = store.served,
+                try await !microblog.site.awaitRecord(of: served, within: .seconds(30))
+            {
+                Terminal.complain(
+                    "server \(served.server) has not recorded its address \(served.address) yet: see starling cluster status"
+                )
             }
             let result = try await body(microblog)
             await store.close()

@@ -50,7 +50,8 @@ struct SiteCommand: AsyncParsableCommand {
     enum LinkPreviews: String, ExpressibleByArgument, CaseIterable { case on, off }
 
     func run() async throws {
-        let (site, hasPreviews, privacy, accent) = try await OperatorStore.use(connection, needsAddress: true) { microblog in
+        let (site, hasPreviews, privacy, accent) = try await OperatorStore.use(connection, needsAddress: true) {
+            microblog in
             try await change(microblog)
             return (
                 try await microblog.site.readSite(), try await microblog.previews.readIsOn(),

@@ -153,7 +153,9 @@ struct OperationsRoutes: Sendable {
 
     /// Only an upgrade counts. After a restore, all servers build the file at once, and must serve meanwhile.
     private func searchChecks() async -> [HealthCheck] {
-        guard microblog.timelines.words.isUpgrading, microblog.view.isServing, await hasOtherServers() else { return [] }
+        guard microblog.timelines.words.isUpgrading, microblog.view.isServing, await hasOtherServers() else {
+            return []
+        }
         return [HealthCheck(Self.searchCheck, problem: "this server is building its search file after an upgrade")]
     }
 

@@ -135,7 +135,9 @@ import Testing
     @Test("A ready server answers searches, although its search file was lost or is another release's")
     func searches() async throws {
         try await withCluster(servers: 3) { cluster in
-            let posts = (1...3_000).map { #"{"name":"ada","event":"write","message":["ada","birds","wren number \#($0)"]}"# + "\n" }.joined()
+            let posts = (1...3_000).map {
+                #"{"name":"ada","event":"write","message":["ada","birds","wren number \#($0)"]}"# + "\n"
+            }.joined()
             let written = try await cluster.run(["import", "-"], input: posts)
             try #require(written.code == 0, "\(written)")
             for (name, isUpgrade) in [("a", true), ("b", false)] {
@@ -144,7 +146,8 @@ import Testing
                     _ = try cluster.directory.write("", to: "data-\(name)/search.sqlite.boot")
                 } else {
                     let data = "\(cluster.directory.path)/data-\(name)"
-                    for file in try FileManager.default.contentsOfDirectory(atPath: data) where file.hasPrefix("search.") {
+                    for file in try FileManager.default.contentsOfDirectory(atPath: data)
+                    where file.hasPrefix("search.") {
                         try FileManager.default.removeItem(atPath: "\(data)/\(file)")
                     }
                 }

@@ -18,7 +18,7 @@ READING = (
     ["cluster", "members"],
 )
 # A server must answer these as soon as it is ready, although an upgrade may rebuild its index and its search file.
-PAGES = ("/search?q=post", "/topics/upgrades")
+PAGES = ("/search?q=post", "/about")
 
 
 class Clients:

@@ -142,7 +142,8 @@ struct ManualLimitTests {
         "pending requests from one address": GatewayLimits.waitingReads,
         "bytes of unread responses to one address": GatewayLimits.unreadBytes,
         "event streams, including WebSockets": GatewayLimits.streams,
-        "seconds for which [a stop](upgrade.md#what-a-stop-waits-for) waits for uploads and downloads": GatewayLimits.stopTransferSeconds,
+        "seconds for which [a stop](upgrade.md#what-a-stop-waits-for) waits for uploads and downloads": GatewayLimits
+            .stopTransferSeconds,
         "seconds for which it waits for a transfer's first progress": GatewayLimits.stopStallSeconds,
         "seconds for which a transfer may pause after that": GatewayLimits.stopPauseSeconds,
         "streams that one WebSocket follows": GatewayLimits.streamsPerSocket,

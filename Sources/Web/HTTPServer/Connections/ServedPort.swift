@@ -84,7 +84,9 @@ final class ServedPort: Sendable {
 
     private func transfers() async -> [ObjectIdentifier: Transfer] {
         await withTaskGroup(of: (ObjectIdentifier, Transfer?).self) { group in
-            for connection in connections { group.addTask { (ObjectIdentifier(connection), await connection.transfer) } }
+            for connection in connections {
+                group.addTask { (ObjectIdentifier(connection), await connection.transfer) }
+            }
             var found: [ObjectIdentifier: Transfer] = [:]
             for await (id, transfer) in group { found[id] = transfer }
             return found

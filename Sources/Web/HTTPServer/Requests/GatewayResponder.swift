@@ -162,7 +162,7 @@ package final class GatewayResponder: Sendable {
             let queryMemory = text.utf8.count > 256 ? memory.reservation(for: context.origin.network) : nil
             defer { withExtendedLifetime(queryMemory) {} }
             try queryMemory?.add(body: Array(text.utf8))
-            try context.decode(query: text)
+            try context.setQuery(text)
             context.pattern = route.pattern
             context.parameters = parameters
             if let admission, !context.request.head.asksForLiveness { context.caller = try await admission(context) }

@@ -74,8 +74,8 @@ package struct RequestContext: Sendable {
 
     private static let notUTF8 = APIError.malformed("the query is not percent-encoded UTF-8")
 
-    /// Sets `query`. A page refuses only the parameters that it reads, because other sites add their own to links, in any encoding.
-    mutating func decode(query text: String) throws(APIError) {
+    /// A page refuses only the parameters that it reads, because other sites add their own to links, in any encoding.
+    mutating func setQuery(_ text: String) throws(APIError) {
         if let pairs = PercentCoding.pairs(text) { return query = pairs }
         guard !options.isForPrograms else { throw Self.notUTF8 }
         for part in text.split(separator: "&") {
