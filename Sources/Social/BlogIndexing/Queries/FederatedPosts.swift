@@ -93,19 +93,6 @@ package struct FederatedPosts {
             }
     }
 
-    /// The remote users whom a post that is not for everybody names, in alphabetical order.
-    package func remoteUsers(whoHave post: TupleID) -> [AccountName] {
-        let audience = (state.limited[post]?.audience ?? []).filter(\.isRemote)
-        var people = Set(audience.compactMap { state.federation.account(named: $0)?.name })
-        // Somebody may have written another name of the same person, such as `bea@www.b.example`.
-        let others = audience.filter { state.federation.account(named: $0) == nil }
-        if !others.isEmpty {
-            people.formUnion(
-                state.federation.actors.names.filter { name in others.contains { $0.isVariant(of: name) } })
-        }
-        return people.sorted()
-    }
-
     /// Whether this remote user may read a post, as far as this site decides that.
     package func remoteUserMayRead(_ post: TupleID, _ name: AccountName) -> Bool {
         guard let author = state.author(ofPost: post) else { return false }

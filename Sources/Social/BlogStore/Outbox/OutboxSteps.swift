@@ -42,7 +42,7 @@ package struct OutboxSteps {
             if let visibility = state.limited.visibility(of: id), visibility.isClosed {
                 // Former followers still have their copies.
                 let holders = state.reactions.reactors(to: id) + state.federatedPosts.addressees(ofShared: id)
-                entry.to = Set(state.federatedPosts.remoteUsers(whoHave: id) + holders).sorted().map(\.text)
+                entry.to = Set(remoteUsers(whoHave: id) + holders).sorted().map(\.text)
                 entry.isForFollowers = state.federatedPosts.reachesRemoteFollowers(id)
                 if entry.to.isEmpty, !entry.isForFollowers { return [] }
             }
@@ -92,6 +92,19 @@ package struct OutboxSteps {
     package func steps(toRefresh post: TupleID, asNew isNew: Bool = false) -> [Transaction.Step] {
         guard state.federatedPosts.isSent(post), let author = state.author(ofPost: post) else { return [] }
         return [OutboxEntry(isNew ? .post : .refresh, by: author.text, isByServer: true, object: post).step()]
+    }
+
+    /// The remote users whom a post that is not for everybody names, in alphabetical order.
+    private func remoteUsers(whoHave post: TupleID) -> [AccountName] {
+        let audience = (state.limited[post]?.audience ?? []).filter(\.isRemote)
+        var people = Set(audience.compactMap { state.federation.account(named: $0)?.name })
+        // Somebody may have written another name of the same person, such as `bea@www.b.example`.
+        let others = audience.filter { state.federation.account(named: $0) == nil }
+        if !others.isEmpty {
+            people.formUnion(
+                state.federation.actors.names.filter { name in others.contains { $0.isVariant(of: name) } })
+        }
+        return people.sorted()
     }
 
     /// Addresses the entry for a fact that `step` writes or takes.
