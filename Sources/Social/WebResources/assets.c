@@ -106,6 +106,9 @@ static const unsigned char retries_js[] = {
 static const unsigned char previews_js[] = {
 #embed "Assets/Script/previews.js"
 };
+static const unsigned char remote_js[] = {
+#embed "Assets/Script/remote.js"
+};
 static const unsigned char send_js[] = {
 #embed "Assets/Script/send.js"
 };
@@ -227,6 +230,7 @@ const struct web_resource web_assets[] = {
     {"names.js", names_js, sizeof names_js},
     {"retries.js", retries_js, sizeof retries_js},
     {"previews.js", previews_js, sizeof previews_js},
+    {"remote.js", remote_js, sizeof remote_js},
     {"send.js", send_js, sizeof send_js},
     {"marks.js", marks_js, sizeof marks_js},
     {"gallery.js", gallery_js, sizeof gallery_js},

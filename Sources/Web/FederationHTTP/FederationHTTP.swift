@@ -36,6 +36,7 @@ package final class FederationHTTP: Sendable {
         ]
         /// The pauses between two checks of the account domain's redirect.
         package var redirect = (working: Duration.seconds(3_600), broken: Duration.seconds(60))
+        package var waits = RemoteWaits()
 
         package init() {}
     }
@@ -63,7 +64,7 @@ package final class FederationHTTP: Sendable {
     let deliveryTurns = HostTurns(
         perHost: DeliveryLimits.connections, inAll: DeliveryLimits.requests, overdue: DeliveryLimits.tasks)
     let media: RemoteMedia
-    private let stills: RemoteStills
+    let loader: MediaLoader
 
     /// - Parameters:
     ///   - hosts: hosts in private networks that may be reached, too.
@@ -88,12 +89,12 @@ package final class FederationHTTP: Sendable {
         received = ReceivedActivities(microblog.inbox)
         refusals = Refusals(microblog, pause: times.refusals)
         finder = RemoteResolver(microblog: microblog, client: client)
-        microblog.federation.use(finder)
+        microblog.federation.use(finder, waits: times.waits)
         signers = KnownSigners(microblog: microblog, client: client, cacheBytes: caches.signers)
         media = RemoteMedia(hosts: hosts, directory: directory) { [federation = microblog.federation] in
             !federation.refusesPictures(from: $0)
         }
-        stills = RemoteStills(media: media, pictures: microblog.pictures)
+        loader = MediaLoader(media: media, stills: RemoteStills(media: media, pictures: microblog.pictures))
         var answers = OutgoingHTTP.Limits()
         // Only the status of an inbox's response matters.
         answers.replyBytes = 4 << 10
@@ -115,7 +116,7 @@ package final class FederationHTTP: Sendable {
         var routes = Routes(.information)
         addInboxes(to: &routes)
         addCollections(to: &routes)
-        let proxy = MediaProxy(microblog: microblog, media: media, stills: stills)
+        let proxy = MediaProxy(microblog: microblog, loader: loader)
         routes.on(.get, "/proxy/:url/:signature", .page) { try await proxy.respond(to: $0) }
         routes.on(.get, "/posters/:name", .page, by: .readers) { context in
             Response(

@@ -52,6 +52,16 @@ struct BrowserTests {
         try await run("place.py", servers: 1, flags: ["--no-request-limits"]) { _ in [] }
     }
 
+    @Test("a like does not wait for a slow instance's pictures, which appear later, with and without JavaScript")
+    func slowInstance() async throws {
+        let port = Ports.base()
+        let flags = [
+            "--no-request-limits", "--public-address", "https://blog.example", "--outgoing-host",
+            "b.example=http://127.0.0.1:\(port)",
+        ]
+        try await run("slow_instance.py", servers: 1, flags: flags) { _ in [String(port)] }
+    }
+
     @Test("a student steps through a lesson and a failing seed, offline and by keyboard")
     func viewer() async throws {
         let cluster = try await TestCluster(servers: 1)

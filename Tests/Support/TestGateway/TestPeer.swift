@@ -3,6 +3,7 @@ import Federation
 import FederationHTTP
 import Gateways
 import HTTPServer
+import Microblog
 import OutgoingHTTP
 import Synchronization
 import TestReceiver
@@ -209,6 +210,9 @@ struct FederatedSite {
         configuration.federationTimes.turn = .milliseconds(50)
         configuration.federationTimes.dependency = .milliseconds(50)
         configuration.federationTimes.tick = .milliseconds(50)
+        // On a busy machine, even a quick peer needs longer than usual.
+        configuration.federationTimes.waits.reading = .seconds(2)
+        configuration.federationTimes.waits.sending = .seconds(10)
     }
 
     /// - Returns: the id of the new post.

@@ -13,10 +13,9 @@ import TupleSpace
 package protocol RemoteFinder: AnyObject, Sendable {
     /// Finds a person or post, and stores what it finds.
     func find(_ address: RemoteAddress) async -> RemoteFinding
-    /// Fetches a profile and the latest posts, if they are old. Returns soon, even if the instance is unreachable.
+    /// Fetches a profile and the latest posts, if they are old.
     func refresh(_ person: RemotePerson) async
-    /// Fetches the missing ancestors and replies of a post. Returns soon; posts that arrive later are shown once they
-    /// are stored.
+    /// Fetches the missing ancestors and replies of a post.
     func completeThread(around post: TupleID) async
     /// Sends an activity of the instance actor, once.
     /// - Returns: whether the inbox took it.
@@ -39,18 +38,23 @@ extension FederationService {
     private static let searchPeriod = TimeSpan.minutes(5)
     /// How long users wait for another instance. The search continues, so the next one may find the result locally.
     private static let timeout = Duration.seconds(10)
-    /// The same for pages that can be shown without the result.
-    private static let shortTimeout = Duration.seconds(2)
     /// The same profile or thread is fetched at most once in this time.
     private static let refreshInterval = TimeSpan.minutes(10)
 
     /// Sets the finder for as long as the caller keeps it.
-    package func use(_ finder: any RemoteFinder) { memory.finder = finder }
+    package func use(_ finder: any RemoteFinder, waits: RemoteWaits = RemoteWaits()) {
+        memory.finder = finder
+        memory.waits.withLock { $0 = waits }
+    }
 
     /// Finds the person or post whose full name or URL somebody typed or pasted.
     /// - Returns: nil if the text is no such address, or federation is off.
     /// - Throws: the reason in words, if nothing is found.
     package func find(_ text: String, by user: SignedInUser) async throws -> RemoteFinding? {
+        try await find(text, by: user, within: Self.timeout)
+    }
+
+    private func find(_ text: String, by user: SignedInUser, within timeout: Duration) async throws -> RemoteFinding? {
         guard case .on(let site) = await state(), let address = RemoteAddress(text, at: site)
         else { return nil }
         let host = address.host
@@ -78,7 +82,7 @@ extension FederationService {
                 .tooMany, "You can search other instances \(Self.searches) times in five minutes. Try again later.")
         }
         let search = Task { await finder.find(address) }
-        switch await search.value(within: Self.timeout) ?? .silence {
+        switch await search.value(within: timeout) ?? .silence {
         case .nothing: throw Self.nothing(at: address)
         case .silence: throw BlogError(.outOfOrder, "\(host) does not answer. Check the name, or try again later.")
         case let found: return found
@@ -87,17 +91,18 @@ extension FederationService {
 
     /// Resolves the handles in a post that is not public, before it is written.
     /// - Throws: `invalid` if a recipient of a direct message does not exist or is blocked, or if it is not certain whom a
-    ///   former handle means now. If the instance of an unknown recipient is unreachable, the message waits.
+    ///   former handle means now. If the instance of an unknown recipient is slow, the message waits.
     func check(recipientsOf draft: Draft, by user: SignedInUser) async throws {
         guard draft.visibility.isClosed, memory.finder != nil else { return }
         var mayWait = draft.visibility == .direct
+        let end = ContinuousClock.now + memory.waits.withLock { $0.sending }
         for name in draft.details.parts(of: draft.message).compactMap(\.accountName) where name.isRemote {
             let handle = name.text
             let known = index.read { $0.federation.account(handle: name)?.remote }
             let isFormer = known.map { $0.handle.lowercased() != handle.lowercased() } ?? false
             guard isFormer || mayWait && known.map(refuses) ?? true else { continue }
             do {
-                _ = try await find("@\(handle)", by: user)
+                _ = try await find("@\(handle)", by: user, within: isFormer ? Self.timeout : end - .now)
             } catch let problem as BlogError where problem.kind != .tooMany {
                 guard problem.kind == .outOfOrder, !isFormer else { throw BlogError(.invalid, problem.phrase) }
                 // One timeout is enough for a request. The other recipients are looked for in the background.
@@ -136,13 +141,16 @@ extension FederationService {
 
     /// Fetches the profile and the latest posts of a remote user if they are old. A page that shows the person calls
     /// this first.
-    package func refresh(_ name: AccountName, for user: SignedInUser) async {
-        guard let person = person(name), !refuses(person) else { return }
-        await ask(about: ["person \(person.id)"]) { await $0.refresh(person) }
+    /// - Returns: false if posts may still come.
+    @discardableResult
+    package func refresh(_ name: AccountName, for user: SignedInUser) async -> Bool {
+        guard let person = person(name), !refuses(person) else { return true }
+        return await ask(about: "person \(person.id)") { await $0.refresh(person) }
     }
 
     /// Fetches the missing posts of the thread around a remote post.
-    package func completeThread(around post: TupleID, for user: SignedInUser) async {
+    /// - Returns: false if posts may still come.
+    package func completeThread(around post: TupleID, for user: SignedInUser) async -> Bool {
         let posts = index.read { state -> [TupleID] in
             let id = state.facts.original(of: post)
             guard state.access(for: user.reader).allows(id), state.isPresent(id) else { return [] }
@@ -150,23 +158,28 @@ extension FederationService {
             let first = state.threads.ancestors(of: id, upTo: Threads.threadLimit).first ?? id
             return Set([first, id]).filter { state.federation.posts[$0] != nil }.sorted()
         }
-        guard !posts.isEmpty else { return }
-        await ask(about: posts.map { "thread \($0)" }) { finder in
-            for post in posts { await finder.completeThread(around: post) }
+        guard !posts.isEmpty else { return true }
+        return await withTaskGroup(of: Bool.self) { group in
+            for post in posts {
+                group.addTask { await ask(about: "thread \(post)") { await $0.completeThread(around: post) } }
+            }
+            return await group.allSatisfy { $0 }
         }
     }
 
-    /// Lets the finder do something, unless it has done all of that a moment ago. Returns soon, and the work goes on.
-    private func ask(about reasons: [String], _ body: @escaping @Sendable (any RemoteFinder) async -> Void) async {
-        guard case .on = await state(), let finder = memory.finder else { return }
+    /// Lets the finder do something, unless it has done that a moment ago. Returns soon, and the work goes on.
+    /// - Returns: whether the work has ended.
+    private func ask(about reason: String, _ body: @escaping @Sendable (any RemoteFinder) async -> Void) async -> Bool {
+        guard case .on = await state(), let finder = memory.finder else { return true }
         let now = clock.now
-        let isNew = memory.refreshes.withLock { requests in
-            var isNew = false
-            for reason in reasons where requests.add(reason, upTo: 1, within: Self.refreshInterval, at: now) {
-                isNew = true
+        if memory.refreshes.withLock({ $0.add(reason, upTo: 1, within: Self.refreshInterval, at: now) }) {
+            memory.runningRefreshes.withLock { _ = $0.insert(reason) }
+            let work = Task {
+                await body(finder)
+                memory.runningRefreshes.withLock { _ = $0.remove(reason) }
             }
-            return isNew
+            await work.value(within: memory.waits.withLock { $0.reading })
         }
-        if isNew { await Task { await body(finder) }.value(within: Self.shortTimeout) }
+        return memory.runningRefreshes.withLock { !$0.contains(reason) }
     }
 }

@@ -7,6 +7,27 @@ import RichText
 import TupleSpace
 
 extension FederationService {
+    /// The post that a followed remote account has just written, edited or boosted; nil for other changes.
+    package func followedPost(in change: BlogChange) -> TupleID? {
+        let (post, sender, arrival): (TupleID, AccountName, TupleID)
+        switch change {
+        case .posted(let new), .changed(let new): (post, sender, arrival) = (new.id, new.user, new.id)
+        case .fact(.boost(let booster, let boosted, _), let id): (post, sender, arrival) = (boosted, booster, id)
+        default: return nil
+        }
+        // Old posts come with a fetched profile, and while a server catches up.
+        return sender.isRemote && clock.now < clock.time(of: arrival) + .hours(1) && isFollowed(sender.text)
+            ? post : nil
+    }
+
+    /// A stored remote post, whoever may read it.
+    package func remotePost(_ id: TupleID) async throws -> Post? {
+        guard let tuple = index.read({ $0.federation.posts[id] == nil ? nil : $0.limited[id]?.tuple }) else {
+            return nil
+        }
+        return try await database.remotePost(in: tuple)?.post
+    }
+
     /// The readers of a remote picture; nil if this site no longer shows it.
     package func visibility(of picture: ProxiedPicture) async throws -> Visibility? {
         guard index.isServing else { throw BlogError.reading }

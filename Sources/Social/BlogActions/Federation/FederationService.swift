@@ -103,6 +103,9 @@ package final class FederationMemory: Sendable {
     let searches = Mutex(RecentRequests())
     /// The profiles and threads that were fetched. There may be too many to remember, and people must still be able to search.
     let refreshes = Mutex(RecentRequests())
+    /// The ones among them whose posts may still come.
+    let runningRefreshes = Mutex<Set<String>>([])
+    let waits = Mutex(RemoteWaits())
     /// See `FederationService.picture(formerlyAt:)`.
     let pictureSubjects = Mutex<
         (listing: Task<FederationService.PictureSubjects, any Error>, end: ContinuousClock.Instant)?

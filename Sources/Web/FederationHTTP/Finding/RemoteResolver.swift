@@ -6,8 +6,8 @@ import TupleSpace
 
 /// Finds remote actors and posts when a local user searches for them or reads them.
 final class RemoteResolver: RemoteFinder {
-    /// How long a user waits for a search, and for a page that can also be shown without the result.
-    private static let timeout = (search: Duration.seconds(9), page: Duration.milliseconds(1_800))
+    /// How long a user waits for a search, and how long a page says that posts may still come.
+    private static let timeout = (search: Duration.seconds(9), page: Duration.seconds(30))
 
     let microblog: Microblog
     let client: FederationClient

@@ -54,6 +54,13 @@ final class MediaCache: Sendable {
 
     private func path(_ name: String) -> String { "\(directory)/\(name)" }
 
+    func has(_ name: String) -> Bool {
+        state.withLock { state in
+            readDirectory(&state)
+            return state.entries[name] != nil
+        }
+    }
+
     /// At most this range of a piece; nil if there is none. No file stays open, because thousands may read slowly.
     func read(_ name: String, _ range: Range<Int>) -> [UInt8]? {
         let entry = state.withLock { state -> Entry? in

@@ -13,6 +13,7 @@ struct MediaFile: Hashable, Sendable {
 
     var isPicture: Bool { type.hasPrefix("image/") }
     var isVideo: Bool { type.hasPrefix("video/") }
+    var pieces: Range<Int> { 0..<(length + Self.pieceBytes - 1) / Self.pieceBytes }
     /// The form in the cache.
     var record: String { "\(type) \(length) \(validator)" }
 

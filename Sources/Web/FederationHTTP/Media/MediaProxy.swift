@@ -8,8 +8,9 @@ import Pictures
 /// Serves remote pictures, video and audio under our own addresses, so that other instances do not learn who looks at them.
 struct MediaProxy: Sendable {
     let microblog: Microblog
-    let media: RemoteMedia
-    let stills: RemoteStills
+    let loader: MediaLoader
+    let waiting = MediaWaiting()
+    private var media: RemoteMedia { loader.media }
 
     func respond(to context: RequestContext) async throws -> Response {
         guard let wanted = try await picture(namedBy: context),
@@ -25,18 +26,33 @@ struct MediaProxy: Sendable {
                 .contentSecurityPolicy: "default-src 'none'; sandbox", .accessControlAllowOrigin: "*",
             ]
         }
-        guard let file = await media.file(at: wanted.url) else {
+        guard let (file, still) = try await load(.init(url: wanted.url, isStill: version != nil), context) else {
             return blur.map { Self.picture(BlurredPoster.png(named: $0), headers(keptFor: brief)) } ?? Self.unavailable
         }
-        guard let version else { return await whole(file, headers(keptFor: long), context) }
-        let still = await stills.still(of: file)
+        guard let version else { return try await whole(file, headers(keptFor: long), context) }
         var fields = headers(keptFor: still == nil ? brief : long)
         if let still, !still.bytes.isEmpty, version == .still || still.source != .animation {
             if still.source == .silentVideo { fields[.loops] = "?1" }
             return Self.picture(still.bytes, fields)
         }
         guard file.isPicture else { return Self.picture(BlurredPoster.png(named: blur ?? ""), fields) }
-        return await whole(file, fields, context)
+        return try await whole(file, fields, context)
+    }
+
+    /// - Returns: nil if the file cannot be fetched.
+    /// - Throws: a `ResponseInstead` if the client must ask again.
+    private func load(_ need: MediaLoader.Need, _ context: RequestContext) async throws -> (
+        file: MediaFile, still: RemoteStill?
+    )? {
+        if let loaded = await loader.loaded(need) { return loaded }
+        let file: MediaFile?
+        if context.polls, let outcome = loader.recentOutcome(of: need) {
+            file = outcome
+        } else {
+            file = try await waiting.wait(for: loader.begin(need), context)
+        }
+        guard let file else { return nil }
+        return (file, need.isStill ? await loader.stills.known(of: file) : nil)
     }
 
     private static func picture(_ bytes: [UInt8], _ headers: HTTPFields) -> Response {
@@ -46,21 +62,43 @@ struct MediaProxy: Sendable {
         return Response(status: .ok, headers: headers, body: ResponseBody(bytes: bytes))
     }
 
-    private func whole(_ file: MediaFile, _ headers: HTTPFields, _ context: RequestContext) async -> Response {
+    private func whole(_ file: MediaFile, _ headers: HTTPFields, _ context: RequestContext) async throws -> Response {
         let tag = "\"\(file.name(ofPiece: 0).prefix(24))\""
         var headers = headers
         headers[.eTag] = tag
         if context.knows(tag) { return Response(status: .notModified, headers: headers) }
-        let first =
-            if case .part(let part) = context.range(ofLength: file.length, tag: tag) { part.prefix(1) } else { 0..<1 }
-        guard await media.bytes(first, of: file) != nil else { return Self.unavailable }
+        var (first, end) = (0, file.length)
+        if case .part(let part) = context.range(ofLength: file.length, tag: tag) {
+            first = part.lowerBound
+            let piece = first / MediaFile.pieceBytes
+            guard try await load(.init(url: file.url, piece: piece), context)?.file == file else {
+                return Self.unavailable
+            }
+            if context.isFromBrowser, context.request.headers[.range]?.hasSuffix("-") == true {
+                end = endOfResponse(from: piece, of: file)
+                // A cache that knows the length would ask for all the rest at once.
+                if end < file.length { headers[.cacheControl] = "no-store" }
+            }
+        }
+        guard await media.bytes(first..<first + 1, of: file) != nil else { return Self.unavailable }
         headers[.contentType] = file.type
-        return context.fileResponse(length: file.length, headers: headers, inPartsOf: 16 << 10) { part in
+        return context.fileResponse(length: file.length, rangesEndAt: end, headers: headers, inPartsOf: 16 << 10) {
+            part in
             guard let bytes = await media.bytes(part, of: file) else {
                 throw APIError(.badGateway, "silence", "a remote file has changed, or its host does not respond")
             }
             return bytes
         }
+    }
+
+    /// A browser's player gets only cached pieces, and then asks for the rest. So it holds no connection while a piece is fetched.
+    private func endOfResponse(from piece: Int, of file: MediaFile) -> Int {
+        guard let missing = file.pieces.dropFirst(piece + 1).first(where: { !media.has(piece: $0, of: file) }) else {
+            return file.length
+        }
+        // If the loader is full, the player's next request tries again.
+        _ = try? loader.begin(.init(url: file.url, piece: missing))
+        return missing * MediaFile.pieceBytes
     }
 
     private func picture(namedBy context: RequestContext) async throws -> ProxiedPicture? {

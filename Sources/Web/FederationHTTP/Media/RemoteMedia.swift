@@ -6,7 +6,7 @@ import Timeouts
 /// Fetches remote files piece by piece into the cache. All readers of a piece share one request.
 final class RemoteMedia: Sendable {
     /// The limit for pictures, and for files whose origin sends no ranges.
-    private static let wholeBytes = 16 << 20
+    static let wholeBytes = 16 << 20
     /// How long a file that could not be fetched, and a silent host, are left alone.
     private static let pause = (file: Duration.seconds(600), host: Duration.seconds(30))
     private static let remembered = 1_000
@@ -45,12 +45,27 @@ final class RemoteMedia: Sendable {
 
     /// Nil if the file cannot be fetched, or must not be shown.
     func file(at url: String) async -> MediaFile? {
-        guard let address = OutgoingURL(written: url), isAllowed(address.host) else { return nil }
-        if let known = pictures.read(Self.name(of: url), 0..<1_024).flatMap({ MediaFile(url, record: $0) }) {
-            return known
-        }
+        if let known = cachedFile(at: url) { return known }
         return await fetch(url, piece: 0, of: nil)
     }
+
+    func cachedFile(at url: String) -> MediaFile? {
+        guard let address = OutgoingURL(written: url), isAllowed(address.host) else { return nil }
+        return pictures.read(Self.name(of: url), 0..<1_024).flatMap { MediaFile(url, record: $0) }
+    }
+
+    func has(piece: Int, of file: MediaFile) -> Bool { cache(for: file).has(file.name(ofPiece: piece)) }
+
+    /// - Returns: false if the file has changed or cannot be fetched.
+    func load(_ pieces: Range<Int>, of file: MediaFile) async -> Bool {
+        for piece in pieces where !has(piece: piece, of: file) {
+            guard await fetch(file.url, piece: piece, of: file) == file else { return false }
+        }
+        return true
+    }
+
+    /// Lets the next reader try the file again.
+    func forgetFailure(of url: String) { failures.withLock { $0[url] = nil } }
 
     /// The beginning of a range, up to the end of its piece; nil if the file has changed or cannot be fetched.
     func bytes(_ range: Range<Int>, of file: MediaFile) async -> [UInt8]? {
@@ -65,7 +80,8 @@ final class RemoteMedia: Sendable {
     private func cache(for file: MediaFile) -> MediaCache { file.isPicture ? pictures : videos }
 
     private func fetch(_ url: String, piece: Int, of known: MediaFile?) async -> MediaFile? {
-        guard let address = OutgoingURL(written: url) else { return nil }
+        guard let address = OutgoingURL(written: url), isAllowed(address.host), !isPaused(url), !isPaused(address.host)
+        else { return nil }
         let key = "\(piece) \(url)"
         let task = running.withLock { running -> Task<MediaFile?, Never>? in
             guard running[key] == nil, running.count < Self.remembered else { return running[key] }
@@ -77,7 +93,8 @@ final class RemoteMedia: Sendable {
             }
             return running[key]
         }
-        return await task?.value(within: .seconds(20)) ?? nil
+        // Only the download has a timeout. Many files of one host may wait for their turns much longer.
+        return await task?.value(within: nil) ?? nil
     }
 
     private func download(_ url: String, _ address: OutgoingURL, piece: Int, of known: MediaFile?, upTo limit: Int)

@@ -12,31 +12,40 @@ final class RemoteStills: Sendable {
 
     private let media: RemoteMedia
     private let pictures: PictureService
-    private let running = Mutex<[String: Task<RemoteStill?, Never>]>([:])
+    private let running = Mutex<[String: Task<Void, Never>]>([:])
 
     init(media: RemoteMedia, pictures: PictureService) {
         self.media = media
         self.pictures = pictures
     }
 
-    /// Nil if the still cannot be made now.
-    func still(of file: MediaFile) async -> RemoteStill? {
-        let name = MediaCache.name("still \(file.record)\n\(file.url)")
-        if let known = cached(name) { return known }
+    /// Nil if the still has yet to be made.
+    func known(of file: MediaFile) async -> RemoteStill? {
+        if let known = cached(Self.name(of: file)) { return known }
         guard file.isPicture || file.isVideo, await pictures.makesStills(ofVideo: file.isVideo) else {
             return RemoteStill(of: file.isPicture ? .picture : .video)
         }
-        let task = running.withLock { running -> Task<RemoteStill?, Never>? in
+        return nil
+    }
+
+    /// Returns when the still is known, or cannot be made now.
+    func make(of file: MediaFile) async {
+        let name = Self.name(of: file)
+        let pieces = file.isVideo ? file.pieces.prefix(Self.videoBytes / MediaFile.pieceBytes) : file.pieces
+        // Fetch all pieces first, so that a slow host does not keep the decoder from other files.
+        guard await known(of: file) == nil, await media.load(pieces, of: file) else { return }
+        let task = running.withLock { running -> Task<Void, Never>? in
             guard running[name] == nil, running.count < Self.runningLimit else { return running[name] }
             running[name] = Task {
                 defer { self.running.withLock { $0[name] = nil } }
-                if let known = cached(name) { return known }
-                return await make(file, keepingAs: name)
+                if cached(name) == nil { await decode(file, keepingAs: name) }
             }
             return running[name]
         }
-        return await task?.value(within: Self.timeout) ?? nil
+        await task?.value(within: Self.timeout)
     }
+
+    private static func name(of file: MediaFile) -> String { MediaCache.name("still \(file.record)\n\(file.url)") }
 
     /// An entry has one byte for the kind of the original, and then the picture.
     private func cached(_ name: String) -> RemoteStill? {
@@ -46,13 +55,9 @@ final class RemoteStills: Sendable {
         return RemoteStill(of: source, Array(entry.dropFirst()))
     }
 
-    private func make(_ file: MediaFile, keepingAs name: String) async -> RemoteStill? {
+    private func decode(_ file: MediaFile, keepingAs name: String) async {
         let length = file.isVideo ? min(file.length, Self.videoBytes) : file.length
         let starts = stride(from: 0, to: length, by: MediaFile.pieceBytes)
-        // Fetch all pieces first, so that a slow host does not keep the decoder from other files.
-        for start in starts {
-            guard await media.bytes(start..<start + 1, of: file) != nil else { return nil }
-        }
         let made = await pictures.still(ofVideo: file.isVideo) { [media] in
             var bytes: [UInt8] = []
             for start in starts {
@@ -61,9 +66,8 @@ final class RemoteStills: Sendable {
             }
             return bytes
         }
-        guard var still = made else { return nil }
+        guard var still = made else { return }
         if still.bytes.count >= MediaFile.pieceBytes { still.bytes = [] }
         media.pictures.keep([still.source.rawValue] + still.bytes[...], as: name)
-        return still
     }
 }

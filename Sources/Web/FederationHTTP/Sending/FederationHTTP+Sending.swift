@@ -17,6 +17,7 @@ extension FederationHTTP {
         await withDiscardingTaskGroup { group in
             group.addTask { await mentions.run() }
             group.addTask { [media] in await media.run() }
+            group.addTask { [self] in await PicturePrefetcher(microblog: microblog, loader: loader).run() }
             group.addTask { [refusals] in await refusals.run() }
             group.addTask { await self.retryDeferredActivities() }
             group.addTask { await self.watchAccountDomain() }

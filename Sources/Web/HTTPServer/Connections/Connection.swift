@@ -40,7 +40,7 @@ package struct Connection: Sendable {
     }
 
     /// The task's result. The task is cancelled when the client hangs up or the caller is cancelled.
-    func whileConnected<T: Sendable>(_ task: Task<T, any Error>) async throws -> T {
+    package func whileConnected<T: Sendable>(_ task: Task<T, any Error>) async throws -> T {
         line.send(.watch { task.cancel() })
         return try await withTaskCancellationHandler {
             try await task.value

@@ -8,8 +8,9 @@ extension RequestContext {
 
     /// Responds with a file or a range of it: 200, 206 or 416.
     /// - Parameter headers: they include the file's `ETag`.
+    /// - Parameter end: a longer range is cut here. It must lie after the range's first byte.
     package func fileResponse(
-        length: Int, headers: HTTPFields, inPartsOf partBytes: Int,
+        length: Int, rangesEndAt end: Int = .max, headers: HTTPFields, inPartsOf partBytes: Int,
         read: @escaping @Sendable (Range<Int>) async throws -> [UInt8]
     ) -> Response {
         var headers = headers
@@ -19,7 +20,8 @@ extension RequestContext {
             return Response(status: .ok, headers: headers, body: fileBody(0..<length, inPartsOf: partBytes, read: read))
         case .unsatisfiable:
             return Response(status: .rangeNotSatisfiable, headers: [.contentRange: "bytes */\(length)"])
-        case .part(let part):
+        case .part(let wanted):
+            let part = wanted.clamped(to: 0..<end)
             headers[.contentRange] = "bytes \(part.lowerBound)-\(part.upperBound - 1)/\(length)"
             return Response(
                 status: .partialContent, headers: headers, body: fileBody(part, inPartsOf: partBytes, read: read))

@@ -41,7 +41,7 @@ final class AccountRoutes: APIArea {
                 let pinned = try await accounts.pinned(by: account.name, for: call.reader)
                 return call.respond(.array(pinned.filter { page.contains($0.id) }.map(call.entities.status)))
             }
-            // Only the first page waits for another instance.
+            // Only the first page asks the other instance.
             if account.remote != nil, call.reader != nil, let user = call.user, page == StatusPage(limit: page.limit) {
                 await federation.refresh(account.name, for: user)
             }

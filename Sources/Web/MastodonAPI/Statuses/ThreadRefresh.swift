@@ -13,8 +13,6 @@ struct ThreadRefresh: Equatable {
     /// How long apps ask for new posts, and how often.
     static let length = TimeSpan.seconds(15)
     private static let pause = 5
-    /// A call of `completeThread` that took longer goes on in the background.
-    static let quick = Duration.seconds(1)
 
     var post: TupleID
     /// The number of posts in the thread when the app read it.

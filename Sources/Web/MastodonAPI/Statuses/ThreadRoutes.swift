@@ -57,8 +57,6 @@ final class ThreadRoutes: APIArea {
     /// - Returns: false if some of them may come later.
     private func completeThread(around id: TupleID, _ call: Call) async -> Bool {
         guard let user = call.user, call.reader != nil, federation.setting != nil else { return true }
-        let start = ContinuousClock.now
-        await federation.completeThread(around: id, for: user)
-        return start.duration(to: .now) < ThreadRefresh.quick
+        return await federation.completeThread(around: id, for: user)
     }
 }

@@ -23,7 +23,7 @@ package enum PageScript {
     static let push = file(of: ["push"])
     static let passkeys = file(of: ["passkeys"])
     /// The service worker's script.
-    static let worker = file(of: ["retries", "worker"])
+    static let worker = file(of: ["retries", "remote", "worker"])
 
     /// A statement that adds the styles of scripted.css to the page. The media rule makes them one rule.
     private static var scriptedStyle: String {

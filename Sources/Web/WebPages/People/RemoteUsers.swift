@@ -49,17 +49,17 @@ final class RemoteUsers: Sendable {
     }
 
     /// Fetches the latest profile and posts of a remote user before their page is shown.
-    /// - Returns: a redirect to the search, which asks the other instance, if this instance does not know the person
+    /// - Returns: false if posts may still come.
+    /// - Throws: a redirect to the search, which asks the other instance, if this instance does not know the person
     ///   yet.
-    func refresh(_ timeline: Timeline, for viewer: Viewer) async -> Response? {
+    func refresh(_ timeline: Timeline, for viewer: Viewer) async throws -> Bool {
         guard case .user(let name) = timeline, name.isRemote, viewer.isFederated, let user = viewer.user else {
-            return nil
+            return true
         }
         guard accounts.account(named: name) != nil else {
-            return .redirect(PagePath.search("@\(name)"))
+            throw ResponseInstead(.redirect(PagePath.search("@\(name)")))
         }
-        await federation.refresh(name, for: user)
-        return nil
+        return await federation.refresh(name, for: user)
     }
 
     /// - Throws: a redirect to the original of a public remote post, if the viewer is not signed in and cannot see it
@@ -77,12 +77,13 @@ final class RemoteUsers: Sendable {
     }
 
     /// Fetches remote posts that are missing in the conversation around a post.
-    /// - Returns: the same post. It may have a parent now.
-    func complete(_ status: Status, for viewer: Viewer) async throws -> Status {
-        guard let user = viewer.user, viewer.isFederated else { return status }
-        await federation.completeThread(around: status.original.id, for: user)
-        guard status.original.post.remote != nil else { return status }
-        return try await timelines.status(status.id, for: user.reader)
+    /// - Parameter status: it may have a parent afterwards.
+    /// - Returns: false if posts may still come.
+    func complete(_ status: inout Status, for viewer: Viewer) async throws -> Bool {
+        guard let user = viewer.user, viewer.isFederated else { return true }
+        let isComplete = await federation.completeThread(around: status.original.id, for: user)
+        if status.original.post.remote != nil { status = try await timelines.status(status.id, for: user.reader) }
+        return isComplete
     }
 
     /// The local or remote account to which somebody has moved.

@@ -51,7 +51,7 @@ final class ThreadPages: Sendable {
         try oldLinkRoutes.checkAuthor(of: status, context)
         let path = PagePath.status(status)
         if let moved = Response.moved(to: path, context) { return moved }
-        if before == nil, since == nil { status = try await remoteUsers.complete(status, for: viewer) }
+        let isComplete = before == nil && since == nil ? try await remoteUsers.complete(&status, for: viewer) : true
         await markAsRead(status, by: viewer)
         let (id, author, post) = status.original
         let thread = try await timelines.thread(
@@ -85,7 +85,7 @@ final class ThreadPages: Sendable {
             signIn: frame.signIn.map { $0 + PercentCoding.encode("#compose") }, replies: replies,
             earlierRepliesURL: thread.earlier.map { "\(path)?before=\($0)" }, newestURL: before.map { _ in path },
             stream: LiveList.conversation(id).address(from: thread.newest),
-            renewedURL: "\(path)?\(part)since=\(since ?? thread.newest)")
+            renewedURL: "\(path)?\(part)since=\(since ?? thread.newest)", comingURL: isComplete ? nil : path)
         return .page(page, template: "thread")
     }
 

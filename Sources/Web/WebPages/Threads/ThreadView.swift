@@ -26,4 +26,6 @@ struct ThreadView: FramedView {
     var stream: String
     /// The address of this page with the newer replies.
     var renewedURL: String
+    /// The address of this page while remote posts are being fetched for it.
+    var comingURL: String?
 }

@@ -106,7 +106,7 @@ final class TimelinePages: Sendable {
         let viewer = try await viewers.viewer(context)
         let (reader, say) = (viewer.user?.reader, viewer.say)
         if let original = remoteUsers.remotePage(of: timeline, viewer) { return original }
-        if let search = await remoteUsers.refresh(timeline, for: viewer) { return search }
+        let isComplete = try await remoteUsers.refresh(timeline, for: viewer)
         if let path = remoteUsers.withHandle(timelines.timeline(timeline, for: reader?.name)).path,
             let moved = Response.moved(to: path + (tab?.rawValue ?? ""), context)
         {
@@ -128,7 +128,8 @@ final class TimelinePages: Sendable {
                 return page.response(to: context)
             }
             let banner = isStale ? Frame.staleBanner(say) : nil
-            let (view, status) = try await timelineView(timeline, wanted, tab, banner: banner, context, viewer)
+            var (view, status) = try await timelineView(timeline, wanted, tab, banner: banner, context, viewer)
+            if !isComplete, view.newerURL == nil { view.comingURL = view.newestURL }
             guard let revision else { return .page(view, template: "timeline", status: status) }
             var shared = view
             shared.form?.key = CachedPage.key

@@ -27,6 +27,8 @@ struct TimelineView: FramedView {
     /// The address that reports newer posts, or nil on older pages.
     var stream: String?
     var newestURL: String
+    /// The address of this page while remote posts are being fetched for it.
+    var comingURL: String?
     /// One element for each group of posts.
     var posts: [HTML]
     /// The person whose page this is.

@@ -1,4 +1,5 @@
 import { ask } from "./retries.js";
+import { freeConnections, isRemoteFile, poll } from "./remote.js";
 
 // The service worker gets clicks past a dead machine. If no server responds under this name, it shows a page of ours,
 // which leads to the others.
@@ -10,6 +11,8 @@ self.addEventListener("install", () => self.skipWaiting());
 
 self.addEventListener("fetch", (event) => {
   const { method, mode, url, headers, referrer } = event.request;
+  if (mode === "navigate") freeConnections();
+  else if (isRemoteFile(event.request)) event.respondWith(poll(event.request));
   // Leave the export of an account to the browser, because the file may be large.
   if (mode !== "navigate" || method !== "GET" || new URL(url).pathname === "/account/data") return;
   const show = async () => {
