@@ -102,6 +102,7 @@ package enum Records {
         OutboxEntry.layout.shape,
         HostRecord.layout.shape,
         LateRecord.layout.shape,
+        ReachedRecord.layout.shape,
         SettledRecord.layout.shape,
         HeardRecord.layout.shape,
         RefusalRecord.layout.shape,

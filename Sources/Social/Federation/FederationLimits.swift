@@ -35,11 +35,19 @@ package enum FederationLimits {
     /// An instance that has been unreachable for this long is tried once a day.
     package static let silenceMilliseconds = 7 * day
     package static let hosts = 50_000
-    /// The maximum number of activities for one instance that are retried separately. With more, the instance counts as
-    /// unreachable.
-    package static let latePerHost = 16
-    /// The activities for one instance that wait beside its queue for those on which they depend. With more, the queue waits, too.
-    static let dependentPerHost = 64
+    /// The activities that wait beside one instance's queue, for a retry or for others. With more, the queue waits, too.
+    package static let latePerHost = 2_000
+    /// An instance may always have this many. All instances with more have equal shares of `sharedLate`.
+    package static let assuredLatePerHost = 80
+    package static let sharedLate = 50_000
+    /// If more activities fail at one instance, the next retry waits for `retrySpacing` after a failed one. Otherwise
+    /// retries would use up the instance's rate limit.
+    static let promptRetries = 16
+    static let retrySpacing: UInt64 = 10_000
+    /// The inboxes of one instance that get an activity at the same time.
+    static let inboxesAtOnce = 8
+    /// The inboxes that are tried for a change that an instance needs only once.
+    package static let substitutes = 20
     /// An activity waits for a failed one on which it depends until that has failed more often than this, which takes two hours.
     static let failuresOfPrerequisite = 5
     /// The activities that the sender remembers for one instance. It finds later ones when they are due.

@@ -41,6 +41,40 @@ struct ApprovalTests {
         }
     }
 
+    @Test("a reply goes to nobody else before its approval", arguments: [Visibility.public, .unlisted, .private])
+    func held(visibility: Visibility) async throws {
+        try await Site.use { site in
+            await site.receive(.follow("bob"), by: Site.person("cy", at: "c.example"))
+            var note = try Site.note("Ask first")
+            note.replyRule = InteractionRule(automatic: .nobody, manual: .everybody)
+            let parent = try await site.deliver(note)
+            let reply = try await site.post("@bea@b.example @di@d.example may I", visibility, answers: parent)
+            let entry = try #require(try await site.takeEntries().last)
+            // A mentioned actor who is found later gets an activity of their own.
+            try await site.federation.remember(Site.person("di", at: "d.example"), resending: entry)
+            let entries = try await [entry] + site.takeEntries()
+            #expect(entries.map(site.outbox.hosts) == [["b.example"], []])
+            await site.receive(.response(.reply, to: try site.known(reply), approval: "https://b.example/ok"))
+            let approved = try #require(try await site.takeEntries().last)
+            #expect(site.outbox.hosts(for: approved) == ["b.example", "c.example", "d.example"])
+        }
+    }
+
+    @Test("the withdrawal of a quote goes only to the instances that got one of the two posts")
+    func withdrawal() async throws {
+        try await Site.use { site in
+            try await site.federation.remember(Site.person("bea"))
+            await site.receive(.follow("alice"), by: Site.person("cy", at: "c.example"))
+            let post = try await site.post("Rain")
+            var draft = Draft(message: "Look")
+            draft.quoted = QuotedAddress(post, url: "https://blog.example/posts/\(post)")
+            let quote = try await site.blog.posts.post(draft, as: site.alice)
+            try await site.blog.posts.withdraw(from: quote, as: site.bob)
+            let entry = try #require(try await site.takeEntries().last)
+            #expect(entry.action == .revokeQuote && site.outbox.hosts(for: entry) == ["c.example"])
+        }
+    }
+
     @Test("an approval holds only for the post that was quoted")
     func target() async throws {
         try await Site.use { site in

@@ -57,7 +57,7 @@ struct FederationAudienceTests {
             let secret = try await site.post("for you, @named@named.example and @blocked@blocked.example", .private)
             let entry = try #require(try await site.takeEntries().first)
             #expect(entry.action == .post && site.outbox.hosts(for: entry) == ["bea.example", "named.example"])
-            #expect(site.outbox.addressees(of: entry, at: "bea.example").map(\.name) == ["bea@bea.example"])
+            #expect(site.outbox.addressees(of: entry, at: "bea.example").required.map(\.name) == ["bea@bea.example"])
             let gone = ["former", "removed", "blocked", "hostile", "waiting", "other"]
             for name in gone {
                 #expect(!site.outbox.isRecipient("\(name).example", of: entry), "\(name)")
@@ -138,7 +138,7 @@ struct FederationAudienceTests {
             try await federation.remember(Site.person("eve", at: "e.example"), resending: edit)
             let more = try #require(try await site.takeEntries().first)
             #expect(site.outbox.hosts(for: more) == ["e.example"])
-            #expect(site.outbox.addressees(of: more, at: "e.example").map(\.name) == ["eve@e.example"])
+            #expect(site.outbox.addressees(of: more, at: "e.example").required.map(\.name) == ["eve@e.example"])
             #expect(federation.mayRead(secret, "eve@e.example"))
 
             // Programs can write outbox entries about posts of others.

@@ -62,6 +62,26 @@ struct FederationReachTests {
         }
     }
 
+    @Test("a deletion needs the inboxes of followers and mentioned people, and tries that of a blocker last")
+    func personalInboxes() async throws {
+        try await Site.use { site in
+            var people = ["follower", "named", "other", "blocker"].map { Site.person($0) }
+            for place in people.indices {
+                (people[place].sharedInbox, people[place].fetched) = (nil, UInt64(place + 1))
+                try await site.federation.remember(people[place])
+            }
+            await site.receive(.follow("bob"), by: people[0])
+            await site.receive(.block("bob"), by: people[3])
+            let post = try await site.post("Hello @named@b.example")
+            _ = try await site.blog.posts.delete(post, as: site.bob)
+            var deletion = try #require(try await site.takeEntries().last)
+            deletion.action = .delete
+            let found = site.outbox.addressees(of: deletion, at: "b.example")
+            #expect(found.required.map(\.name) == ["named@b.example", "follower@b.example"])
+            #expect(found.substitutes.map(\.name) == ["other@b.example", "blocker@b.example"])
+        }
+    }
+
     @Test("an instance cannot aim many deliveries at another host")
     func foreignInboxes() async throws {
         try await Site.use { site in
@@ -72,7 +92,8 @@ struct FederationReachTests {
             }
             _ = try await site.post("hello")
             #expect(
-                site.outbox.addressees(of: try #require(try await site.takeEntries().last), at: "b.example").count == 20
+                site.outbox.addressees(of: try #require(try await site.takeEntries().last), at: "b.example").required
+                    .count == 20
             )
         }
     }

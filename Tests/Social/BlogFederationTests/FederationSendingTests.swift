@@ -34,7 +34,7 @@ struct FederationSendingTests {
                 #expect(site.outbox.isRecipient(host, of: entries[1]) && !site.outbox.isRecipient(host, of: entries[0]))
             }
             // Both people share an inbox.
-            #expect(site.outbox.addressees(of: entries[1], at: "b.example").count == 1)
+            #expect(site.outbox.addressees(of: entries[1], at: "b.example").required.count == 1)
             let post = entries[1].object
             #expect(site.outbox.unknownPeople(in: post) == ["eve@e.example"])
             let secret = try await site.post("@eve@e.example", .private)

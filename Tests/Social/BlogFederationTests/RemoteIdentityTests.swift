@@ -54,7 +54,9 @@ struct RemoteIdentityTests {
             let entries = try await site.takeEntries()
             for (post, id) in [(old, "bea"), (new, "other")] {
                 let entry = try #require(entries.first { $0.object == post })
-                #expect(site.outbox.addressees(of: entry, at: "b.example").map(\.id) == ["https://b.example/\(id)"])
+                #expect(
+                    site.outbox.addressees(of: entry, at: "b.example").required.map(\.id) == ["https://b.example/\(id)"]
+                )
                 let mentioned = try await site.blog.timelines.status(post, for: "bob").original.post.mentioned
                 #expect(mentioned.map(\.remoteID) == ["https://b.example/\(id)"])
             }

@@ -80,7 +80,7 @@ struct InteractionTests {
             let quote = try await both.find(1)
             try await both.expect("statuses/\(quote)", ["quote.quoted_status.id": own])
             _ = try await both.site.ask("POST", "/api/v1/statuses/\(own)/quotes/\(quote)/revoke")
-            try await both.arrival("Delete", ["object.id": "https://blog.example\(path)"])
+            try await both.arrival("Delete", ["object.id": "https://blog.example\(path)", "object.type": "Tombstone"])
             try await both.expect("statuses/\(quote)", ["quote.state": "revoked"])
             #expect(try await both.site.client.get(path, headers: documentHeaders).status == 404)
         }

@@ -180,6 +180,10 @@ struct ManualLimitTests {
         "ids that are kept for this": FederationLimits.marks,
         "bytes of an incoming activity": FederationLimits.documentBytes,
         "days for which a delivery is retried": days(FederationLimits.outboxMilliseconds),
+        "activities that wait for a retry or for others at one instance, while later ones go on": FederationLimits
+            .latePerHost,
+        "the same for all instances, in equal shares": FederationLimits.sharedLate,
+        "the smallest such share": FederationLimits.assuredLatePerHost,
         "outgoing activities that one person's programs write as tuples in an hour": FederationLimits.entriesPerHour,
         "the same for follows": FederationLimits.followsPerHour,
         "days that a post stays if only a relay brought it": days(FederationLimits.relayedPostMilliseconds),

@@ -66,7 +66,7 @@ extension OutboxService {
         let pins = index.read { state in
             state.newestFirst(state.personal.pins(of: name)).filter {
                 state.federatedPosts.reachesRemoteFollowers($0) && state.federatedPosts.isSent($0)
-                    && state.author(ofPost: $0) == name
+                    && state.author(ofPost: $0) == name && !state.federatedPosts.isHeld($0)
             }
         }
         return pins.isEmpty || federation.followers(of: name, at: host).isEmpty ? [] : pins

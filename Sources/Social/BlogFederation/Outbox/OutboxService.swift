@@ -213,6 +213,12 @@ package struct OutboxService: BlogService {
         }
     }
 
+    package func reachedRecords() async throws -> [ReachedRecord] {
+        try await database.readAll(ReachedRecord.template, from: FederationSpaces.hosts).compactMap {
+            ReachedRecord($0.tuple.fields)
+        }
+    }
+
     func settledRecord() async throws -> SettledRecord? {
         let found = try await server.read(
             SettledRecord.template, from: FederationSpaces.hosts, timeout: .none, consistency: .local)

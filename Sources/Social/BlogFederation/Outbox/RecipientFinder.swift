@@ -1,5 +1,6 @@
 import BlogIndexing
 import BlogModel
+import BlogStore
 import Federation
 import TupleSpace
 
@@ -11,9 +12,13 @@ struct RecipientFinder {
     /// How an activity finds its recipients, besides the names in it.
     private struct Audience {
         var hasFollowers = false
-        /// Whether the activity goes to every instance that was known before it.
+        /// Whether the activity goes to every instance that was known before it, at any one inbox.
         var isEverybody = false
         var names: [AccountName] = []
+        /// The instances of these actors need the activity, at any one inbox.
+        var holders: [AccountName] = []
+        /// The same holds for the followers of these local users.
+        var followedByHolders: [AccountName] = []
     }
 
     private func audience(of entry: OutboxEntry) -> Audience {
@@ -24,32 +29,18 @@ struct RecipientFinder {
             guard let author = state.author(ofPost: post) else { return Audience(hasFollowers: true) }
             // Programs may write outbox entries about the posts of other users.
             guard author.text == entry.person else { return Audience() }
-            if state.federatedPosts.isHeld(post), state.federatedPosts.isSent(post), state.audiences.isForAll(post),
-                let parent = state.parent(of: post)
-            {
-                return Audience(names: [parent.author])
-            }
             if let limited = state.limited[post], limited.visibility.isClosed {
                 guard state.federatedPosts.isSent(post) else { return Audience() }
                 let holders = entry.action == .post ? [] : state.federatedPosts.addressees(ofShared: post)
                 return Audience(
                     hasFollowers: state.federatedPosts.reachesRemoteFollowers(post), names: limited.audience + holders)
             }
-            let claims = state.claims.all(of: post)
-            let others = [claims?.parent?.author, claims?.quoted.flatMap(state.author(ofPost:))].compactMap { $0 }
-            let mentioned = state.federation.handles(mentionedIn: post).compactMap {
-                state.federation.account(handle: $0)?.name
-            }
-            let relays =
-                state.everything.contains(post) && state.federatedPosts.isPublic(post)
-                ? state.federation.relays.filter { $0.state == .accepted } : []
-            let relayActors = relays.compactMap { $0.actor.flatMap(state.federation.actors.person(id:)) }.map {
-                AccountName($0.name)
-            }
+            let relays = state.everything.contains(post) && state.federatedPosts.isPublic(post) ? relayActors : []
             return Audience(
                 // Any instance may have fetched a copy. The totals of a poll change too often to tell them all.
                 hasFollowers: true, isEverybody: entry.action == .edit,
-                names: mentioned + others + relayActors + (entry.action == .post ? [] : holders(of: post)))
+                names: OutboxSteps(state: state).remoteActors(addressedBy: post) + relays,
+                holders: entry.action == .post ? [] : holders(of: post))
         case .boost:
             let permission = state.boostRules.permission(
                 toBoost: entry.post, for: AccountName(entry.person), entry.object)
@@ -69,11 +60,40 @@ struct RecipientFinder {
         case .pin, .unpin, .forward: return Audience(hasFollowers: true)
         case .delete where entry.isForFollowers:
             return Audience(hasFollowers: true, names: entry.to.map { AccountName($0) })
-        case .delete, .deleteAccount, .revokeQuote, .profile, .move: return Audience(isEverybody: true)
+        case .delete, .deleteAccount, .profile, .move:
+            return Audience(
+                hasFollowers: true, isEverybody: true, names: entry.mentioned.map { AccountName($0) } + relayActors)
+        case .revokeQuote:
+            // As in Mastodon, this goes to the instances that got the quote or the quoted post.
+            let quoter = [state.author(ofPost: entry.post)].compactMap { $0 }
+            let others = [entry.post, entry.object].flatMap {
+                holders(of: $0) + OutboxSteps(state: state).remoteActors(addressedBy: $0)
+            }
+            return Audience(
+                names: quoter + relayActors, holders: others,
+                followedByHolders: quoter.filter { !$0.isRemote } + [AccountName(entry.person)])
         case .deleting, .follow, .undoFollow, .block, .undoBlock, .accept, .reject, .report, .acceptQuote, .rejectQuote,
             .acceptReply, .rejectReply:
             return Audience()
         }
+    }
+
+    private var relayActors: [AccountName] {
+        state.federation.relays.filter { $0.state == .accepted }
+            .compactMap { $0.actor.flatMap(state.federation.actors.person(id:)) }.map { AccountName($0.name) }
+    }
+
+    /// Who gets an activity that contains a reply without its approval: at most the parent's author. Nil for other activities.
+    private func approver(of entry: OutboxEntry) -> [AccountName]? {
+        let (post, posts) = (entry.object, state.federatedPosts)
+        guard [.post, .edit, .refresh, .requestQuote].contains(entry.action), posts.isHeld(post),
+            let author = state.parent(of: post)?.author
+        else { return nil }
+        guard state.author(ofPost: post)?.text == entry.person, posts.isSent(post),
+            posts.isPublic(post) || posts.remoteUserMayRead(post, author), named(by: entry)?.contains(author) ?? true,
+            entry.action != .requestQuote || state.author(ofPost: entry.post) == author
+        else { return [] }
+        return [author]
     }
 
     /// The actors whose instances have a copy of a post, whether or not they follow its author: they reacted to it, or an earlier version mentioned
@@ -117,22 +137,25 @@ struct RecipientFinder {
     }
 
     func resolvedAudience(of entry: OutboxEntry) -> ResolvedAudience {
-        let audience = named(by: entry).map { Audience(names: $0) } ?? audience(of: entry)
+        let audience = (approver(of: entry) ?? named(by: entry)).map { Audience(names: $0) } ?? audience(of: entry)
+        func byHost(_ names: [AccountName]) -> [String: [RemotePerson]] {
+            Dictionary(grouping: names.compactMap { state.federation.account(named: $0)?.remote }, by: \.host)
+        }
         let followers =
             audience.hasFollowers ? state.federation.follows.inboxes(ofFollowersOf: AccountName(entry.person)) : nil
+        let others = audience.followedByHolders.compactMap { state.federation.follows.inboxes(ofFollowersOf: $0) }
         return ResolvedAudience(
-            named: Dictionary(
-                grouping: audience.names.compactMap { state.federation.account(named: $0)?.remote }, by: \.host),
-            inboxes: audience.isEverybody ? state.federation.actors.inboxes : followers ?? InboxTable(),
-            isEverybody: audience.isEverybody)
+            named: byHost(audience.names), followers: followers ?? InboxTable(), holders: byHost(audience.holders),
+            others: audience.isEverybody ? [state.federation.actors.inboxes] : others)
     }
 
-    func recipients(of entry: OutboxEntry, at host: String, limit: Int = .max) -> [RemotePerson] {
-        recipients(of: entry, resolvedAudience(of: entry), at: host, limit: limit)
+    func isRecipient(_ host: String, of entry: OutboxEntry, _ audience: ResolvedAudience) -> Bool {
+        !required(for: entry, audience, at: host, limit: 1).isEmpty
+            || !substitutes(for: entry, audience, at: host, limit: 1).isEmpty
     }
 
-    /// The actors of one instance who receive an activity: those whom it names, and one more for each inbox.
-    func recipients(of entry: OutboxEntry, _ audience: ResolvedAudience, at host: String, limit: Int = .max)
+    /// The actors of one instance whose inboxes need an activity: those whom it names, and a follower for each inbox.
+    func required(for entry: OutboxEntry, _ audience: ResolvedAudience, at host: String, limit: Int = .max)
         -> [RemotePerson]
     {
         guard !state.federation.isBlocked(host) else { return [] }
@@ -141,16 +164,44 @@ struct RecipientFinder {
         {
             return []
         }
-        var found = (audience.named[host] ?? []).filter { isReached($0, by: entry) }
-        for group in audience.inboxes.groups(at: host) {
+        let named = (audience.named[host] ?? []).filter { isReached($0, by: entry) }
+        return named
+            + actors(in: audience.followers, at: host, for: entry, limit: limit - named.count) {
+                isFollower($0, before: entry)
+            }
+    }
+
+    /// The actors of one instance of whom any one can take a change for the whole instance, the most promising first.
+    func substitutes(for entry: OutboxEntry, _ audience: ResolvedAudience, at host: String, limit: Int = .max)
+        -> [RemotePerson]
+    {
+        guard !state.federation.isBlocked(host) else { return [] }
+        var found = (audience.holders[host] ?? []).filter { isReached($0, by: entry) }
+        for table in audience.others {
+            found += actors(in: table, at: host, for: entry, limit: limit - found.count) {
+                (state.federation.actors.tuple(of: $0) ?? .max) < entry.id
+            }
+        }
+        guard found.count > 1 else { return found }
+        // GoToSocial refuses everything at the inbox of somebody who blocks the sender. An actor who was fetched lately
+        // probably still exists.
+        let ranks = found.map { person -> UInt64 in
+            let isApart = state.blocks.areApartOrHostBlocked(AccountName(entry.person), AccountName(person.name))
+            let isForeign = RemotePerson.host(of: person.deliveryInbox) != host
+            return isApart || isForeign || person.isSuspended ? 0 : max(1, person.fetched)
+        }
+        return found.indices.sorted { ranks[$0] > ranks[$1] }.map { found[$0] }
+    }
+
+    /// One suitable actor for each inbox.
+    private func actors(
+        in table: InboxTable, at host: String, for entry: OutboxEntry, limit: Int, where isWanted: (AccountName) -> Bool
+    ) -> [RemotePerson] {
+        var found: [RemotePerson] = []
+        for group in table.groups(at: host) {
             guard found.count < limit else { break }
-            for name in group {
-                guard
-                    audience.isEverybody
-                        ? (state.federation.actors.tuple(of: name) ?? .max) < entry.id
-                        : isFollower(name, before: entry),
-                    let person = state.federation.actors[name], isReached(person, by: entry)
-                else { continue }
+            for name in group where isWanted(name) {
+                guard let person = state.federation.actors[name], isReached(person, by: entry) else { continue }
                 found.append(person)
                 break
             }
@@ -184,7 +235,19 @@ struct RecipientFinder {
 struct ResolvedAudience {
     /// By instance, the actors who get the activity by name.
     var named: [String: [RemotePerson]]
-    /// The author's followers, all known actors, or nobody.
-    var inboxes: InboxTable
-    var isEverybody: Bool
+    var followers: InboxTable
+    /// The instances of `holders` and `others` need the activity at only one inbox.
+    var holders: [String: [RemotePerson]]
+    var others: [InboxTable]
+
+    var hosts: Set<String> {
+        others.reduce(Set(followers.hosts).union(named.keys).union(holders.keys)) { $0.union($1.hosts) }
+    }
+}
+
+/// The actors of one instance to whose inboxes an activity goes. Of those who share an inbox, this has only one.
+package struct Addressees: Sendable {
+    package var required: [RemotePerson]
+    /// These are tried one after another, until any inbox of the instance has accepted the activity.
+    package var substitutes: [RemotePerson]
 }

@@ -23,6 +23,12 @@ extension LateRecord {
         afterRestore: .fromBackup)
 }
 
+extension ReachedRecord {
+    static let layout = RecordLayout(
+        format, in: FederationSpaces.hosts, limits: .servers(.small, .passing), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
+}
+
 extension SettledRecord {
     static let layout = RecordLayout(
         format, in: FederationSpaces.hosts, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,

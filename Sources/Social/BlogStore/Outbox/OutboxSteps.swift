@@ -45,15 +45,15 @@ package struct OutboxSteps {
                 entry.to = Set(remoteUsers(whoHave: id) + holders).sorted().map(\.text)
                 entry.isForFollowers = state.federatedPosts.reachesRemoteFollowers(id)
                 if entry.to.isEmpty, !entry.isForFollowers { return [] }
+            } else {
+                entry.mentioned = remoteActors(addressedBy: id).map(\.text)
             }
             return [entry.step()]
         case .restore(let id, let author): return [Self.endOfDeletion(of: id, by: author)]
         case .post(let post, let written, let quoted):
             var request = makeEntry(.requestQuote)
             request.post = quoted ?? .zero
-            // An instance whose posts have no rule for quotes does not know the request. GoToSocial responds to it with 500.
-            let asks = state.federation.posts[request.post] != nil && state.details(of: request.post)?.quoteRule != nil
-            let entries = [makeEntry(.post)] + (asks ? [request] : [])
+            let entries = [makeEntry(.post)] + (needsRequest(toQuote: request.post) ? [request] : [])
             return state.federatedPosts.mayLeave(post) ? entries.map { $0.step(object: written.id) } : []
         case .vote(let post, let options):
             return (state.federation.posts[post] == nil ? [] : options).map { option in
@@ -91,7 +91,29 @@ package struct OutboxSteps {
     /// - Parameter isNew: whether the author's followers get the post for the first time.
     package func steps(toRefresh post: TupleID, asNew isNew: Bool = false) -> [Transaction.Step] {
         guard state.federatedPosts.isSent(post), let author = state.author(ofPost: post) else { return [] }
-        return [OutboxEntry(isNew ? .post : .refresh, by: author.text, isByServer: true, object: post).step()]
+        let entry = OutboxEntry(isNew ? .post : .refresh, by: author.text, isByServer: true, object: post)
+        guard isNew, let quoted = state.quoted(by: post), needsRequest(toQuote: quoted),
+            state.author(ofPost: quoted) != state.parent(of: post)?.author
+        else { return [entry.step()] }
+        // The request contains the post, so it was held back, too.
+        var request = entry
+        (request.action, request.post) = (.requestQuote, quoted)
+        return [entry.step(), request.step()]
+    }
+
+    /// An instance whose posts have no rule for quotes does not know the request. GoToSocial responds to it with 500.
+    private func needsRequest(toQuote post: TupleID) -> Bool {
+        state.federation.posts[post] != nil && state.details(of: post)?.quoteRule != nil
+    }
+
+    /// The remote actors whom a post mentions, replies to or quotes.
+    package func remoteActors(addressedBy post: TupleID) -> [AccountName] {
+        let claims = state.claims.all(of: post)
+        let authors = [claims?.parent?.author, claims?.quoted.flatMap(state.author(ofPost:))].compactMap { $0 }
+        let mentioned = state.federation.handles(mentionedIn: post).compactMap {
+            state.federation.account(handle: $0)?.name
+        }
+        return Set(mentioned + authors).filter(\.isRemote).sorted()
     }
 
     /// The remote users whom a post that is not for everybody names, in alphabetical order.

@@ -44,10 +44,10 @@ extension OutgoingActivity {
                 Interaction.quote.token(for: subject)
             }
         let id = site.approval(token, about: entry.object)
-        let approval = Interaction.quote.approval(
-            id, of: subject, about: site.post(entry.object), by: site.person(entry.person))
+        // GoToSocial responds with 500 to an object of an unknown type. Mastodon finds the approval by its id.
+        let tombstone: JSON = ["id": .string(id), "type": "Tombstone"]
         return activity("Delete", "\(id)#delete/\(entry.id)", at: site).adding([
-            "to": .list([Documents.everybody[0]]), "object": approval,
+            "to": .list([Documents.everybody[0]]), "object": tombstone,
         ])
     }
 }

@@ -2,7 +2,7 @@ import TupleSpace
 
 /// Records which activities other instances have received.
 ///
-/// An instance's record and its late activities are always written together. The shared position of all other instances
+/// An instance's record is never written before its late activities. The shared position of all other instances
 /// moves only in a write that includes every change. So whenever this server dies, the next one finds each activity
 /// that is still undelivered.
 extension DeliveryScheduler {
@@ -12,12 +12,17 @@ extension DeliveryScheduler {
             var host: String
             var record: HostRecord?
             var late: [LateRecord]
-            var steps: [Transaction.Step]
+            /// The late activities whose records the steps write or remove.
+            var touched: [TupleID] = []
+            var steps: [Transaction.Step] = []
+            /// False if the changes of the late activities need several writes.
+            var isComplete = true
         }
 
         var changes: [Change] = []
         var position: TupleID?
         var heard: Set<String> = []
+        var receipts: [ReachedRecord.Key] = []
         /// Activities with `deleting` that are replaced.
         var deletions: [TupleID] = []
         var steps: [Transaction.Step] = []
@@ -41,6 +46,7 @@ extension DeliveryScheduler {
         }
         guard !progress.steps.isEmpty else { return [] }
         heard.subtract(progress.heard)
+        ledger.unrecorded.subtract(progress.receipts)
         writing = progress
         return progress.steps
     }
@@ -66,16 +72,17 @@ extension DeliveryScheduler {
         isChanged = true
         hasSent = true
         heard.formUnion(failed.heard)
+        ledger.unrecorded.formUnion(failed.receipts)
         for entry in failed.deletions { deletions.postpone(entry, by: 1_000) }
         for change in failed.changes {
             guard let host = hosts[change.host] else { continue }
             var record = HostRecord(host: change.host)
             record.failures = -1
             hosts[change.host]?.storedRecord = record
-            let entries = Set((host.storedLate + change.late).map(\.entry)).sorted()
-            hosts[change.host]?.storedLate = entries.map {
-                LateRecord(host: change.host, entry: $0, failures: -1, nextTry: 0)
-            }
+            let touched = Set(change.touched)
+            hosts[change.host]?.storedLate =
+                host.storedLate.filter { !touched.contains($0.entry) }
+                + change.touched.map { LateRecord(host: change.host, entry: $0, failures: -1, nextTry: 0) }
         }
     }
 
@@ -101,7 +108,7 @@ extension DeliveryScheduler {
         }
         var writing = Writing()
         let all = changes(reached)
-        if all.reduce(2, { $0 + $1.steps.count }) <= FederationLimits.stepsPerRecord {
+        if all.allSatisfy(\.isComplete), all.reduce(2, { $0 + $1.steps.count }) <= FederationLimits.stepsPerRecord {
             writing.changes = all
             if reached > position, movesPosition || !all.isEmpty { writing.position = reached }
         } else {
@@ -120,7 +127,18 @@ extension DeliveryScheduler {
             record.sent = position
             writing.steps += Self.replace(HostRecord.template(of: record.host), by: record.fields)
         }
+        // Receipts must stay until the records say that their activity is settled.
+        if writing.isComplete { addReceipts(to: &writing) }
         return writing
+    }
+
+    private func addReceipts(to writing: inout Writing) {
+        let keys = ledger.unrecorded.sorted { ($0.entry, $0.host, $0.part) < ($1.entry, $1.host, $1.part) }
+        writing.receipts = Array(keys.prefix((FederationLimits.stepsPerRecord - writing.steps.count) / 2))
+        writing.isComplete = writing.receipts.count == keys.count
+        for key in writing.receipts {
+            writing.steps += Self.replace(key.template, by: ledger.record(key)?.fields, lease: Self.lease)
+        }
     }
 
     /// The changes to each instance's records, given that all other instances have everything up to a position. The
@@ -129,24 +147,40 @@ extension DeliveryScheduler {
         heard.union(hosts.lazy.compactMap { $0.value.isStored(position) ? nil : $0.key }).sorted().map { name in
             let host = hosts[name] ?? HostProgress(host: name)
             let record = host.neededRecord(position)
-            var steps: [Transaction.Step] = []
-            if record != host.storedRecord {
-                steps += Self.replace(HostRecord.template(of: name), by: record?.fields)
-            }
-            for late in host.storedLate where !host.late.contains(where: { $0.entry == late.entry }) {
-                steps += Self.replace(LateRecord.template(of: name, late.entry), by: nil)
-            }
-            for late in host.late where !host.storedLate.contains(late) {
-                let lease = Timeout.milliseconds(FederationLimits.outboxMilliseconds)
-                steps += Self.replace(LateRecord.template(of: name, late.entry), by: late.fields, lease: lease)
+            var change = Self.change(ofLate: host)
+            if change.isComplete, record != host.storedRecord {
+                change.record = record
+                change.steps += Self.replace(HostRecord.template(of: name), by: record?.fields)
             }
             if heard.contains(name) {
                 let template = Template(HeardRecord(host: name).fields.map { .literal($0) })
-                steps += Self.replace(template, by: nil)
+                change.steps += Self.replace(template, by: nil)
             }
-            return Writing.Change(host: name, record: record, late: host.late, steps: steps)
+            return change
         }
     }
+
+    /// As many changes of an instance's late activities as fit into one write, the oldest first.
+    private static func change(ofLate host: HostProgress) -> Writing.Change {
+        var change = Writing.Change(host: host.record.host, record: host.storedRecord, late: host.late.records)
+        guard change.late != host.storedLate else { return change }
+        var stored = Dictionary(host.storedLate.map { ($0.entry, $0) }) { first, _ in first }
+        let wanted = Dictionary(change.late.map { ($0.entry, $0) }) { first, _ in first }
+        let differing =
+            stored.keys.filter { wanted[$0] == nil } + change.late.filter { stored[$0.entry] != $0 }.map(\.entry)
+        change.touched = Array(differing.sorted().prefix(FederationLimits.stepsPerRecord / 3))
+        for entry in change.touched {
+            change.steps += replace(
+                LateRecord.template(of: change.host, entry), by: wanted[entry]?.fields, lease: lease)
+            stored[entry] = wanted[entry]
+        }
+        change.isComplete = change.touched.count == differing.count
+        if !change.isComplete { change.late = stored.values.sorted { $0.entry < $1.entry } }
+        return change
+    }
+
+    /// The lease of a record about one activity.
+    private static let lease = Timeout.milliseconds(FederationLimits.outboxMilliseconds)
 
     private static func replace(
         _ template: Template, by fields: [Value]?, lease: Timeout = .forever
@@ -166,6 +200,7 @@ extension DeliveryScheduler {
         for entry in due.compactMap({ entries[$0] }) {
             var deletion = OutboxEntry(.delete, by: entry.person, isByServer: true, object: entry.object)
             deletion.to = entry.to
+            deletion.mentioned = entry.mentioned
             deletion.isForFollowers = entry.isForFollowers
             writing.steps += [
                 .take(space: FederationSpaces.out, .init(entry.sameAction)), deletion.step(),
@@ -178,6 +213,6 @@ extension DeliveryScheduler {
 extension HostProgress {
     /// Whether the stored records of the instance are up to date.
     fileprivate func isStored(_ position: TupleID) -> Bool {
-        neededRecord(position) == storedRecord && late == storedLate
+        neededRecord(position) == storedRecord && late.records == storedLate
     }
 }

@@ -28,16 +28,7 @@ package struct DeliveryScheduler: Sendable {
         }
     }
 
-    package enum Outcome: Hashable, Sendable {
-        /// The instance responded.
-        /// - Parameter pause: the milliseconds in its header `Retry-After`, or 0.
-        case answered(status: Int, pause: UInt64 = 0)
-        case silence
-        /// There was nothing to send. For example, the post has been deleted, or no recipient is left at that instance.
-        case nothing
-        /// The actors were fetched again.
-        case refreshed
-    }
+    package typealias Outcome = DeliveryOutcome
 
     var entries = OutboxQueue()
     /// The instances that have something to receive, or a record.
@@ -49,6 +40,9 @@ package struct DeliveryScheduler: Sendable {
     /// No instance outside `ready` has a task before this time.
     private var alarm: UInt64 = 0
     var deletions = PendingDeletions()
+    /// Whether a post was deleted or restored since the late activities were looked at.
+    private var haveDeletionsChanged = false
+    var ledger = ReceiptLedger()
     private(set) var recent: RecentDeliveries
 
     /// The activity in the record of `HostRecord.others`.
@@ -64,10 +58,10 @@ package struct DeliveryScheduler: Sendable {
 
     /// - Parameters:
     ///   - entries: all activities that exist, in any order.
-    ///   - hosts, late: the records of the previous scheduler.
+    ///   - hosts, late, reached: the records of the previous scheduler.
     ///   - pause: the milliseconds that an activity waits after one on which it depends.
     package init(
-        _ entries: [OutboxEntry], _ hosts: [HostRecord], _ late: [LateRecord],
+        _ entries: [OutboxEntry], _ hosts: [HostRecord], _ late: [LateRecord], _ reached: [ReachedRecord] = [],
         pause: UInt64 = FederationLimits.dependencyMilliseconds
     ) {
         recent = RecentDeliveries(pause: pause)
@@ -76,9 +70,10 @@ package struct DeliveryScheduler: Sendable {
         for entry in entries.sorted(by: { $0.id < $1.id }) { add(entry) }
         for record in hosts where record.host != HostRecord.others { self.hosts[record.host] = HostProgress(record) }
         for record in late.sorted(by: { $0.entry < $1.entry }) {
-            self.hosts[record.host, default: HostProgress(host: record.host)].late.append(record)
+            self.hosts[record.host, default: HostProgress(host: record.host)].late.add(record)
             self.hosts[record.host]?.storedLate.append(record)
         }
+        ledger = ReceiptLedger(reached.filter { has($0.key.entry) })
     }
 
     // MARK: - Events
@@ -87,6 +82,7 @@ package struct DeliveryScheduler: Sendable {
     package mutating func add(_ entry: OutboxEntry) {
         entries.add(entry)
         if entry.action == .deleting { deletions.add(entry) }
+        if entry.action == .delete { haveDeletionsChanged = true }
     }
 
     /// False after `add` if the activity is beyond its writer's hourly limit.
@@ -94,7 +90,9 @@ package struct DeliveryScheduler: Sendable {
 
     /// The activity's lease has ended, or its tuple was taken.
     package mutating func remove(_ entry: TupleID) {
+        if entries[entry]?.action == .deleting { haveDeletionsChanged = true }
         entries.remove(entry)
+        ledger.remove(entry)
         deletions.remove(entry)
     }
 
@@ -113,6 +111,13 @@ package struct DeliveryScheduler: Sendable {
     package mutating func begin(at now: UInt64, _ recipients: some Recipients) -> [DeliveryTask] {
         assign(at: now, recipients)
         deletions.limit(at: now)
+        if haveDeletionsChanged {
+            haveDeletionsChanged = false
+            for name in hosts.compactMap({ $0.value.late.records.isEmpty ? nil : $0.key }) {
+                hosts[name]?.late.nextLook = 0
+                ready.insert(name)
+            }
+        }
         if now >= alarm {
             alarm = .max
             ready.formUnion(hosts.keys)
@@ -140,10 +145,7 @@ package struct DeliveryScheduler: Sendable {
         guard var host = hosts[name] else { return [] }
         defer { hosts[name] = host }
         var tasks: [DeliveryTask] = []
-        if host.late.contains(where: { entries[$0.entry] == nil }) {
-            host.late.removeAll { entries[$0.entry] == nil }
-            isChanged = true
-        }
+        if now >= host.record.nextTry { removeNeedlessLate(of: &host, at: now) }
         if host.attempt?.isInFlight != true {
             if now >= host.record.nextTry, let entry = nextEntry(for: &host, at: now, recipients) {
                 tasks.append(Self.begin(entry, &host.attempt, at: name))
@@ -152,13 +154,12 @@ package struct DeliveryScheduler: Sendable {
             }
         }
         tasks += follows(for: name, &host, at: now, recipients)
-        if host.lateAttempt?.isInFlight != true, !host.isSilent,
-            let (entry, time) = nextLate(of: host, at: now, recipients)
-        {
-            if time <= now {
+        // The queue may be stuck at an activity that always fails, and only late activities can make room for it.
+        if host.lateAttempt?.isInFlight != true, !host.isSilent || host.late.isCrowded && now >= host.record.nextTry {
+            if let entry = nextLate(of: &host, at: now, recipients) {
                 tasks.append(Self.begin(entry, &host.lateAttempt, at: name))
             } else {
-                alarm = min(alarm, time)
+                alarm = min(alarm, host.late.nextLook)
             }
         }
         return tasks
@@ -179,7 +180,7 @@ package struct DeliveryScheduler: Sendable {
         for host: inout HostProgress, at now: UInt64, _ recipients: some Recipients
     ) -> OutboxEntry? {
         while true {
-            while let first = host.queue.first, entries[first] == nil { host.settle(first) }
+            while let first = host.queue.first, entries.needed(first) == nil { host.settle(first) }
             if host.queue.isEmpty, host.isBehind {
                 let next = waiting(for: host, recipients)
                 if next.isEmpty { host.catchUp(to: assigned) } else { host.resume(with: next) }
@@ -189,29 +190,29 @@ package struct DeliveryScheduler: Sendable {
             guard host.attempt?.isInFlight != true else { return nil }
             guard let entry = host.queue.first.flatMap({ entries[$0] }) else { return nil }
             // An edit or deletion must not overtake the post. And if a deletion may still be undone, it is not certain yet what must be sent.
-            let earlier = host.late.last { entries[$0.entry]?.matter == entry.matter }
+            let earlier = host.late.predecessor(of: entry, entries)
             let soon = now + recent.pause
             // Only an activity in the queue can find out that an unreachable instance is back.
             let pause = host.isSilent ? nil : end(ofPauseBefore: entry, host, at: now, recipients).map { min($0, soon) }
-            guard let time = earlier?.nextTry ?? deletions.time(of: entry.object) ?? pause else { return entry }
-            if time <= soon, host.late.count >= FederationLimits.dependentPerHost, !host.isSilent {
-                // There will be room in a moment, so the instance does not count as unreachable.
-                alarm = min(alarm, soon)
+            guard let time = earlier == nil ? deletions.time(of: entry.object) ?? pause : now else { return entry }
+            guard postpone(entry.id, of: &host, until: time) else {
+                let isFailing = host.late.records.contains { $0.failures > 0 }
+                host.waitForRoom(until: isFailing ? now + FederationLimits.firstPause : soon)
                 return nil
             }
-            guard postpone(entry.id, of: &host, until: time, at: now) else { return nil }
+            if let earlier { host.late.hurry(earlier, at: now, ledger.isPartlyDelivered(to: host.record.host)) }
         }
     }
 
     /// The next activities for an instance that is behind: one, or several about follows.
     private func waiting(for host: HostProgress, _ recipients: some Recipients) -> [TupleID] {
-        let (name, late) = (host.record.host, Set(host.late.map(\.entry)))
+        let name = host.record.host
         let limit = host.isSilent ? 1 : FederationLimits.followsAtOnce
         var waiting: [TupleID] = []
         while waiting.count < limit {
             let next = entries.first(after: waiting.last ?? host.record.sent, upTo: assigned) { entry in
-                entry.action != .deleting && !late.contains(entry.id) && host.companions[entry.id] != .done
-                    && recipients.isRecipient(name, of: entry)
+                entry.action != .deleting && host.companions[entry.id] != .done
+                    && recipients.isRecipient(name, of: entry) && !host.late.contains(entry.id)
             }
             guard let next else { break }
             waiting.append(next.id)
@@ -234,7 +235,7 @@ package struct DeliveryScheduler: Sendable {
         for id in host.queue.prefix(FederationLimits.followsAtOnce) {
             // Activities between the same two people must arrive in order.
             guard let entry = entries[id], entry.isAboutFollow, people.insert([entry.person] + entry.to).inserted,
-                !host.late.contains(where: { entries[$0.entry]?.matter == entry.matter }),
+                host.late.predecessor(of: entry, entries) == nil,
                 end(ofPauseBefore: entry, host, at: now, recipients) == nil
             else { break }
             if id != first.entry, host.beginCompanion(id) { tasks.append(.deliver(entry, to: name)) }
@@ -249,40 +250,39 @@ package struct DeliveryScheduler: Sendable {
         case settled
         case moved
         /// The instance is overloaded or down.
-        case pause(UInt64)
+        case pause
         /// The instance responds, but cannot take this activity now.
         case late
-
-        var isSettled: Bool { if case .settled = self { true } else { false } }
     }
 
-    /// The statuses of a proxy whose backend is down. Those above 520 are Cloudflare's.
-    private static let down: Set = [502, 504, 521, 522, 523, 524]
-    /// After this many such responses, which takes six hours, the activity itself may be what brings the instance down.
+    /// After this many errors of a proxy, which takes six hours, the activity itself may be what brings the instance down.
     private static let triesOfDown = 6
 
     /// - Parameter failures: how often the instance has failed in a row.
     private static func verdict(
         _ outcome: Outcome, _ attempt: HostProgress.Attempt, after failures: Int = 0
     ) -> Verdict {
-        switch outcome {
-        case .silence: return .pause(0)
-        case .nothing, .refreshed: return .settled
-        case .answered(let status, let pause):
-            switch status {
-            case 300..<400, 404, 410: return attempt.isRefreshed ? .settled : .moved
-            case 429, 503: return .pause(pause)
-            case _ where down.contains(status) && failures < triesOfDown: return .pause(pause)
-            case 401, 408, 500...: return .late
-            default: return .settled
-            }
-        }
+        if outcome.lacksInbox { return attempt.isRefreshed ? .settled : .moved }
+        if outcome.isFailure || outcome.isDownBehindProxy && failures >= triesOfDown { return .late }
+        return outcome.isUnavailable ? .pause : .settled
+    }
+
+    /// The receipts of the inboxes that need no further request for the task's activity.
+    package func receipts(for task: DeliveryTask) -> Set<InboxReceipt> {
+        Set(ledger.receipts(for: task.entry.id, at: task.host))
+    }
+
+    /// One of several inboxes has responded. The task goes on.
+    package mutating func add(_ receipt: InboxReceipt, for task: DeliveryTask) {
+        guard has(task.entry.id) else { return }
+        ledger.add(receipt, for: task.entry.id, at: task.host)
+        isChanged = true
     }
 
     package mutating func finish(_ task: DeliveryTask, _ outcome: Outcome, at now: UInt64) {
         guard var host = hosts[task.host] else { return }
         let id = task.entry.id
-        if case .answered(200..<300, _) = outcome, task.entry.delaysSuccessors {
+        if outcome.isAcceptance || isPartlyDelivered(id, to: host), task.entry.delaysSuccessors {
             recent.add(task.entry.matter, to: task.host, at: now)
         }
         if var attempt = host.attempt, attempt.isInFlight, attempt.entry == id {
@@ -303,12 +303,12 @@ package struct DeliveryScheduler: Sendable {
                 host.lateAttempt = attempt
             } else {
                 host.lateAttempt = attempt
-                finishLate(&host, attempt, outcome, at: now)
+                finishLate(task.entry, &host, attempt, outcome, at: now)
             }
         } else if host.companions[id] == .inFlight {
             let verdict = Self.verdict(outcome, HostProgress.Attempt(entry: id))
-            hasSent = hasSent || verdict.isSettled
-            host.finishCompanion(id, isSettled: verdict.isSettled)
+            hasSent = hasSent || verdict == .settled
+            host.finishCompanion(id, isSettled: verdict == .settled)
         }
         hosts[task.host] = host
         ready.insert(task.host)
@@ -322,41 +322,49 @@ package struct DeliveryScheduler: Sendable {
         case .settled:
             if outcome == .nothing, let time = entries[attempt.entry].flatMap({ deletions.time(of: $0.object) }) {
                 // The post was deleted a moment ago. If that is undone, the post must be sent.
-                _ = postpone(attempt.entry, of: &host, until: time, at: now)
+                _ = postpone(attempt.entry, of: &host, until: time)
                 return
             }
             host.settle(attempt.entry)
+            ledger.remove(attempt.entry, at: host.record.host)
             guard outcome != .nothing else { return }
             host.answer(at: now)
             hasSent = true
         case .moved: host.attempt?.needsRefresh = true
-        case .pause(let pause): host.fail(attempt.entry, pause: pause, at: now)
-        case .late:
-            let next = now + HostProgress.pause(1, for: host.record.host)
-            if postpone(attempt.entry, of: &host, until: next, failures: 1, at: now) { host.answer(at: now) }
+        case .pause where !isPartlyDelivered(attempt.entry, to: host):
+            host.fail(attempt.entry, pause: outcome.pause, at: now)
+        case .pause where outcome.isRateLimit:
+            // The other inboxes may need many periods of the limit, so later activities go first.
+            host.answer(at: now)
+            host.fail(attempt.entry, pause: outcome.pause, at: now)
+            _ = postpone(attempt.entry, of: &host, until: host.record.nextTry)
+        case .pause, .late:
+            let next = now + HostProgress.pause(1, wanted: outcome.pause, for: host.record.host)
+            if postpone(attempt.entry, of: &host, until: next, failures: 1) {
+                host.answer(at: now)
+            } else {
+                host.fail(attempt.entry, pause: 0, at: now)
+            }
         }
     }
 
+    private func isPartlyDelivered(_ entry: TupleID, to host: HostProgress) -> Bool {
+        !ledger.receipts(for: entry, at: host.record.host).isEmpty
+    }
+
     private mutating func finishLate(
-        _ host: inout HostProgress, _ attempt: HostProgress.Attempt, _ outcome: Outcome, at now: UInt64
+        _ entry: OutboxEntry, _ host: inout HostProgress, _ attempt: HostProgress.Attempt, _ outcome: Outcome,
+        at now: UInt64
     ) {
-        guard let index = host.late.firstIndex(where: { $0.entry == attempt.entry }) else {
-            return host.lateAttempt = nil
-        }
-        let wanted: UInt64
         switch Self.verdict(outcome, attempt) {
         case .settled:
-            host.late.remove(at: index)
-            return host.lateAttempt = nil
-        case .moved:
-            host.lateAttempt?.needsRefresh = true
-            return
-        case .pause(let pause): wanted = pause
-        case .late: wanted = 0
+            if outcome.isAcceptance, host.late.isCrowded { host.answer(at: now) }
+            host.late.settle(entry, isAccepted: outcome.isAcceptance, entries)
+            host.lateAttempt = nil
+            ledger.remove(entry.id, at: host.record.host)
+        case .moved: host.lateAttempt?.needsRefresh = true
+        case .pause, .late: host.late.fail(entry, outcome, at: now, ledger.isPartlyDelivered(to: host.record.host))
         }
-        host.late[index].failures = min(host.late[index].failures + 1, 1_000)
-        host.late[index].nextTry =
-            now + HostProgress.pause(host.late[index].failures, wanted: wanted, for: host.record.host)
     }
 
     // MARK: - Time

@@ -35,8 +35,7 @@ struct HostProgress: Sendable {
     var attempt: Attempt?
     /// Activities that need not wait for the first one: see `DeliveryScheduler.follows`.
     private(set) var companions: [TupleID: Companion] = [:]
-    /// Activities that are retried separately, oldest first.
-    var late: [LateRecord] = []
+    var late = LateActivities()
     var lateAttempt: Attempt?
     /// When a delivery to the instance last failed, in milliseconds since 1970.
     private var lastFailure: UInt64 = 0
@@ -59,14 +58,23 @@ struct HostProgress: Sendable {
 
     /// Adds an activity that is newer than all before.
     mutating func enqueue(_ entry: TupleID, at now: UInt64) {
-        guard entry > record.sent, !isBehind, !late.contains(where: { $0.entry == entry }) else { return }
+        guard entry > record.sent, !isBehind, !late.contains(entry) else { return }
         guard queue.count < FederationLimits.queuePerHost else { return fallBehind(at: now) }
         queue.append(entry)
     }
 
     private mutating func fallBehind(at time: UInt64) {
         isBehind = true
+        // A new record has no position yet, so the next scheduler would repeat the whole outbox.
+        if let first = queue.first { record.sent = max(record.sent, TupleID(first.rawValue - 1)) }
         record.nextTry = max(1, time)
+    }
+
+    /// Stops the queue until late activities have made room. They are not sent to an unreachable instance, so this one
+    /// must count as reachable.
+    mutating func waitForRoom(until time: UInt64) {
+        answer(at: time)
+        fallBehind(at: time)
     }
 
     /// Continues with activities that were searched.
@@ -171,7 +179,7 @@ struct HostProgress: Sendable {
 
     /// Whether nothing is left to remember.
     func isForgettable(_ position: TupleID) -> Bool {
-        queue.isEmpty && attempt == nil && companions.isEmpty && late.isEmpty && storedRecord == nil
+        queue.isEmpty && attempt == nil && companions.isEmpty && late.records.isEmpty && storedRecord == nil
             && storedLate.isEmpty && neededRecord(position) == nil
     }
 }

@@ -15,10 +15,19 @@ struct OutboxQueue: Sendable {
     private var order: [TupleID] = []
     /// How many activities and follows each person has written in the latest hour in which they wrote any.
     private var written: [String: Written] = [:]
+    /// The deletions by the ids of their posts.
+    private var deletions: [TupleID: TupleID] = [:]
     /// The id of the newest activity that was ever added.
     private(set) var newest = TupleID(0)
 
     subscript(id: TupleID) -> OutboxEntry? { entries[id] }
+
+    /// The activity, unless the deletion of its post has replaced it.
+    func needed(_ id: TupleID) -> OutboxEntry? {
+        guard let entry = entries[id] else { return nil }
+        if let post = entry.requiredPost, let deletion = deletions[post], deletion > id { return nil }
+        return entry
+    }
 
     /// Adds an activity that is newer than all others. Others are ignored, because they are known already.
     mutating func add(_ entry: OutboxEntry) {
@@ -39,14 +48,17 @@ struct OutboxQueue: Sendable {
         }
         entries[entry.id] = entry
         order.append(entry.id)
+        if entry.action == .delete { deletions[entry.object] = entry.id }
     }
 
     mutating func remove(_ id: TupleID) {
-        guard entries.removeValue(forKey: id) != nil, order.count > 2 * entries.count + 100 else { return }
+        guard let entry = entries.removeValue(forKey: id) else { return }
+        if deletions[entry.object] == id { deletions[entry.object] = nil }
+        guard order.count > 2 * entries.count + 100 else { return }
         order.removeAll { entries[$0] == nil }
     }
 
-    /// The oldest activity in a range of ids for which a condition holds.
+    /// The oldest needed activity in a range of ids for which a condition holds.
     func first(after id: TupleID, upTo last: TupleID = TupleID(.max), where isWanted: (OutboxEntry) -> Bool)
         -> OutboxEntry?
     {
@@ -57,7 +69,7 @@ struct OutboxQueue: Sendable {
         }
         for id in order[low...] {
             if id > last { return nil }
-            if let entry = entries[id], isWanted(entry) { return entry }
+            if let entry = needed(id), isWanted(entry) { return entry }
         }
         return nil
     }

@@ -56,7 +56,7 @@ package struct HostRecord: Hashable, Sendable {
 }
 
 /// An activity that one instance refused for now, and that is retried separately: `("late", host, entry, failures, next
-/// try)` in `FederationSpaces.hosts`. Later activities about the same post wait for it, and all others do not.
+/// try)` in `FederationSpaces.hosts`. See `LateActivities`.
 package struct LateRecord: Hashable, Sendable {
     package enum Column: Int, CaseIterable { case host, entry, failures, nextTry }
     package static let format = RecordFormat<Column>("late")

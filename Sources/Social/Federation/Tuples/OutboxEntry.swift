@@ -82,6 +82,8 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     package var to: [String] = []
     /// Whether a deletion goes to the person's followers, in addition to the people in `to`.
     package var isForFollowers = false
+    /// The full names of the remote actors whom a deleted public post addressed. The index no longer knows them.
+    package var mentioned: [String] = []
     /// The id of the activity that is accepted or rejected; nil if unknown.
     package var uri: String?
     /// See `Action`.
@@ -118,6 +120,7 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
         self.post = post
         to = entries["to"]?.elements.compactMap(\.text) ?? []
         isForFollowers = entries["followers"] == .bool(true)
+        if isByServer { mentioned = entries["mentioned"]?.elements.compactMap(\.text) ?? [] }
         subject = entries["subject"]?.text
         uri = entries["uri"]?.text
         seal = entries["seal"]?.id
@@ -148,13 +151,16 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
             case .post: .id(post)
             case .map:
                 .map([
-                    "by": isByServer ? .string(person) : nil, "to": to.isEmpty ? nil : .list(to.map { .string($0) }),
+                    "by": isByServer ? .string(person) : nil, "to": Self.list(to),
                     "followers": isForFollowers ? .bool(true) : nil, "uri": uri.map { .string($0) },
                     "seal": seal.map { .id($0) }, "subject": subject.map { .string($0) },
+                    "mentioned": Self.list(mentioned),
                 ])
             }
         }
     }
+
+    private static func list(_ names: [String]) -> Value? { names.isEmpty ? nil : .list(names.map { .string($0) }) }
 
     /// Writes the entry.
     /// - Parameter object: the id of a post or tuple that an earlier step of the same transaction writes, finds or takes. If nil, `self.object` counts.

@@ -52,6 +52,7 @@ package struct RemotePerson: Hashable, Sendable {
     package var inbox: String
     /// The inbox that all actors of that instance share; nil if there is none.
     package var sharedInbox: String?
+    package var deliveryInbox: String { sharedInbox ?? inbox }
     package var keyID = ""
     /// The public key in PEM.
     package var key = ""

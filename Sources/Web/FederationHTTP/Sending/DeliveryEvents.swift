@@ -8,13 +8,19 @@ final class DeliveryEvents: Sendable {
         case news(OutgoingChange)
         /// This server was too busy to read all changes of the outbox.
         case newsEnded
-        case finished(DeliveryScheduler.DeliveryTask, DeliveryScheduler.Outcome)
+        /// One of a task's inboxes has responded.
+        case reached(DeliveryScheduler.DeliveryTask, InboxReceipt)
+        case finished(DeliveryScheduler.DeliveryTask, DeliveryOutcome)
+        /// A task has left its other inboxes to the next round.
+        case interrupted
         /// - Parameter isOurs: whether this server still has the claim; nil if the cluster did not respond.
         case recorded(isOurs: Bool?)
         /// This server stops.
         case stop
     }
 
+    /// Whether the round is ending, so that tasks must begin no further request.
+    let isEnding = Atomic(false)
     private let events = Mutex<[Event]>([])
     private let signals: AsyncStream<Void>
     private let source: AsyncStream<Void>.Continuation

@@ -1,6 +1,7 @@
 import Federation
 import Microblog
 import OutgoingHTTP
+import Synchronization
 import TupleSpace
 
 /// Delivers activities for the whole cluster, from the moment this server claims the work until it ends.
@@ -67,10 +68,10 @@ final class DeliveryRound: Sendable {
 
     private func work() async -> End {
         // After a long outage, there may be much to read.
-        let known = await claim.extended(by: Self.lease) {
-            await log.attempt(to: "read the outbox") { try await outbox.outgoing() }
+        let stored = await claim.extended(by: Self.lease) {
+            await log.attempt(to: "read the outbox") { try await (outbox.reachedRecords(), outbox.outgoing()) }
         }
-        guard let known else { return .lost }
+        guard let (reached, known) = stored else { return .lost }
         var confirmed = claimed
         if .now - claimed >= Self.renewal {
             confirmed = .now
@@ -81,7 +82,8 @@ final class DeliveryRound: Sendable {
         for entry in known.entries.sorted(by: { $0.id < $1.id }) { hear(entry) }
         let pause = UInt64(times.dependency / .milliseconds(1))
         var state = State(
-            scheduler: DeliveryScheduler(known.entries, known.hosts, known.late, pause: pause), confirmed: confirmed)
+            scheduler: DeliveryScheduler(known.entries, known.hosts, known.late, reached, pause: pause),
+            confirmed: confirmed)
         outbox.reportRefused(among: known.entries, by: state.scheduler)
         return await withDiscardingTaskGroup { group in
             group.addTask { [events] in
@@ -95,9 +97,8 @@ final class DeliveryRound: Sendable {
             defer { group.cancelAll() }
             while true {
                 for task in begin(&state) {
-                    group.addTask { [events, runner] in
-                        events.add(.finished(task, await runner.run(task)))
-                    }
+                    let receipts = state.scheduler.receipts(for: task)
+                    group.addTask { [events, runner] in await runner.run(task, receipts, reportingTo: events) }
                 }
                 if let steps = record(&state) {
                     group.addTask { [events, outbox, claim, log] in
@@ -213,6 +214,8 @@ final class DeliveryRound: Sendable {
         case .news(.removed(let entry)): state.scheduler.remove(entry)
         case .news(.heard(let host)): state.scheduler.hear(from: host)
         case .newsEnded: state.ending = state.ending ?? (.behind, .now)
+        case .reached(let task, let receipt): state.scheduler.add(receipt, for: task)
+        case .interrupted: state.inFlight -= 1
         case .finished(let task, let outcome):
             state.inFlight -= 1
             state.reach.note(task.host, outcome, at: .now)
@@ -229,6 +232,7 @@ final class DeliveryRound: Sendable {
             (state.writing, state.isUnrecorded) = (nil, isOurs != true)
         case .stop: state.ending = (.stopped, .now)
         }
+        if state.ending != nil { events.isEnding.store(true, ordering: .relaxed) }
         return nil
     }
 }

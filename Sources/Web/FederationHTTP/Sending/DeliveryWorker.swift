@@ -2,13 +2,14 @@ import Federation
 import HTTPServer
 import Microblog
 import OutgoingHTTP
+import Synchronization
 import TupleSpace
 import WebBasics
 
 enum DeliveryLimits {
     /// Requests to inboxes at the same time. A quarter is reserved for instances that responded quickly last time.
     static let requests = 512
-    /// Requests to the inboxes of one instance at the same time. Only follow activities are sent concurrently.
+    /// Requests to the inboxes of one instance at the same time.
     static let connections = 8
     /// The tasks that may be in flight at the same time. There are more than requests, because slow tasks let others
     /// begin.
@@ -33,34 +34,78 @@ struct DeliveryWorker: Sendable {
 
     private var federation: FederationService { microblog.federation }
 
-    func run(_ task: DeliveryScheduler.DeliveryTask) async -> DeliveryScheduler.Outcome {
+    /// - Parameter receipts: those of earlier attempts.
+    func run(_ task: DeliveryScheduler.DeliveryTask, _ receipts: Set<InboxReceipt>, reportingTo events: DeliveryEvents)
+        async
+    {
         switch task {
-        case .deliver(let entry, let host): await deliver(entry, to: host)
-        case .refresh(let entry, let host): await refresh(microblog.outbox.addressees(of: entry, at: host))
+        case .deliver(let entry, let host):
+            let outcome = await deliver(entry, to: host, receipts, events)
+            events.add(outcome.map { .finished(task, $0) } ?? .interrupted)
+        case .refresh(let entry, let host):
+            let people = microblog.outbox.addressees(of: entry, at: host)
+            let remaining = Set(attempt(for: people, receipts).remaining)
+            let lacking = (people.required + people.substitutes).filter { remaining.contains($0.deliveryInbox) }
+            events.add(.finished(task, await refresh(lacking)))
         }
     }
 
     // MARK: - Sending
 
-    private func deliver(_ entry: OutboxEntry, to host: String) async -> DeliveryScheduler.Outcome {
+    private func attempt(for people: Addressees, _ receipts: Set<InboxReceipt>) -> InboxAttempt {
+        func inboxes(of people: [RemotePerson]) -> [String] {
+            people.map(\.deliveryInbox).filter { inbox in
+                OutgoingURL(written: inbox).map { !federation.isBlocked(host: $0.host) } ?? false
+            }
+        }
+        // An attempt ends after several failures. In a fixed order, broken inboxes would hide the others for ever.
+        let substitutes = inboxes(of: people.substitutes)
+        return InboxAttempt(
+            inboxes: inboxes(of: people.required).shuffled(),
+            substitutes: Array(substitutes.prefix(1)) + substitutes.dropFirst().shuffled(), receipts: receipts)
+    }
+
+    /// - Returns: nil if the round ended before all inboxes had their turn.
+    private func deliver(_ entry: OutboxEntry, to host: String, _ receipts: Set<InboxReceipt>, _ events: DeliveryEvents)
+        async -> DeliveryOutcome?
+    {
         let signed: (document: [UInt8], signer: RequestSigner)?
         // The other instance is not the cause, so its later activities need not wait.
         do { signed = try await prepare(entry) } catch { return .answered(status: 500) }
-        let people = microblog.outbox.addressees(of: entry, at: host)
-        let inboxes = Set(people.map { $0.sharedInbox ?? $0.inbox }).compactMap { OutgoingURL(written: $0) }
-            .filter { !federation.isBlocked(host: $0.host) }
-        guard let (document, signer) = signed, !inboxes.isEmpty else { return .nothing }
+        guard let (document, signer) = signed else { return .nothing }
+        let attempt = attempt(for: microblog.outbox.addressees(of: entry, at: host), receipts)
         let followers = followerDigest(for: entry, to: host)
-        return await withTaskGroup(of: DeliveryScheduler.Outcome.self) { group in
-            for inbox in inboxes { group.addTask { await send(document, to: inbox, signer, followers) } }
-            let outcome = await group.reduce(.nothing) { $0.severity > $1.severity ? $0 : $1 }
-            if outcome.isRefusal { refusals.note(host, .rejected) }
-            if outcome.isRefusal || outcome.lacksInbox {
-                await microblog.outbox.noteUndelivered(entry, to: host)
-            } else if case .answered(200..<300, _) = outcome {
-                await microblog.outbox.noteDelivered(entry, to: host)
+        let outcome = await run(attempt, of: .deliver(entry, to: host), events) { inbox in
+            await send(document, to: inbox, signer, followers)
+        }
+        guard let outcome else { return nil }
+        if outcome.isRefusal { refusals.note(host, .rejected) }
+        if outcome.isRefusal || outcome.lacksInbox {
+            await microblog.outbox.noteUndelivered(entry, to: host)
+        } else if outcome.isAcceptance {
+            await microblog.outbox.noteDelivered(entry, to: host)
+        }
+        return outcome
+    }
+
+    private func run(
+        _ attempt: InboxAttempt, of task: DeliveryScheduler.DeliveryTask, _ events: DeliveryEvents,
+        send: @escaping @Sendable (OutgoingURL) async -> DeliveryOutcome
+    ) async -> DeliveryOutcome? {
+        await withTaskGroup(of: (String, DeliveryOutcome).self) { group in
+            var (attempt, isInterrupted) = (attempt, false)
+            while true {
+                while !isInterrupted, let inbox = attempt.next() {
+                    isInterrupted = events.isEnding.load(ordering: .relaxed) || Task.isCancelled
+                    if isInterrupted { break }
+                    group.addTask {
+                        guard let url = OutgoingURL(written: inbox) else { return (inbox, .nothing) }
+                        return (inbox, await send(url))
+                    }
+                }
+                guard let (inbox, response) = await group.next() else { return isInterrupted ? nil : attempt.outcome }
+                if let receipt = attempt.finish(inbox, response) { events.add(.reached(task, receipt)) }
             }
-            return outcome
         }
     }
 
@@ -112,9 +157,21 @@ struct DeliveryWorker: Sendable {
                 if OutgoingProxy.ofProcess != nil { microblog.log.record(error, failingTo: "deliver an activity") }
                 return (.silence, false)
             }
-            let pause = Timestamp.pause(retryAfter: reply.header("Retry-After"), now: microblog.clock.now.seconds)
-            return (.answered(status: reply.status, pause: UInt64(pause / .milliseconds(1))), true)
+            return (.answered(status: reply.status, pause: pause(after: reply)), true)
         } ?? .silence
+    }
+
+    /// The milliseconds for which an instance asks to be left alone, or 0.
+    private func pause(after reply: OutgoingReply) -> UInt64 {
+        let now = microblog.clock.now
+        let wanted = Timestamp.pause(retryAfter: reply.header("Retry-After"), now: now.seconds)
+        // GoToSocial sends only this header, with a time in UTC. Its fraction of a second is rounded up.
+        if wanted == .zero, reply.status == 429, let reset = reply.header("X-RateLimit-Reset"),
+            let end = Timestamp.milliseconds(iso8601: "\(reset.prefix(19))Z"), end + 1_000 > now.milliseconds
+        {
+            return end + 1_000 - now.milliseconds
+        }
+        return UInt64(min(wanted, .milliseconds(FederationLimits.longestPause)) / .milliseconds(1))
     }
 
     // MARK: - People
@@ -139,36 +196,5 @@ struct DeliveryWorker: Sendable {
             } catch {}
         }
         return outcome
-    }
-}
-
-extension DeliveryScheduler.Outcome {
-    /// Whether the instance refuses the activity. Other errors say that it is busy, or that an inbox has moved.
-    fileprivate var isRefusal: Bool {
-        switch self {
-        case .answered(404, _), .answered(408, _), .answered(410, _), .answered(429, _): false
-        case .answered(400..<500, _): true
-        default: false
-        }
-    }
-
-    /// Whether the inbox has moved or is gone.
-    fileprivate var lacksInbox: Bool {
-        switch self {
-        case .answered(300..<400, _), .answered(404, _), .answered(410, _): true
-        default: false
-        }
-    }
-
-    /// If an instance has several inboxes, the worst response counts.
-    fileprivate var severity: Int {
-        switch self {
-        case .nothing, .refreshed: 0
-        case .answered(200..<300, _): 1
-        case .answered where lacksInbox: 3
-        case .answered(401, _), .answered(408, _), .answered(429, _), .answered(500..., _): 4
-        case .answered: 2
-        case .silence: 5
-        }
     }
 }

@@ -47,43 +47,7 @@ struct DeliverySchedulerTests {
         scheduler.finish(.deliver(entry, to: host), status == 0 ? .silence : .answered(status: status), at: time)
     }
 
-    /// The state of the space after the steps.
-    private struct Space {
-        var hosts: [HostRecord] = []
-        var late: [LateRecord] = []
-        var settled: SettledRecord?
-        var writes = 0
-
-        mutating func apply(_ steps: [Transaction.Step]) {
-            #expect(steps.count <= Limits.steps - 10)
-            if !steps.isEmpty { writes += 1 }
-            for step in steps {
-                switch step {
-                case .takeIfAny(_, let template), .take(_, let template):
-                    let wanted = template.fields.map { field -> Value? in
-                        if case .plain(.literal(let value)) = field { value } else { nil }
-                    }
-                    func fits(_ fields: [Value]) -> Bool {
-                        fields.count == wanted.count && zip(fields, wanted).allSatisfy { $1 == nil || $0 == $1 }
-                    }
-                    hosts.removeAll { fits($0.fields) }
-                    late.removeAll { fits($0.fields) }
-                    if settled.map({ fits($0.fields) }) == true { settled = nil }
-                case .write(_, let tuple, _):
-                    let fields = tuple.fields.compactMap { field -> Value? in
-                        if case .value(let value) = field { value } else { nil }
-                    }
-                    if let host = HostRecord(fields) { hosts.append(host) }
-                    if let record = LateRecord(fields) { late.append(record) }
-                    if let record = SettledRecord(fields) { settled = record }
-                default: Issue.record("\(step)")
-                }
-            }
-            #expect(Set(hosts.map(\.host)).count == hosts.count)
-        }
-
-        func record(_ host: String) -> HostRecord? { hosts.first { $0.host == host } }
-    }
+    private typealias Space = DeliverySpace
 
     private func record(_ scheduler: inout DeliveryScheduler, _ space: inout Space, at time: UInt64 = start) {
         space.apply(scheduler.record(at: time))
@@ -239,7 +203,7 @@ struct DeliverySchedulerTests {
     @Test("an activity that an instance refuses for now is retried separately, with later ones about its post")
     func late() throws {
         let to = Everybody(["b"])
-        let entries = [entry(1), entry(2, .edit, of: 1), entry(3), entry(4, .delete, of: 1)]
+        let entries = [entry(1), entry(2, .edit, of: 1), entry(3), entry(4, .refresh, of: 1)]
         var (scheduler, space) = (DeliveryScheduler(entries, [], []), Space())
         #expect(begin(&scheduler, at: Self.start, to) == ["b": [1]])
         finish(&scheduler, 1, "b", 500)
@@ -271,7 +235,7 @@ struct DeliverySchedulerTests {
         for _ in 1...6 {
             #expect(begin(&scheduler, at: now, to) == ["b": [1]])
             finish(&scheduler, 1, "b", 502, at: now)
-            #expect(begin(&scheduler, at: now, to).isEmpty && scheduler.hosts["b"]?.late.isEmpty == true)
+            #expect(begin(&scheduler, at: now, to).isEmpty && scheduler.hosts["b"]?.late.records.isEmpty == true)
             now = scheduler.nextDue ?? 0
         }
         var other = scheduler
@@ -284,17 +248,47 @@ struct DeliverySchedulerTests {
         #expect(begin(&scheduler, at: now, to) == ["b": [2]])
     }
 
-    @Test("an instance that refuses everything counts as unreachable")
+    @Test("an instance that refuses everything counts as unreachable, until a retry makes room")
     func refusing() {
-        let to = Everybody(["b"])
-        let count = FederationLimits.latePerHost + 1
-        var scheduler = DeliveryScheduler((1...count + 1).map { entry($0) }, [], [])
-        for number in 1...count {
+        let (to, limit, later) = (Everybody(["b"]), FederationLimits.latePerHost, Self.start + 2 * Self.minute)
+        var position = HostRecord(host: HostRecord.others)
+        position.sent = id(limit - 1)
+        let late = (1..<limit).map { LateRecord(host: "b", entry: id($0), failures: 1, nextTry: later) }
+        var scheduler = DeliveryScheduler((1...limit + 2).map { entry($0) }, [position], late)
+        for number in limit...limit + 1 {
             #expect(begin(&scheduler, at: Self.start, to) == ["b": [number]])
             finish(&scheduler, number, "b", 500)
         }
         #expect(begin(&scheduler, at: Self.start, to).isEmpty && scheduler.hosts["b"]?.isSilent == true)
-        #expect(scheduler.hosts["b"]?.late.count == FederationLimits.latePerHost)
+        #expect(begin(&scheduler, at: later, to) == ["b": [limit + 1, 1]])
+        finish(&scheduler, 1, "b", 202, at: later)
+        finish(&scheduler, limit + 1, "b", 500, at: later)
+        #expect(begin(&scheduler, at: later, to) == ["b": [limit + 2, 2]])
+    }
+
+    @Test("a deletion waits for the response to a retry of its post, and then replaces it")
+    func deletionDuringRetry() {
+        let (to, later) = (Everybody(["b"]), Self.start + 2 * Self.minute)
+        var scheduler = DeliveryScheduler([entry(1)], [], [])
+        _ = begin(&scheduler, at: Self.start, to)
+        finish(&scheduler, 1, "b", 500)
+        #expect(begin(&scheduler, at: later, to) == ["b": [1]])
+        scheduler.add(entry(2, .delete, of: 1))
+        #expect(begin(&scheduler, at: later, to).isEmpty)
+        finish(&scheduler, 1, "b", 500, at: later)
+        #expect(begin(&scheduler, at: later, to) == ["b": [2]])
+    }
+
+    @Test("a server that dies at the start of a burst does not make the next one repeat older activities")
+    func burst() {
+        let (to, entries) = (Everybody(["b"]), (1...50).map { entry($0) })
+        var position = HostRecord(host: HostRecord.others)
+        position.sent = id(5)
+        var (scheduler, space) = (DeliveryScheduler(entries, [position], []), Space(hosts: [position]))
+        _ = begin(&scheduler, at: Self.start, to)
+        record(&scheduler, &space)
+        scheduler = DeliveryScheduler(entries, space.hosts, space.late)
+        #expect(begin(&scheduler, at: Self.start, to) == ["b": [6]])
     }
 
     @Test("if an inbox has moved, the people are fetched again, once")

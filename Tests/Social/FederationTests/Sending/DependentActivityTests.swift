@@ -12,6 +12,7 @@ struct DependentActivityTests {
         func hosts(for entry: OutboxEntry) -> Set<String> { ["b.example"] }
         func isRecipient(_ host: String, of entry: OutboxEntry) -> Bool { true }
         func prerequisites(of entry: OutboxEntry) -> [Matter] {
+            if entry.action == .move { return [.profile(entry.person)] }
             guard entry.action == .post else { return [entry.matter] }
             return (2...length).contains(entry.object.rawValue) ? [.object(entry.object - 1)] : []
         }

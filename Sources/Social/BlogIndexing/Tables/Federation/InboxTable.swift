@@ -16,7 +16,7 @@ package struct InboxTable: Sendable {
     mutating func set(_ person: RemotePerson, isPresent: Bool) {
         let host = person.host
         actors[host, default: [:]].set(
-            AccountName(person.name), in: person.sharedInbox ?? person.inbox, isPresent: isPresent)
+            AccountName(person.name), in: person.deliveryInbox, isPresent: isPresent)
         if actors[host]?.isEmpty == true { actors[host] = nil }
     }
 }
