@@ -8,7 +8,7 @@ import TupleJSON
 struct AccountCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "account", abstract: "Download your data, or import it.",
-        subcommands: [ExportAccountCommand.self, ImportAccountCommand.self])
+        subcommands: [ExportAccountCommand.self, ImportAccountCommand.self, ImportStatusCommand.self])
 }
 
 struct ExportAccountCommand: AsyncParsableCommand {
@@ -67,7 +67,7 @@ struct ImportAccountCommand: AsyncParsableCommand {
               starling account import following_accounts.csv
 
             Old posts keep their time and notify nobody. You may import a file again: nothing is added twice, and an \
-            interrupted import continues.
+            interrupted import continues. Entries that need another instance go on in the background: see `starling account imports`.
             """)
 
     @OptionGroup var options: WebOptions
@@ -104,5 +104,6 @@ struct ImportAccountCommand: AsyncParsableCommand {
             Terminal.line(
                 "not imported: \(reason["count"]?.integer ?? 0) × \(reason.member("reason") ?? "")\(examples)")
         }
+        if answer["waiting"]?.integer ?? 0 > 0 { Terminal.progress("`starling account imports` shows the progress.\n") }
     }
 }

@@ -284,7 +284,9 @@ package struct AccountFileReader {
         } catch {
             throw .unreadable(Phrase("the list"), error)
         }
-        guard let list = try AccountListFile(lines, fileName: fileName), isFederated || list.kind != .domains else {
+        let table = try AccountListFile.rows(lines)
+        if FailureFile.read(table, into: &export, &leftOut) { return }
+        guard let list = try AccountListFile(table, fileName: fileName), isFederated || list.kind != .domains else {
             throw Self.isNone
         }
         for column in list.unknownColumns { leftOut.add(unknown: column) }

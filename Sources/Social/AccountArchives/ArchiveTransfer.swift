@@ -18,7 +18,9 @@ extension ImportService {
         }
         if let visibility = upload.visibility { export.limit(to: visibility) }
         if upload.isMembersOnly { export.limitToMembers() }
-        var result = try await importData(export, from: archive, as: user, progress: progress)
+        var unread = upload.leftOut
+        if let archive { unread.add(archive.leftOut) }
+        var result = try await importData(export, from: archive, unread: unread, as: user, progress: progress)
         guard var leftOut = archive?.leftOut else { return result }
         leftOut.add(result.leftOut)
         result.leftOut = leftOut

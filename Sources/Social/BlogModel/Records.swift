@@ -83,6 +83,7 @@ package enum Records {
         CollectionUpdate.layout.shape,
         OldLink.layout.shape,
         OldLink.trustLayout.shape,
+        ImportRecords.row.shape, ImportRecords.run.shape,
         ChallengeResponse.layout.shape,
         Report.layout.shape,
         Report.resolvedLayout.shape,

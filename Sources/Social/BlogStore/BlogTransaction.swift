@@ -67,6 +67,8 @@ package struct BlogTransaction: Sendable {
         federating action: LocalAction? = nil
     ) {
         self.init(for: user, authorizedBy: guarded, steps, federating: action)
+        // Only servers may read the tuple of a mandate.
+        guard user.mandate == nil else { return }
         credential = .user(user.name.text)
         payer = nil
     }
@@ -77,7 +79,7 @@ package struct BlogTransaction: Sendable {
         for user: SignedInUser, authorizedBy guarded: Transaction.Guard? = nil, _ steps: [Transaction.Step] = [],
         federating action: LocalAction? = nil
     ) {
-        self.init(if: guarded ?? BlogDatabase.isSignedIn(user), steps, federating: action)
+        self.init(if: guarded ?? user.mandate ?? BlogDatabase.isSignedIn(user), steps, federating: action)
         self.user = user.name
         payer = user.name
     }

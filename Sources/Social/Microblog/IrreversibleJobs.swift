@@ -24,7 +24,7 @@ struct IrreversibleJobs: BlogService {
         let jobs: [@Sendable () async -> Void] = [
             publishScheduledPosts, deleteOldPosts, finishPostDeletions, finishAccountDeletions, endDecisions,
             pruneDecisions, pruneReports, prunePreviews, maintainFederation, pruneRemoteData, deleteUnusedFiles,
-            resizeProfilePictures, giveUpConversions, keepLatestState,
+            resizeProfilePictures, giveUpConversions, keepLatestState, continueImports,
         ]
         await withTaskGroup(of: Void.self) { group in
             for job in jobs { group.addTask { await job() } }
@@ -70,6 +70,8 @@ struct IrreversibleJobs: BlogService {
             }
         }
     }
+
+    private func continueImports() async { await ImportWorker(blog.imports).run(runner) }
 
     private func keepLatestState() async { await blog.restoring.keepLatestState(runner) }
 

@@ -139,6 +139,9 @@ static const unsigned char history_mustache[] = {
 static const unsigned char import_mustache[] = {
 #embed "Templates/import.mustache"
 };
+static const unsigned char importprogress_mustache[] = {
+#embed "Templates/importprogress.mustache"
+};
 static const unsigned char importstate_mustache[] = {
 #embed "Templates/importstate.mustache"
 };
@@ -319,6 +322,7 @@ const struct web_resource web_templates[] = {
     {"hidden.mustache", hidden_mustache, sizeof hidden_mustache},
     {"history.mustache", history_mustache, sizeof history_mustache},
     {"import.mustache", import_mustache, sizeof import_mustache},
+    {"importprogress.mustache", importprogress_mustache, sizeof importprogress_mustache},
     {"importstate.mustache", importstate_mustache, sizeof importstate_mustache},
     {"invitations.mustache", invitations_mustache, sizeof invitations_mustache},
     {"layout.mustache", layout_mustache, sizeof layout_mustache},

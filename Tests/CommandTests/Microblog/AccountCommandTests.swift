@@ -65,12 +65,15 @@ struct AccountCommandTests {
             let imported = try await cluster.run(["account", "import", "\(archive)"])
             #expect(imported.code == 0 && imported.output == "1 new post was imported.\n", "\(imported.errors)")
             #expect(try await cluster.run(["account", "export"]).output.contains("an old song"))
+            let status = try await cluster.run(["account", "imports", "--stop", "--failures", "failed.csv", "--clear"])
+            #expect(status.output == "waiting for other instances: 0\nnot imported: 0\n", "\(status.errors)")
             func mode(_ name: String) throws -> Int? {
                 let path = "\(cluster.directory.path)/\(name)"
                 return try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int
             }
             #expect(try await cluster.run(["account", "export", "own.zip"]).code == 0)
             #expect(try mode("own.zip") == 0o600)
+            #expect(try mode("failed.csv") == 0o600)
             // As the shell makes what it is to print to.
             let program = try Program.executable().path
             for (number, command) in [

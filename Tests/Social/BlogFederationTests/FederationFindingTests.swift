@@ -31,6 +31,7 @@ struct FederationFindingTests {
             return answer
         }
 
+        func search(_ address: RemoteAddress) async -> RemoteFinding { await find(address) }
         func refresh(_ person: RemotePerson) async { ask() }
         func completeThread(around post: TupleID) async { ask() }
         func send(_ activity: JSON, to inbox: String) async -> Bool { false }

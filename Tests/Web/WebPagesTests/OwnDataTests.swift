@@ -26,6 +26,23 @@ struct OwnDataTests {
             ], body: body)
     }
 
+    @Test("offers all failures of an import as a file, only to their owner, until they are cleared")
+    func failures() async throws {
+        try await withServer { client in
+            let (alice, bob) = (TestBrowser(client, "alice"), TestBrowser(client, "bob"))
+            try await alice.setUp()
+            try await bob.signUp(invitedBy: alice)
+            let result = try await send((1...25).map { "p\($0)\n" }.joined(), named: "following.csv", as: alice)
+            #expect(result.body.contains(#"href="/account/import""#))
+            #expect(try await alice.get("/account/import").body.contains("Not imported (25)"))
+            #expect(
+                try await alice.get("/account/import/failures").body.contains("p25,People who have no account here"))
+            #expect(try await !bob.get("/account/import/failures").body.contains("p25"))
+            #expect(try await alice.send("/account/import/clear", [("token", try await alice.token())]).status == 303)
+            #expect(try await !alice.get("/account/import/failures").body.contains("p25"))
+        }
+    }
+
     @Test("is exported to a file, and importing that file twice adds each post once")
     func once() async throws {
         try await withServer { client in

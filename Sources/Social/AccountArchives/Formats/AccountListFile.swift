@@ -47,10 +47,9 @@ struct AccountListFile {
     private let header: [String]
     private let columns: [Column: Int]
 
-    /// - Returns: nil if the text is no list of people, posts or instances.
+    /// - Returns: nil if the table is no list of people, posts or instances.
     /// - Throws: `invalid` if it is one, but nothing says what to do with these people, or a column is missing.
-    init?(_ text: String, fileName: String) throws(BlogError) {
-        let rows = try Self.rows(text)
+    init?(_ rows: [SeparatedText.Row], fileName: String) throws(BlogError) {
         // There may be a title above the header.
         let head = rows.prefix(10).firstIndex { !Self.columns($0).isEmpty }
         let columns = head.map { Self.columns(rows[$0]) } ?? [:]
@@ -186,7 +185,7 @@ struct AccountListFile {
 
     private static let separators = [",", ";", "\t"].map { UInt8(ascii: $0) }
 
-    private static func rows(_ text: String) throws(BlogError) -> [SeparatedText.Row] {
+    static func rows(_ text: String) throws(BlogError) -> [SeparatedText.Row] {
         // Excel names the separator in a line of its own.
         let line = text.prefix { $0 != "\n" }
         if line.lowercased().hasPrefix("sep="), let separator = line.utf8.dropFirst(4).first {
@@ -197,6 +196,7 @@ struct AccountListFile {
         let beginning = lines.prefix(100).joined(separator: "\n")
         func score(_ separator: UInt8) -> (Int, Int) {
             guard let rows = try? SeparatedText.rows(beginning, separator: separator) else { return (0, 0) }
+            if rows.contains(where: FailureFile.isHeader) { return (.max, 0) }
             return (rows.prefix(10).map { columns($0).count }.max() ?? 0, rows.count(where: hasAccount))
         }
         var best = (separator: separators[0], score: score(separators[0]))

@@ -145,6 +145,7 @@ extension AccountService {
         guard !isSet || endorsed.count < BlogLimits.endorsements || endorsed[name] != nil else {
             throw BlogError(.tooMany, "You already recommend \(BlogLimits.endorsements) people, the most you can.")
         }
+        if !isSet { try await overruledImports(of: user).remove(.recommendation, about: name) }
         try await database.set(PersonalRecord.endorsement(by: user.name, user: .name(name)), isSet, as: user)
     }
 

@@ -13,6 +13,8 @@ import TupleSpace
 package protocol RemoteFinder: AnyObject, Sendable {
     /// Finds a person or post, and stores what it finds.
     func find(_ address: RemoteAddress) async -> RemoteFinding
+    /// Like `find`, for work that nobody waits for: it gives a slow instance all its time, and ends when the task is cancelled.
+    func search(_ address: RemoteAddress) async -> RemoteFinding
     /// Fetches a profile and the latest posts, if they are old.
     func refresh(_ person: RemotePerson) async
     /// Fetches the missing ancestors and replies of a post.
@@ -45,6 +47,13 @@ extension FederationService {
     package func use(_ finder: any RemoteFinder, waits: RemoteWaits = RemoteWaits()) {
         memory.finder = finder
         memory.waits.withLock { $0 = waits }
+    }
+
+    package var hasFinder: Bool { memory.finder != nil }
+
+    /// Finds a person or post for an import.
+    package func search(_ address: RemoteAddress) async -> RemoteFinding {
+        await memory.finder?.search(address) ?? .silence
     }
 
     /// Finds the person or post whose full name or URL somebody typed or pasted.

@@ -120,50 +120,6 @@ extension FederationService {
 
     // MARK: - Lists of people who are followed
 
-    private static let searchesAtOnce = 16
-    /// The longest time for which an import waits for other instances. People who are missing then are found by the
-    /// next import of the same file.
-    private static let searchTime = Duration.seconds(120)
-
-    /// Resolves the remote actors that an imported list names and that this instance does not know yet.
-    package func find(people names: [AccountName]) async {
-        guard setting?.state == .on, let finder = memory.finder else { return }
-        let unknown = Set(names.map(\.plain)).filter { name in
-            name.isRemote && person(name) == nil && !isBlocked(host: name.text) && localName(of: name) == nil
-        }.sorted().prefix(BlogLimits.follows)
-        let end = ContinuousClock.now + Self.searchTime
-        await withTaskGroup(of: Void.self) { group in
-            for (number, name) in unknown.enumerated() {
-                if number >= Self.searchesAtOnce { await group.next() }
-                guard ContinuousClock.now < end, !Task.isCancelled else { break }
-                group.addTask { _ = await finder.find(.name(name.text)) }
-            }
-        }
-    }
-
-    /// Fetches the remote posts among an import's bookmarks.
-    /// - Returns: the same list, with local ids in place of the addresses that were found.
-    package func find(posts: [AccountExport.Reference]) async -> [AccountExport.Reference] {
-        guard setting?.state == .on, let finder = memory.finder, let site = ownAddress else { return posts }
-        let end = ContinuousClock.now + Self.searchTime
-        return await withTaskGroup(of: (Int, RemoteFinding).self) { group in
-            var (found, running) = (posts, 0)
-            func take(_ result: (index: Int, finding: RemoteFinding)?) {
-                if let result, case .post(let id) = result.finding { found[result.index].id = id.description }
-            }
-            for (index, reference) in posts.enumerated() where reference.id.hasPrefix("https://") {
-                if let known = post(uri: reference.id) {
-                    found[index].id = known.id.description
-                } else if let address = RemoteAddress(reference.id, at: site), ContinuousClock.now < end {
-                    if running < Self.searchesAtOnce { running += 1 } else { take(await group.next()) }
-                    group.addTask { (index, await finder.find(address)) }
-                }
-            }
-            for await result in group { take(result) }
-            return found
-        }
-    }
-
     /// The user name of a local user whom a file from another instance lists by full name.
     package func localName(of name: AccountName) -> AccountName? {
         guard let host = name.host?.lowercased(), ownAddress?.owns(host) == true else { return nil }

@@ -12,6 +12,7 @@ extension PostService {
         // Nobody may mark a post that they may not see.
         guard let post = try await timelines.posts([id], for: user.reader).first ?? nil else { throw BlogError.noPost }
         if mark == .boost, isSet { try checkBoost(of: post, by: user.name) }
+        if mark == .bookmark, !isSet { try await overruledImports(of: user).removeBookmark(of: id) }
         return try await database.set(mark.fact(by: user.name, on: id, of: post.user), isSet, as: user)
     }
 

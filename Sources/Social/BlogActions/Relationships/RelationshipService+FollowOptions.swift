@@ -40,6 +40,7 @@ extension RelationshipService {
         guard seconds ?? 0 <= longest else {
             throw BlogError(.invalid, "A mute ends after at most \(longest) seconds, or never.")
         }
+        try await overruledImports(of: user).remove(.mute, about: name)
         var followOptions = followOptions(of: user.name, about: name)
         followOptions.hearsMuted = hearsThem
         followOptions.mutedUntil = seconds.map { clock.now + .seconds($0) }
@@ -111,6 +112,7 @@ extension RelationshipService {
         guard text.isEmpty || notes[name] != nil || notes.count < BlogLimits.notes else {
             throw BlogError(.tooMany, "You already have notes on \(BlogLimits.notes) people, the most you can.")
         }
+        try await overruledImports(of: user).remove(.note, about: name)
         let new = PersonalRecord.note(by: user.name, user: .name(name), text: .string(text))
         try await database.keep(text.isEmpty ? nil : new, inPlaceOf: new.template(ignoring: .text), as: user)
     }

@@ -91,6 +91,7 @@ extension RelationshipService {
 
     package func remove(_ names: [AccountName], fromList id: TupleID, as user: SignedInUser) async throws {
         _ = try list(id, of: user.name)
+        for name in names { try await overruledImports(of: user).remove(.list, about: name, list: id) }
         try await database.commit(
             as: user,
             groups: Set(names).sorted().map { name in

@@ -17,9 +17,11 @@ extension RelationshipService {
         case .mute:
             // A new mute does not take over the settings of an earlier one.
             if isSet { return try await mute(name, hearsThem: false, seconds: nil, as: user) }
+            try await overruledImports(of: user).remove(.mute, about: name)
             try await database.set(.mute(by: user.name, name), false, as: user)
             try await resetFollowOptions(about: name, after: .mute, as: user)
         case .block:
+            if !isSet { try await overruledImports(of: user).remove(.block, about: name) }
             let wasFollower = index.read { $0.followers.contains(name, of: user.name) }
             // A block by a program or by release 0.3.0 has only hidden the entries, so they also go when it ends.
             if !isSet, index.read({ $0.people.blocks(user.name, name) }) {
@@ -70,6 +72,7 @@ extension RelationshipService {
             return steps(to: followOptions, about: name, by: user.name)
         }
         if index.read({ $0.federation.setting != nil }), name.isRemote {
+            try await overruledImports(of: user).remove(.block, about: name)
             return try await follow(remote: name, settings ?? [], as: user)
         }
         try await database.set(.follow(by: user.name, name), true, as: user, with: settings ?? [])
@@ -104,6 +107,7 @@ extension RelationshipService {
 
     /// Ends a follow, or the request for it.
     func unfollow(_ name: AccountName, as user: SignedInUser) async throws {
+        try await overruledImports(of: user).remove(.follow, .list, .recommendation, about: name)
         let fact = Fact.follow(by: user.name, name)
         if name.isRemote {
             // Only servers may write to the space that says who has accepted.

@@ -7,12 +7,16 @@ package struct SkippedItems: Equatable, Sendable {
         package var phrase: Phrase
         package var text: String { phrase.description }
         package var count = 0
-        /// The names of the first entries, if they have names.
-        package var examples: [String] = []
+        /// The names of the entries that have one.
+        package var names: [String] = []
+        package var examples: [String] { Array(names.prefix(SkippedItems.exampleLimit)) }
     }
 
     package private(set) var reasons: [Reason] = []
     package var isEmpty: Bool { reasons.isEmpty }
+    /// Whether there were too many names to keep them all.
+    package private(set) var lacksNames = false
+    private var nameCount = 0
 
     private static let reasonLimit = 50
     private static let exampleLimit = 10
@@ -26,16 +30,24 @@ package struct SkippedItems: Equatable, Sendable {
             reasons.append(.init(phrase: index < Self.reasonLimit ? phrase : Phrase("Other reasons")))
         }
         reasons[index].count += count
-        if let example, reasons[index].examples.count < Self.exampleLimit { reasons[index].examples.append(example) }
+        let isMerged = reasons[index].phrase != phrase && count == 1
+        guard let name = isMerged ? (example.map { "\($0): " } ?? "") + phrase.description : example else { return }
+        guard nameCount < ImportRecords.rowLimit || reasons[index].names.count < Self.exampleLimit else {
+            lacksNames = true
+            return
+        }
+        nameCount += 1
+        reasons[index].names.append(String(name.unicodeScalars.prefix(1_500)))
     }
 
     /// Reports a key or column that the reader of a file does not know.
     package mutating func add(unknown name: String) { add(Phrase("Unknown keys and columns"), String(name.prefix(80))) }
 
     package mutating func add(_ others: SkippedItems) {
+        lacksNames = lacksNames || others.lacksNames
         for reason in others.reasons {
-            add(reason.phrase, count: reason.count - reason.examples.count)
-            for example in reason.examples { add(reason.phrase, example) }
+            add(reason.phrase, count: reason.count - reason.names.count)
+            for example in reason.names { add(reason.phrase, example) }
         }
     }
 }

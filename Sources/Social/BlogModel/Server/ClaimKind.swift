@@ -8,6 +8,7 @@ package enum ClaimKind: String, CaseIterable, Sendable {
     case blocklistRefresh = "blocklist refresh"
     case certificate = "certificate claim"
     case linkPreview = "link preview"
+    case accountImport = "importing"
     /// The id of the video follows in the same field.
     case conversion = "conversion "
 
@@ -21,6 +22,7 @@ package enum ClaimKind: String, CaseIterable, Sendable {
         switch self {
         case .autoDeletion, .backup, .portraits, .sender, .blocklistRefresh, .conversion: []
         case .mailing: ["mail"]
+        case .accountImport: ["accountID"]
         case .push: ["subscription", "notification"]
         case .certificate: ["host"]
         case .linkPreview: ["digest"]
@@ -49,6 +51,7 @@ package struct ClaimKey: Sendable {
     package static let portraits = Self(.portraits)
     package static let sender = Self(.sender)
 
+    package static func accountImport(account: Value) -> Self { Self(.accountImport, ["accountID": account]) }
     package static func certificate(host: Value) -> Self { Self(.certificate, ["host": host]) }
     package static func linkPreview(digest: Value) -> Self { Self(.linkPreview, ["digest": digest]) }
     package static func mailing(mail: Value) -> Self { Self(.mailing, ["mail": mail]) }

@@ -158,6 +158,8 @@ package final class SignedInUser: Equatable, Sendable {
     package let isModerating: Bool
     /// Whether this is the browser of a moderator or admin who must add a second factor. It has only a user's rights until then.
     package let lacksSecondFactor: Bool
+    /// For work that a server continues for the user: finds the tuple that authorizes it in place of a session.
+    package let mandate: Transaction.Guard?
     package var name: AccountName { account.name }
     /// The user's role in this request. Otherwise, an application without the scope `admin` has only the rights of an ordinary user.
     package var role: Account.Role {
@@ -170,7 +172,16 @@ package final class SignedInUser: Equatable, Sendable {
         self.init(account, session, isModerating: false, lacksSecondFactor: lacksSecondFactor)
     }
 
-    private init(_ account: Account, _ session: SessionRecord, isModerating: Bool, lacksSecondFactor: Bool) {
+    package convenience init(account: Account, mandate: Transaction.Guard) {
+        let session = SessionRecord(digest: Secret.digest(""), name: account.name, kind: .application, application: "")
+        self.init(account, session, isModerating: false, lacksSecondFactor: false, mandate: mandate)
+    }
+
+    private init(
+        _ account: Account, _ session: SessionRecord, isModerating: Bool, lacksSecondFactor: Bool,
+        mandate: Transaction.Guard? = nil
+    ) {
+        self.mandate = mandate
         self.account = account
         self.session = session
         self.isModerating = isModerating

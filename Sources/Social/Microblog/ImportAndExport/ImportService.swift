@@ -13,6 +13,10 @@ package struct AccountImport: Equatable, Sendable {
     /// The number of new follows, mutes, blocks, bookmarks and other personal entries.
     package var marks = 0
     package var leftOut = SkippedItems()
+    /// The number of entries that wait for other instances.
+    package var waiting = 0
+    /// Whether the stored failures may lack some of the entries that were left out.
+    package var hasUnlistedFailures = false
 }
 
 /// Adds exported data to an account. It acts through the other services, so their rules and limits apply.
@@ -29,6 +33,8 @@ package final class ImportService: BlogService {
     /// Account archives during their upload, at most one per person.
     package let uploads: UploadSpace
     let pictureTurns: FairSemaphore
+    package var queue: ImportQueue { ImportQueue(database: database) }
+    var subjects: RowSubjects { RowSubjects(database: database, federation: federation) }
 
     init(
         database: BlogDatabase, pictures: PictureService, timelines: TimelineService, posts: PostService,
@@ -52,7 +58,7 @@ package final class ImportService: BlogService {
     private static let writtenAtOnce = 16
 
     /// Imports data from another service or an earlier account. Posts keep their times, and nobody is notified of them. Existing data stays
-    /// unchanged, so a second import adds nothing twice and continues where the first one ended.
+    /// unchanged, so a second import adds nothing twice and continues where the first one ended. Entries that need another instance go on in the background.
     /// - Parameter progress: called with the number of finished entries and the number of all.
     package func importData(
         _ export: AccountExport, as user: SignedInUser, progress: @Sendable (Int, Int) -> Void = { _, _ in }
@@ -61,17 +67,36 @@ package final class ImportService: BlogService {
     }
 
     /// - Parameter archive: has the pictures; nil to import only their descriptions.
+    /// - Parameter unread: the entries that the file's reader left out. They are stored with the failures, but are not in the result.
     package func importData(
-        _ export: AccountExport, from archive: (any ImportedPictures)?, as user: SignedInUser,
+        _ export: AccountExport, from archive: (any ImportedPictures)?, unread: SkippedItems = SkippedItems(),
+        as user: SignedInUser,
         progress: @Sendable (Int, Int) -> Void
     ) async throws -> AccountImport {
         try exports.memory.beginImport(by: user.name)
         defer { exports.memory.endImport(by: user.name) }
-        var (export, known) = (export, try await exports.export(of: user))
+        let known = try await exports.export(of: user)
+        var export = export
         if let site = export.site, federation.ownAddress?.owns(site) != true {
             // A local user with the same name is somebody else.
             export.mapNames { $0.isRemote ? $0 : AccountName("\($0.plain)@\(site)") }
         }
+        let remote = subjects.separate(&export, known, of: user.name)
+        var result = try await write(export, over: known, from: archive, as: user, progress: progress)
+        var skipped = unread
+        skipped.add(result.leftOut)
+        try await ImportHandover(imports: self, user: user).run(
+            remote.rows, retrying: remote.all, skipped: skipped, &result)
+        return result
+    }
+
+    /// Imports the entries that need no other instance.
+    private func write(
+        _ export: AccountExport, over known: AccountExport, from archive: (any ImportedPictures)?,
+        as user: SignedInUser,
+        progress: @Sendable (Int, Int) -> Void
+    ) async throws -> AccountImport {
+        var (export, known) = (export, known)
         let here =
             known.posts.compactMap { post in TupleID(post.id).map { (id: $0, message: post.message) } }
             + formerMessages(of: user.name)
@@ -79,13 +104,11 @@ package final class ImportService: BlogService {
             export.posts, here: here, clock, hasPictures: archive != nil, postLength: site.current.postLength)
         var result = AccountImport(knownPosts: plan.knownPosts, leftOut: plan.leftOut)
         let ids = Set(here.map(\.id))
-        await federation.find(people: export.following + export.muted + export.blocked)
         func key(_ name: AccountName) -> AccountName {
             index.read { $0.federation.account(handle: name.plain)?.name } ?? name
         }
         export.mapNames(key)
         known.mapNames(key)
-        export.bookmarks = await federation.find(posts: export.bookmarks)
         let marks = newMarks(export, known, of: user.name, &result.leftOut)
         let bookmarks = newBookmarks(export, known, of: user.name, &result.leftOut)
         if let archive {
@@ -246,10 +269,12 @@ package final class ImportService: BlogService {
                     if relation == .block, let site = federation.ownAddress,
                         case .name(let handle)? = RemoteAddress(name.plain.text, at: site)
                     {
-                        // The instance may be down. The block holds for the first actor who arrives with this handle.
+                        // The instance cannot be asked. The block holds for the first actor who arrives with this handle.
                         if there.insert(AccountName(handle)).inserted {
                             marks.append(.relation(.block, AccountName(handle), nil))
                         }
+                    } else if relation == .follow, blocked.contains(name) {
+                        leftOut.add("Follows of people you block", name.text)
                     } else if name.isRemote {
                         leftOut.add("People on other instances who were not found", name.text)
                     } else {

@@ -44,6 +44,11 @@ final class RemoteResolver: RemoteFinder {
         return await search.value(within: Self.timeout.search) ?? .silence
     }
 
+    func search(_ address: RemoteAddress) async -> RemoteFinding {
+        guard let site = await site() else { return .silence }
+        return await find(address, at: site)
+    }
+
     private func find(_ address: RemoteAddress, at site: SiteAddress) async -> RemoteFinding {
         switch await client.find(AddressSearch(address, now: microblog.clock.now.milliseconds), at: site) {
         case .found(.person(let person)):

@@ -21,6 +21,9 @@ struct ImportState: Encodable, Sendable {
     var refusal: String?
     var leftOut: [Reason] = []
     var hasLeftOut = false
+    var waiting = 0
+    /// Whether entries wait or have failed.
+    var hasReport = false
 
     init(done: Int, total: Int) {
         self.done = done
@@ -36,6 +39,13 @@ struct ImportState: Encodable, Sendable {
             var sentences = [say("\(done.posts) new posts were imported.")]
             if done.knownPosts > 0 { sentences.append(say("\(done.knownPosts) were already here.")) }
             if done.marks > 0 { sentences.append(say("New follows, mutes, blocks and bookmarks: \(done.marks).")) }
+            waiting = done.waiting
+            hasReport = waiting > 0 || !leftOut.isEmpty
+            if waiting > 0 { sentences.append(ImportProgressPages.summary(waiting: waiting, say)) }
+            if done.hasUnlistedFailures {
+                sentences.append(
+                    say("Not all failures could be saved. Clear their list, and import the file again later."))
+            }
             notice = sentences.joined(separator: " ")
         case .failure(let problem as BlogError) where problem.kind == .invalid: refusal = say(problem)
         case .failure(let problem as BlogError): self.problem = say(problem)
@@ -56,7 +66,8 @@ struct ImportState: Encodable, Sendable {
         if let total { return ["done": .count(done), "total": .count(total)] }
         if let problem = problem ?? refusal { return ["error": .string(problem)] }
         return [
-            "result": .text(notice),
+            "result": .text(notice), "waiting": .count(waiting), "progress": "/api/starling/import",
+            "failures": .string(ImportProgressPages.failuresPath),
             "left_out": .array(
                 leftOut.map {
                     ["reason": .string($0.text), "count": .count($0.count), "examples": .text($0.examples)]

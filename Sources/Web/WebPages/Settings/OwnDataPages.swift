@@ -33,6 +33,8 @@ final class OwnDataPages: Sendable {
     }
 
     func addRoutes(to routes: inout Routes) {
+        ImportProgressPages(queue: imports.queue, viewers: viewers, forms: forms, settingsFrames: settingsFrames)
+            .addRoutes(to: &routes)
         viewers.onPage(&routes, SettingsPage.data.rawValue, needs: .user) { [self] _, viewer, _ in
             await dataPage(viewer)
         }
@@ -61,10 +63,10 @@ final class OwnDataPages: Sendable {
                 return try ArchiveDownload.response(
                     await exports.archive(of: account, ArchiveDownload.links(context)), of: account.name.text, context)
             }
-            return try await ownData(of: try owner(context, "read"), pictures: pictures, context)
+            return try await ownData(of: try Self.owner(context, "read"), pictures: pictures, context)
         }
         routes.on(.post, "/api/starling/data", .app) { [self] context in
-            let user = try owner(context, "write")
+            let user = try Self.owner(context, "write")
             var upload = try await IncomingAccountFile.read(context, for: imports, by: user.name).get()
             if let visibility = context.query.first(where: { $0.name == "visibility" }) {
                 guard upload.limit(to: visibility.value) else {
@@ -93,7 +95,7 @@ final class OwnDataPages: Sendable {
     }
 
     /// The user whose access token the program sends.
-    private func owner(_ context: RequestContext, _ scope: String) throws -> SignedInUser {
+    static func owner(_ context: RequestContext, _ scope: String) throws -> SignedInUser {
         guard let user = context.user else {
             throw APIError.unauthorized("unauthorized", "The access token is invalid")
         }
@@ -127,7 +129,7 @@ final class OwnDataPages: Sendable {
         }
     }
 
-    /// Imports the data. Writes the progress every second, and the result at the end. The import stops if the client disconnects.
+    /// Imports the data. Writes the progress every second, and the result at the end. If the client disconnects, only stored rows go on.
     private func importing(
         _ upload: ImportedData, as user: SignedInUser, _ context: RequestContext, _ headers: HTTPFields,
         _ say: Language, between: (String, String), _ text: @escaping @Sendable (ImportState) -> String
