@@ -193,6 +193,8 @@ enum FederationText {
                 "paused": .bool(overview.isPaused), "problems": .array(problems.map { .string($0) }),
                 "followers": .count(overview.followers),
                 "waiting": .count(overview.waiting), "late": .count(overview.late), "rules": .count(overview.rules),
+                "old_key": .array(
+                    overview.oldKey.map { ["host": .string($0.host), "state": .string($0.state.rawValue)] }),
                 "silent": .array(
                     overview.silent.map {
                         ["host": .string($0.host), "since": .string(Timestamp.iso8601(milliseconds: $0.silentSince))]
@@ -215,6 +217,10 @@ enum FederationText {
         if overview.late > 0 { Terminal.line("waiting for a retry: \(overview.late)") }
         for record in overview.silent {
             Terminal.line("no answer since \(Timestamp.iso8601(milliseconds: record.silentSince)): \(record.host)")
+        }
+        for handover in overview.oldKey {
+            let reason = FederationAdmin.sentence(forOldKey: handover).description
+            Terminal.line("may still have the old key: \(handover.host) (\(reason))")
         }
         Terminal.line("rules for remote instances: \(overview.rules)")
     }

@@ -28,7 +28,9 @@ struct ReplaceSecretsCommand: AsyncParsableCommand {
             ])
         }
         Terminal.line("the site's secret has version \(result.version) now")
-        if result.replacesFederationKey { Terminal.line("a server makes a new key for federation within seconds") }
+        if result.replacesFederationKey {
+            Terminal.line("the key for federation is new; 'starling admin federation' lists the instances that lack it")
+        }
         Terminal.line("invitations and links ended: \(result.endedLinks)")
         Terminal.line("push subscriptions ended: \(result.endedSubscriptions)")
         Terminal.line("apps signed out: \(result.signedOutApps)")

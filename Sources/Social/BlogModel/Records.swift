@@ -114,6 +114,8 @@ package enum Records {
         HostRule.layout.shape,
         Relay.layout.shape,
         FederationKey.layout.shape,
+        FormerFederationKey.layout.shape,
+        KeyHandover.layout.shape,
         FederationMark.layout.shape,
         AwaitedParent.layout.shape,
         UndoRecord.layout.shape,

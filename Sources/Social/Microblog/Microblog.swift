@@ -25,6 +25,8 @@ package final class Microblog: Sendable {
     package let inbox: InboxService
     package let outbox: OutboxService
     package let federationAdmin: FederationAdmin
+    package let federationKeys: FederationKeys
+    package var keyHandovers: KeyHandoverService { KeyHandoverService(database: database) }
     let federationMaintenance: FederationMaintenance
     package let decisions: DecisionService
     package var blocklists: BlocklistService { BlocklistService(database: database, federationAdmin: federationAdmin) }
@@ -46,7 +48,7 @@ package final class Microblog: Sendable {
 
     package var view: BlogView { BlogView(database: database) }
     package var auditLog: AuditLog { AuditLog(database: database) }
-    package var secrets: SecretService { SecretService(database: database) }
+    package var secrets: SecretService { SecretService(database: database, federationKeys: federationKeys) }
     package var access: AccessService { AccessService(database: database) }
     package var announcements: AnnouncementService { AnnouncementService(database: database) }
     package var autoDeletion: AutoDeletionService { AutoDeletionService(database: database) }
@@ -164,9 +166,9 @@ package final class Microblog: Sendable {
         outbox = OutboxService(database: database, federation: federation, timelines: timelines)
         federationAdmin = FederationAdmin(
             database: database, accounts: accounts, federation: federation, outbox: outbox)
+        federationKeys = FederationKeys(database: database, federation: federation, makeKey: settings.makeSigningKey)
         federationMaintenance = FederationMaintenance(
-            database: database, federation: federation, federationAdmin: federationAdmin,
-            makeSigningKey: settings.makeSigningKey)
+            database: database, federation: federation, federationAdmin: federationAdmin, keys: federationKeys)
         decisions = DecisionService(database: database, moderation: moderation, federationAdmin: federationAdmin)
         // Imported pictures are processed one at a time. There may be thousands, and uploads must not wait for them.
         let importTurns = FairSemaphore.forPictures(permits: 1, waiting: 10_000)

@@ -18,6 +18,7 @@ package struct SecretReplacement: Equatable, Sendable {
 /// The secrets with which the site signs, and their replacement after somebody got a copy of its data.
 package struct SecretService: BlogService {
     package let database: BlogDatabase
+    let federationKeys: FederationKeys
 
     /// The first secret. It signs what gives nobody access, such as the ids of apps, so it is never replaced.
     package func first() async throws -> [UInt8] { try await database.clusterSecret() }
@@ -37,16 +38,17 @@ package struct SecretService: BlogService {
         }
         var result = SecretReplacement(version: try await database.allSecrets().count + 1)
         let (space, number) = (BlogSpaces.settings, Value.int(Int64(result.version)))
-        result.replacesFederationKey = try await !database.readAll(FederationService.keyTemplate, from: space).isEmpty
-        // The maintenance of federation makes a new key within seconds.
-        try await database.submit(
-            BlogTransaction([
-                .absent(space: space, .init(SecretVersion.layout.template([.number: number]))),
-                .write(SecretVersion.fields(number: number, bytes: .bytes(Secret.bytes())), to: space),
-                .takeIfAny(space: space, .init(FederationService.keyTemplate)),
-                .takeIfAny(space: space, .init(PushTokenKey.template)),
-                .auditEntry("replace secrets", who, "", "\(result.version)"),
-            ]))
+        let secret = Secret.bytes()
+        var transaction = BlogTransaction([
+            .absent(space: space, .init(SecretVersion.layout.template([.number: number]))),
+            .write(SecretVersion.fields(number: number, bytes: .bytes(secret)), to: space),
+            .takeIfAny(space: space, .init(PushTokenKey.template)),
+            .auditEntry("replace secrets", who, "", "\(result.version)"),
+        ])
+        let newKey = try await federationKeys.steps(toReplaceKeyWith: secret)
+        transaction.add(contentsOf: newKey)
+        result.replacesFederationKey = !newKey.isEmpty
+        try await database.submit(transaction)
         result.endedLinks = try await database.dropOneTimeRecords()
         try await endPushSubscriptions(&result)
         return result

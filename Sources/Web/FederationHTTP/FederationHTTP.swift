@@ -26,6 +26,8 @@ package final class FederationHTTP: Sendable {
         package var quiet = Duration.seconds(1)
         /// The longest time for which a server waits for deliveries without looking. The cluster's clock may be corrected meanwhile.
         package var idle = Duration.seconds(60)
+        /// The time that an instance gets to store a new key, before a delivery uses it and before the site checks it.
+        package var newKey = (delivery: Duration.seconds(1), confirmation: Duration.seconds(5))
         /// The time between two writes of the refusal counts.
         package var refusals = Duration.seconds(60)
 
@@ -57,6 +59,7 @@ package final class FederationHTTP: Sendable {
     let refusals: Refusals
     let finder: RemoteResolver
     let signers: KnownSigners
+    let keys: KeyAnnouncer
     /// Sends activities to inboxes.
     let inboxes: OutgoingHTTP
     /// Downloads shared blocklists. It refuses a response that is too long, because a part of a list must not count.
@@ -101,6 +104,7 @@ package final class FederationHTTP: Sendable {
         answers.cutsReplies = true
         answers.connections = DeliveryLimits.connections
         inboxes = OutgoingHTTP(reach: .publicHosts(and: hosts), limits: answers)
+        keys = KeyAnnouncer(microblog: microblog, http: inboxes, turns: deliveryTurns, pause: times.newKey.delivery)
         blocklists = OutgoingHTTP(reach: .publicHosts(and: hosts), limits: Self.blocklistLimits)
     }
 

@@ -209,6 +209,7 @@ struct FederatedSite {
         configuration.federationTimes.look = .milliseconds(20)
         configuration.federationTimes.turn = .milliseconds(50)
         configuration.federationTimes.dependency = .milliseconds(50)
+        configuration.federationTimes.newKey = (.zero, .zero)
         configuration.federationTimes.tick = .milliseconds(50)
         // On a busy machine, even a quick peer needs longer than usual.
         configuration.federationTimes.waits.reading = .seconds(2)

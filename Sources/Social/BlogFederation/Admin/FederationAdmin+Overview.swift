@@ -42,6 +42,7 @@ extension FederationAdmin {
         overview.late = Int(
             clamping: try await server.count(LateRecord.template, in: FederationSpaces.hosts, consistency: .local).count
         )
+        overview.oldKey = try await KeyHandoverService(database: database).overview()
         overview.refused = try await refusals()
         overview.rules = Int(
             clamping: try await server.count(HostRule.anyRule, in: FederationSpaces.rules, consistency: .local).count)
@@ -74,6 +75,17 @@ extension FederationAdmin {
     package func tryNow(_ host: String, by administrator: Administrator) async throws {
         if case .user(let user) = administrator { guard user.role == .admin else { throw BlogError.needs(.admin) } }
         await outbox.hear(from: host)
+        try await KeyHandoverService(database: database).tryNow(host)
+    }
+
+    /// The reason why an instance may still have the old key.
+    package static func sentence(forOldKey handover: KeyHandover) -> Phrase {
+        switch handover.state {
+        case .waiting, .done: Phrase("It gets the new key account by account, while federation is on.")
+        case .unreachable: Phrase("It cannot be reached. This site keeps trying.")
+        case .refused: Phrase("It refuses the new key. Ask its admin to expire the keys of this site.")
+        case .blocked: Phrase("Your rules do not let it in.")
+        }
     }
 
     /// The reason in a `RefusalRecord`.

@@ -4,7 +4,6 @@ import BlogJobs
 import BlogModel
 import BlogStore
 import Federation
-import IndexRuntime
 import RecordCoding
 import TupleSpace
 
@@ -14,16 +13,16 @@ package struct FederationMaintenance: BlogService {
     package let database: BlogDatabase
     let federation: FederationService
     let federationAdmin: FederationAdmin
-    let makeSigningKey: @Sendable () -> SigningKey?
+    let keys: FederationKeys
 
     package init(
         database: BlogDatabase, federation: FederationService, federationAdmin: FederationAdmin,
-        makeSigningKey: @escaping @Sendable () -> SigningKey?
+        keys: FederationKeys
     ) {
         self.database = database
         self.federation = federation
         self.federationAdmin = federationAdmin
-        self.makeSigningKey = makeSigningKey
+        self.keys = keys
     }
 
     /// Makes the key and names the cluster after federation was turned on, rejects remote followers after it was turned off, and carries out
@@ -31,7 +30,7 @@ package struct FederationMaintenance: BlogService {
     package func runMaintenance(_ permit: JobPermit) async throws {
         try await nameCluster()
         let isRealSite = await federation.isRealSite()
-        if isRealSite, federation.setting?.state == .on { _ = try await makeKey() }
+        if isRealSite, federation.setting?.state == .on { try await keys.makeFirst() }
         if isRealSite, federation.setting?.state == .off { try await dismissFollowers() }
         for id in index.read(\.federation.rules.unfinishedImports) { try await federationAdmin.finishImport(id) }
         try await federationAdmin.settleSuspensions()
@@ -60,24 +59,6 @@ package struct FederationMaintenance: BlogService {
         )
     }
 
-    private func makeKey() async throws {
-        guard index.read({ $0.federation.sealedKey.id == nil }) else { return }
-        // Nothing federates without the key, and a thread of low priority takes minutes on a busy machine.
-        let thread = BackgroundThread(named: "federation key", limit: 1, niceness: 0)
-        guard let key = try await thread.run(makeSigningKey) else { return }
-        let sealed = key.sealed(try await database.currentSecret())
-        do {
-            try await database.commit(
-                BlogTransaction(
-                    [
-                        .absent(space: BlogSpaces.settings, .init(FederationService.keyTemplate)),
-                        .write(FederationKey.fields(sealed: .bytes(sealed)), to: BlogSpaces.settings),
-                    ]))
-        } catch let failure as Failure where failure.code == .statementFailed {
-            // Another server was first.
-        }
-    }
-
     // MARK: - After turning off
 
     /// The follows that one transaction ends.
@@ -101,6 +82,7 @@ package struct FederationMaintenance: BlogService {
         try await federationAdmin.outbox.noteDelayedMessages(at: permit.clockTime)
         for marks in [FederationMark.layout.template(last: .bytes), InboxService.undoRecords] { try await limit(marks) }
         try await pruneOutbox(at: permit.time)
+        try await keys.eraseExpired(permit)
     }
 
     private func limit(_ marks: Template) async throws {

@@ -41,6 +41,12 @@ extension HeardRecord {
         afterRestore: .fromBackup)
 }
 
+extension KeyHandover {
+    static let layout = RecordLayout(
+        format, in: FederationSpaces.hosts, limits: .servers(.small, .onePer("host")), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
+}
+
 extension RefusalRecord {
     static let layout = RecordLayout(
         format, in: FederationSpaces.hosts, limits: .servers(.medium, .onePer("host and reason")),

@@ -19,6 +19,15 @@ package enum FederationKey {
     }
 }
 
+/// A replaced signing key, encrypted. Some instances take a new key only from a request that the old one has signed.
+package enum FormerFederationKey {
+    package enum Column: Int, CaseIterable { case sealed, replaced }
+    package static let layout = RecordLayout<Column>(
+        "former federation key", in: BlogSpaces.settings,
+        limits: .servers(.small, .onePer("replacement of the secrets")), onAccountDeletion: .unaffected,
+        afterRestore: .addedFromLatestState)
+}
+
 /// An expiring marker of a received activity or a deleted post, found by its digest.
 package enum FederationMark {
     package enum Column: Int, CaseIterable { case digest }

@@ -150,6 +150,8 @@ package struct FederationOverview: Sendable {
     package var late = 0
     /// The unreachable instances, the one with the longest outage first.
     package var silent: [HostRecord] = []
+    /// The instances that may still trust a replaced key of this site, by name.
+    package var oldKey: [KeyHandover] = []
     /// The refusals of the last week, the latest first.
     package var refused: [RefusalRecord] = []
     /// The number of rules for other instances and remote actors.

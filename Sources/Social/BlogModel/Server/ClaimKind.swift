@@ -7,6 +7,7 @@ package enum ClaimKind: String, CaseIterable, Sendable {
     case backup, mailing, portraits, push, sender
     case blocklistRefresh = "blocklist refresh"
     case certificate = "certificate claim"
+    case keyAnnouncer = "key announcer"
     case linkPreview = "link preview"
     case accountImport = "importing"
     /// The id of the video follows in the same field.
@@ -14,13 +15,13 @@ package enum ClaimKind: String, CaseIterable, Sendable {
 
     /// Only servers may write in these spaces.
     package var space: String {
-        [.sender, .blocklistRefresh].contains(self) ? FederationSpaces.hosts : BlogSpaces.settings
+        [.sender, .blocklistRefresh, .keyAnnouncer].contains(self) ? FederationSpaces.hosts : BlogSpaces.settings
     }
 
     /// The fields that tell one piece of such work from another.
     fileprivate var columns: [String] {
         switch self {
-        case .autoDeletion, .backup, .portraits, .sender, .blocklistRefresh, .conversion: []
+        case .autoDeletion, .backup, .portraits, .sender, .blocklistRefresh, .keyAnnouncer, .conversion: []
         case .mailing: ["mail"]
         case .accountImport: ["accountID"]
         case .push: ["subscription", "notification"]
@@ -48,6 +49,7 @@ package struct ClaimKey: Sendable {
     package static let autoDeletion = Self(.autoDeletion)
     package static let backup = Self(.backup)
     package static let blocklistRefresh = Self(.blocklistRefresh)
+    package static let keyAnnouncer = Self(.keyAnnouncer)
     package static let portraits = Self(.portraits)
     package static let sender = Self(.sender)
 

@@ -34,9 +34,20 @@ package struct OutgoingPerson: Sendable {
         self.key = key
     }
 
+    package func id(at site: SiteAddress) -> String { name.map(site.person) ?? site.actor }
+
+    /// The complete activity that announces the actor's key.
+    /// - Parameter number: makes its id unique.
+    package func keyUpdate(number: UInt64, at site: SiteAddress) -> JSON {
+        JSON.object([Documents.context]).adding([
+            "id": .string("\(id(at: site))#keys/\(number)"), "type": "Update", "actor": .string(id(at: site)),
+            "to": .list([Documents.everybody[0]]), "object": json(at: site),
+        ])
+    }
+
     /// The document. It is a part of an activity, or a document of its own if it gets `Documents.context`.
     package func json(at site: SiteAddress) -> JSON {
-        let id = name.map(site.person) ?? site.actor
+        let id = id(at: site)
         let key: JSON = [
             "id": .string(SiteAddress.key(of: id)), "owner": .string(id), "publicKeyPem": .string(key),
         ]

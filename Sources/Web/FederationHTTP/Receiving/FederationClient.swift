@@ -101,11 +101,7 @@ final class FederationClient: Sendable {
     private func ask(_ kind: Fetch.Kind, _ url: OutgoingURL, at site: SiteAddress) async -> FetchResult {
         do {
             let signer = try await kind == .document ? RequestSigner(microblog, site.actor) : nil
-            var (reply, location) = try await get(url, kind, at: site, signer, withQuery: true)
-            // Some instances leave the query out when they check a signature.
-            if reply.status == 401, signer != nil, location.target.contains("?") {
-                (reply, location) = try await get(location, kind, at: site, signer, withQuery: false)
-            }
+            var (reply, location) = try await get(url, kind, at: site, signer)
             if kind == .webFinger, reply.status == 404, let other = await webFingerAddress(insteadOf: url, at: site) {
                 (reply, location) = try await get(other, kind, at: site, nil, withQuery: true)
             }
@@ -114,6 +110,20 @@ final class FederationClient: Sendable {
             return .missing
         } catch {
             return .silence
+        }
+    }
+
+    /// Tries each signature that the instance may expect.
+    private func get(_ url: OutgoingURL, _ kind: Fetch.Kind, at site: SiteAddress, _ signer: RequestSigner?)
+        async throws -> (reply: OutgoingReply, url: OutgoingURL)
+    {
+        guard let signer else { return try await get(url, kind, at: site, nil, withQuery: true) }
+        return try await signer.withAcceptedKey(of: url.host, at: site, status: \.reply.status) {
+            signer -> (reply: OutgoingReply, url: OutgoingURL) in
+            let first = try await get(url, kind, at: site, signer, withQuery: true)
+            // Some instances leave the query out when they check a signature.
+            guard first.reply.status == 401, first.url.target.contains("?") else { return first }
+            return try await get(first.url, kind, at: site, signer, withQuery: false)
         }
     }
 
@@ -222,11 +232,14 @@ final class FederationClient: Sendable {
             return false
         }
         let body = JSON.object([Documents.context]).adding(activity).bytes
-        let headers =
-            [(name: "Content-Type", value: Documents.mediaType), ("User-Agent", site.agent)]
-            + signer.headers("POST", url, body: body)
-        return (200..<300).contains(
-            try await http.send(OutgoingRequest("POST", url, headers: headers, body: body)).status)
+        let reply = try await signer.withAcceptedKey(of: url.host, at: site, status: \.status) {
+            signer -> OutgoingReply in
+            let headers =
+                [(name: "Content-Type", value: Documents.mediaType), ("User-Agent", site.agent)]
+                + signer.headers("POST", url, body: body)
+            return try await http.send(OutgoingRequest("POST", url, headers: headers, body: body))
+        }
+        return (200..<300).contains(reply.status)
     }
 
     // MARK: - Searches
@@ -257,34 +270,6 @@ final class FederationClient: Sendable {
         case .silence: return (nil, false, true)
         case .nobody, .fetch: return (nil, search.isGone, false)
         }
-    }
-}
-
-/// Signs requests to other instances.
-struct RequestSigner: Sendable {
-    private let key: SigningKey
-    private let actor: String
-    private let clock: BlogClock
-
-    /// - Parameter actor: the id of the actor whose key signs.
-    /// - Returns: nil before a server has made the key.
-    init?(_ microblog: Microblog, _ actor: String) async throws {
-        guard let key = try await microblog.federation.signingKey() else { return nil }
-        self.key = key
-        self.actor = actor
-        clock = microblog.clock
-    }
-
-    /// The headers `Date`, `Signature` and, if there is a body, `Digest`. The HTTP client adds `Host`, which is signed, too.
-    func headers(
-        _ method: String, _ url: OutgoingURL, target: String? = nil, body: [UInt8] = [],
-        followers: FollowerDigest? = nil
-    ) -> [(name: String, value: String)] {
-        var own = [(name: "Date", value: Timestamp.http(clock.now))]
-        if let followers { own.append((FollowerDigest.header, followers.field)) }
-        let request = SignedRequest(
-            method, target ?? url.target, headers: [(name: "Host", value: url.authority)] + own, body: body)
-        return own + RequestSignature.headers(signing: request, with: key, id: SiteAddress.key(of: actor))
     }
 }
 

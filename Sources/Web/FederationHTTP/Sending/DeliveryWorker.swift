@@ -4,7 +4,6 @@ import Microblog
 import OutgoingHTTP
 import Synchronization
 import TupleSpace
-import WebBasics
 
 enum DeliveryLimits {
     /// Requests to inboxes at the same time. A quarter is reserved for instances that responded quickly last time.
@@ -31,6 +30,7 @@ struct DeliveryWorker: Sendable {
     let turns: HostTurns
     let documents: OutboxDocuments
     let refusals: Refusals
+    let keys: KeyAnnouncer
 
     private var federation: FederationService { microblog.federation }
 
@@ -74,9 +74,12 @@ struct DeliveryWorker: Sendable {
         do { signed = try await prepare(entry) } catch { return .answered(status: 500) }
         guard let (document, signer) = signed else { return .nothing }
         let attempt = attempt(for: microblog.outbox.addressees(of: entry, at: host), receipts)
+        let inboxes = InboxClient(microblog: microblog, site: site, http: http, turns: turns)
         let followers = followerDigest(for: entry, to: host)
         let outcome = await run(attempt, of: .deliver(entry, to: host), events) { inbox in
-            await send(document, to: inbox, signer, followers)
+            await keys.deliver(by: signer, to: inbox, of: host, at: site) {
+                await inboxes.send(document, to: inbox, $0, followers)
+            }
         }
         guard let outcome else { return nil }
         if outcome.isRefusal { refusals.note(host, .rejected) }
@@ -125,53 +128,16 @@ struct DeliveryWorker: Sendable {
         var tries = 1
         while true {
             do {
+                // The signer comes first, so that a new key never signs a profile that contains the old one.
+                let signer = try await RequestSigner(microblog, entry.sender(at: site))
                 guard let document = try await documents.document(of: entry) else { return nil }
-                if let signer = try await RequestSigner(microblog, entry.sender(at: site)) {
-                    return (document, signer)
-                }
+                if let signer { return (document, signer) }
             } catch  where tries == DeliveryLimits.documentTries { throw error } catch {}
             guard tries < DeliveryLimits.documentTries else { throw APIError.busy("this site has no key yet") }
             tries += 1
             // A new leader or the key is there within seconds, and no event tells when.
             try await Task.sleep(for: .seconds(1))
         }
-    }
-
-    private func send(_ document: [UInt8], to inbox: OutgoingURL, _ signer: RequestSigner, _ followers: FollowerDigest?)
-        async
-        -> DeliveryScheduler.Outcome
-    {
-        await turns.run(inbox.host) { () -> (result: DeliveryScheduler.Outcome, hasAnswered: Bool?) in
-            let headers = [
-                (name: "Content-Type", value: Documents.mediaType), ("Accept", Documents.mediaType),
-                ("User-Agent", site.agent),
-            ]
-            let request = OutgoingRequest(
-                "POST", inbox, headers: headers + signer.headers("POST", inbox, body: document, followers: followers),
-                body: document)
-            let reply: OutgoingReply
-            do throws(OutgoingFailure) {
-                reply = try await http.send(request)
-            } catch {
-                // The admins' page lists instances that are down. A broken proxy would look like all of them.
-                if OutgoingProxy.ofProcess != nil { microblog.log.record(error, failingTo: "deliver an activity") }
-                return (.silence, false)
-            }
-            return (.answered(status: reply.status, pause: pause(after: reply)), true)
-        } ?? .silence
-    }
-
-    /// The milliseconds for which an instance asks to be left alone, or 0.
-    private func pause(after reply: OutgoingReply) -> UInt64 {
-        let now = microblog.clock.now
-        let wanted = Timestamp.pause(retryAfter: reply.header("Retry-After"), now: now.seconds)
-        // GoToSocial sends only this header, with a time in UTC. Its fraction of a second is rounded up.
-        if wanted == .zero, reply.status == 429, let reset = reply.header("X-RateLimit-Reset"),
-            let end = Timestamp.milliseconds(iso8601: "\(reset.prefix(19))Z"), end + 1_000 > now.milliseconds
-        {
-            return end + 1_000 - now.milliseconds
-        }
-        return UInt64(min(wanted, .milliseconds(FederationLimits.longestPause)) / .milliseconds(1))
     }
 
     // MARK: - People

@@ -22,6 +22,7 @@ extension FederationHTTP {
             group.addTask { await self.retryDeferredActivities() }
             group.addTask { await self.watchAccountDomain() }
             group.addTask { await self.refreshBlocklists() }
+            group.addTask { [self] in await KeySweep(microblog: microblog, announcer: keys, times: times).run() }
             var problem: FederationProblem?
             while !Task.isCancelled {
                 // The state also depends on this server's address and on its index. No event tells when these change, so look again after a while.
@@ -75,7 +76,7 @@ extension FederationHTTP {
         let documents = OutboxDocuments(SiteDocuments(microblog: microblog, site: site))
         let runner = DeliveryWorker(
             microblog: microblog, site: site, http: inboxes, client: client, turns: deliveryTurns, documents: documents,
-            refusals: refusals)
+            refusals: refusals, keys: keys)
         var (claimed, pauses) = (claimed, BackOff())
         while true {
             let round = DeliveryRound(microblog, claim, since: claimed, runner, times: times) {

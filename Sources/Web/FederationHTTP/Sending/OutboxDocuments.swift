@@ -12,9 +12,15 @@ actor OutboxDocuments {
     /// How old a post may become while its server resolves the unknown actors that it mentions.
     private static let timeout = TimeSpan.seconds(3)
 
+    /// A profile contains the site's key. A copy from before a replacement would give instances the old key back.
+    private struct Version: Hashable {
+        var entry: TupleID
+        var key: TupleID?
+    }
+
     private let documents: SiteDocuments
-    private var running: [TupleID: Task<[UInt8]?, any Error>] = [:]
-    private var made = ByteCache<TupleID, (document: [UInt8]?, end: ContinuousClock.Instant)>(
+    private var running: [Version: Task<[UInt8]?, any Error>] = [:]
+    private var made = ByteCache<Version, (document: [UInt8]?, end: ContinuousClock.Instant)>(
         limit: GatewayLimits.outgoingDocumentBytes)
 
     init(_ documents: SiteDocuments) { self.documents = documents }
@@ -22,16 +28,17 @@ actor OutboxDocuments {
     /// - Returns: nil if there is nothing to send any more.
     func document(of entry: OutboxEntry) async throws -> [UInt8]? {
         let now = ContinuousClock.now
-        if let known = made.value(for: entry.id), known.end > now { return known.document }
-        if let task = running[entry.id] { return try await task.value }
+        let version = Version(entry: entry.id, key: documents.microblog.federationKeys.currentID)
+        if let known = made.value(for: version), known.end > now { return known.document }
+        if let task = running[version] { return try await task.value }
         let task = Task { [documents] in
             try await waitForMentions(in: entry)
             return try await documents.bytes(of: entry)
         }
-        running[entry.id] = task
-        defer { running[entry.id] = nil }
+        running[version] = task
+        defer { running[version] = nil }
         let document = try await task.value
-        made.set((document, now + Self.memory), for: entry.id, bytes: document?.count ?? 0)
+        made.set((document, now + Self.memory), for: version, bytes: document?.count ?? 0)
         return document
     }
 

@@ -17,6 +17,11 @@ struct FederationView: FramedView {
         var next: String?
     }
 
+    struct OldKey: Encodable, Sendable {
+        var host: String
+        var reason: String
+    }
+
     struct Refused: Encodable, Sendable {
         var host: String
         var reason: String
@@ -81,6 +86,9 @@ struct FederationView: FramedView {
     var late: String?
     var silent: [Silent]
     let hasSilent: Bool
+    var oldKey: [OldKey]
+    /// The number of all such instances, which may be more than the list has; nil if there are none.
+    var oldKeyCount: String?
     var refused: [Refused]
     let hasRefused: Bool
 
@@ -138,6 +146,10 @@ struct FederationView: FramedView {
                 reason: say(FederationAdmin.sentence(forRefusal: record.reason.clipped(to: 100))),
                 count: say.number(record.count), latest: say.time(WallTime(milliseconds: record.latest), now: now))
         }
+        oldKey = overview.oldKey.prefix(Self.shownHosts).map {
+            OldKey(host: $0.host, reason: say(FederationAdmin.sentence(forOldKey: $0)))
+        }
+        oldKeyCount = oldKey.isEmpty ? nil : say.number(overview.oldKey.count)
         hasSilent = !silent.isEmpty
         hasRefused = !refused.isEmpty
         self.sought = sought

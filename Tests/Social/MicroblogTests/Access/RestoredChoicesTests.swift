@@ -31,7 +31,8 @@ struct RestoredChoicesTests {
         "informs the moderators": ["reports", "assigned", "former-follower", "refused post"],
         "concerns only the servers' work": [
             "backup plan", "backup problem", "blocklist part", "certificate", "certificate expires",
-            "certificate order", "failed mail", "first step", "found backups", "heard", "host", "leases removed",
+            "certificate order", "failed mail", "first step", "found backups", "heard", "host", "key handover",
+            "leases removed",
             "limited", "lost backup", "no redirect", "postponed push", "public-address", "push problem", "refused",
             "restored tokens", "sealed key", "secret", "set-up", "settled", "swept",
         ],
