@@ -97,7 +97,8 @@ struct KeySweep: Sendable {
             // The document is made again, because the profile may have changed. A deleted actor needs no key.
             let response = try await announcer.update(by: subject.actor, ring, at: site)?.confirm(at: inboxes)
             if case .unavailable(let outcome)? = response { return result.ended(by: outcome) }
-            if response == .refused { announcer.note(.refused, to: subject) }
+            // Deliveries pause after this `Update`, too. Otherwise it could overwrite a newer profile.
+            if let response { announcer.note(response, to: subject) }
             result.actors.append((subject.actor, response != .refused))
         }
         return result
