@@ -42,8 +42,10 @@ struct ConvergenceTests {
             [.ada(.post), .messageGroup, .agree, .ada(.delete)], PeerTraits(lacksSharedInbox: true, rateLimit: 4))
     }
 
-    @Test("after two edits in one second")
-    func edits() async throws { try await play([.remote(.editTwice)], PeerTraits(hasWholeSeconds: true)) }
+    @Test("after two edits in one second, even if a cache has the first")
+    func edits() async throws {
+        try await play(Array(repeating: .remote(.editTwice), count: 12), PeerTraits(hasWholeSeconds: true))
+    }
 
     /// The numbers say how often each was begun or ended before the backup, and after it.
     @Test("after a restored follow, block and boost are undone by their ids", arguments: [(0, 1), (1, 1), (1, 2)])

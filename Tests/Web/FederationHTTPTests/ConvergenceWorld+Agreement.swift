@@ -53,6 +53,9 @@ extension ConvergenceWorld {
         let end = hasHopeless ? max(start, last) + FederationLimits.longestPause * 3 / 2 : .max
         if let next = settled?.nextTry, next > 0, next < end { return max(next, now + step) - now }
         if mock.use({ !$0.jobs.isEmpty || !$0.requests.isEmpty }) { return step }
+        let handovers = try await site.tuples(KeyHandover.template(), in: FederationSpaces.hosts)
+            .compactMap { KeyHandover($0.tuple.fields) }.filter { $0.state != .done }
+        if let next = handovers.map(\.nextTry).min() { return max(next, now + step) - now }
         // A claim that a later change has overtaken is never confirmed.
         let claims = try await site.tuples(DeferredActivity.template(), in: FederationSpaces.hosts)
             .compactMap { DeferredActivity($0.tuple.fields) }

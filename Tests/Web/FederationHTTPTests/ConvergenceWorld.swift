@@ -27,6 +27,8 @@ final class ConvergenceWorld {
     /// The local ids of Ada's posts, oldest first.
     private var posts: [String] = []
     private var activities = 0
+    /// After a 401, the site tries all former keys. More would not fit into the lowest rate limit.
+    private var keysLeft = 3
     private var wantsRestore = false
 
     init(seed: UInt64, _ traits: PeerTraits) async throws {
@@ -216,10 +218,13 @@ final class ConvergenceWorld {
         let (text, now) = (text, site.clock.now)
         switch (action, anyRemotePost(by: action == .pin ? [Mock.bea] : authors)) {
         case (.editTwice, _):
-            let (id, second) = ("\(Mock.bea)/statuses/\(now)", now - now % 1_000)
+            let (id, second) = ("\(random.one(of: authors))/statuses/\(now)", now - now % 1_000)
             for (version, updated) in [nil, second - 2, second - 1].enumerated() {
                 mock.use { $0.own[id] = .init(text: "\(text)v\(version)", updated: updated) }
                 try await send(updated == nil ? "Create" : "Update", id)
+                if version == 0 { mock.use { $0.cache[id] = nil } }
+                // Somebody else looks at the first edit, which fills the cache.
+                if version == 1, random.isOne(in: 2) { mock.fillCache(with: id) }
             }
         case (.edit, let id?):
             mock.use { $0.own[id] = .init(text: text, updated: now, isPinned: $0.own[id]?.isPinned == true) }
@@ -263,6 +268,8 @@ final class ConvergenceWorld {
     // MARK: - Faults
 
     private func replaceKey() async throws {
+        guard keysLeft > 0 else { return }
+        keysLeft -= 1
         let old = await mock.keyring.publishedKey(of: Mock.ada)
         try await site.replaceSecrets()
         try await eventually("the site has a new key") { await mock.keyring.publishedKey(of: Mock.ada) ?? old != old }

@@ -135,7 +135,12 @@ final class InstanceMock: Sendable {
         if use({ $0.failsOn(activity) }) { return 500 }
         guard signer == activity.value(at: "actor") || activity["signature"] != nil else { return 202 }
         use { state in
-            let due = clock.now + UInt64(state.random.number(below: Self.storingMilliseconds))
+            var due = clock.now + UInt64(state.random.number(below: Self.storingMilliseconds))
+            // The site's pauses around a new key are in real time, so tests have none. Keeping the order has their effect.
+            for job in state.jobs where job.host == host && job.activity["object"]?.id == activity["object"]?.id {
+                let isAboutKey = [job.activity, activity].contains { $0.value(at: "id").contains("#keys/") }
+                if isAboutKey { due = max(due, job.due + 1) }
+            }
             state.jobs.append(Job(due: due, host: host, activity: activity))
         }
         return 202

@@ -1,4 +1,5 @@
 import RecordCoding
+import Sodium
 import TupleSpace
 
 /// An accepted activity that a third instance has not confirmed yet: `("deferred", sender's host, digest, map)` in
@@ -28,6 +29,19 @@ package struct DeferredActivity: Equatable, Sendable {
         self.signer = signer
         self.object = object
         self.tried = tried
+    }
+
+    /// Fetches an edited note again when its origin's cache has expired. Mastodon gives times in whole seconds, so until then a fetch may
+    /// return an earlier edit with the same time.
+    /// - Returns: nil if the note's time rules that out.
+    package init?(rechecking note: Note, now: UInt64) {
+        guard let updated = note.updated, updated.isMultiple(of: 1_000), updated <= now + FederationLimits.clockSkew,
+            now < updated + FederationLimits.cacheMilliseconds
+        else { return nil }
+        self.init(
+            digest: SHA256.hash("recheck \(updated) \(note.id)"), signer: note.author, object: note.id,
+            tried: updated + FederationLimits.cacheMilliseconds)
+        (type, actor) = ("Update", note.author)
     }
 
     package init?(_ fields: [Value]) {

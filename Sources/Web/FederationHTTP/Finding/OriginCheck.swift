@@ -19,6 +19,9 @@ struct OriginCheck {
                 guard let tie = try await EditTie(note, by: author, in: microblog.inbox) else { return true }
                 let result = await client.get(Fetch(.document, note.id), at: site, isFresh: true)
                 if case .silence = result { return false }
+                if round == 2, let recheck = DeferredActivity(rechecking: note, now: microblog.clock.now.milliseconds) {
+                    try await microblog.inbox.postpone(recheck)
+                }
                 // The first fetch may have joined one that began before this edit.
                 if try await tie.settle(with: Note(result, id: note.id), from: activity), round > 1 { return true }
             }

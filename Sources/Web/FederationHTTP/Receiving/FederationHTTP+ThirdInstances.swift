@@ -68,6 +68,14 @@ extension FederationHTTP {
     private func attempt(_ request: InboxRequest, _ step: InboxRequest.Step, at site: SiteAddress) async -> Result<
         Int, APIError
     > {
-        await finish(check(request, step, at: site, asksThirdInstances: true).step, at: site)
+        let start = microblog.clock.now.milliseconds
+        let last = await check(request, step, at: site, asksThirdInstances: true).step
+        let result = await finish(last, at: site)
+        if result == .success(202), case .apply(let activity) = last, case .edit(let note) = activity.kind,
+            let recheck = DeferredActivity(rechecking: note, now: start)
+        {
+            _ = await finder.postpone(recheck)
+        }
+        return result
     }
 }
