@@ -9,9 +9,9 @@ package struct CacheSizes: Sendable {
     package init(memory: Int) { unit = min(max(memory / 8 / 224, 128 << 10), 1 << 20) }
 
     package var index: Int { 128 * unit }
-    /// Each of four caches of whole responses: pages and the Mastodon API, for visitors and for members.
+    /// Each of two caches of whole responses for visitors: pages and the Mastodon API.
     package var responses: Int { 8 * unit }
-    package var renderedPosts: Int { 8 * unit }
+    package var renderedPosts: Int { 24 * unit }
     /// Each of two caches of JSON for apps: posts, and accounts without their counts.
     package var entities: Int { 16 * unit }
     package var wholeAccounts: Int { 8 * unit }

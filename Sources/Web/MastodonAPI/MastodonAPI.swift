@@ -49,7 +49,7 @@ package struct MastodonAPI: Sendable {
             ConversationRoutes(timelines: blog.timelines),
             TimelineRoutes(
                 timelines: blog.timelines, relationships: blog.relationships, previews: blog.previews,
-                clock: blog.clock, pager: pager, cache: cache),
+                clock: blog.clock, pager: pager),
             ListRoutes(accounts: blog.accounts, relationships: blog.relationships, pager: pager),
             FilterRoutes(timelines: blog.timelines, clock: blog.clock),
             FeaturedRoutes(

@@ -51,10 +51,10 @@ package struct WebPages {
             flash: parts.flash, peopleLists: parts.peopleLists)
         newcomerSteps.addRoutes(to: &routes)
         HomePages(
-            accounts: microblog.accounts, notifications: microblog.notifications, cluster: parts.cluster,
+            accounts: microblog.accounts, notifications: microblog.notifications,
             webSessions: parts.webSessions, viewers: parts.viewers, formReaders: parts.postForms.readers,
             forms: parts.forms, newcomerSteps: newcomerSteps,
-            timelineViews: parts.timelineViews, cacheBytes: parts.caches.responses
+            timelineViews: parts.timelineViews
         ).addRoutes(to: &routes)
         FederatedTimelinePages(
             timelines: microblog.timelines, viewers: parts.viewers, frames: parts.frames, postLists: parts.postLists

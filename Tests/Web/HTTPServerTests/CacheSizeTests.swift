@@ -9,7 +9,7 @@ struct CacheSizeTests {
     func total(memory: Int, mebibytes: Int) {
         let sizes = GatewayMemory(bytes: memory << 20).caches
         let all: [Int] = [
-            sizes.index, 4 * sizes.responses, sizes.renderedPosts, 2 * sizes.entities, sizes.wholeAccounts,
+            sizes.index, 2 * sizes.responses, sizes.renderedPosts, 2 * sizes.entities, sizes.wholeAccounts,
             sizes.avatars, sizes.signers, sizes.fetchedDocuments,
         ]
         #expect(all.reduce(0, +) == mebibytes << 20)

@@ -17,7 +17,7 @@ final class NotificationRoutes: APIArea {
 
     /// Fixed paths come before paths with an `:id`, which would match them, too.
     func add(to routes: inout APIRoutes) {
-        routes.onPolled("/api/v1/notifications", needs: "read:notifications") { [self] call, user in
+        routes.on(.get, "/api/v1/notifications", needs: "read:notifications") { [self] call, user in
             let numbers = await notifications.numbers(of: user.name)
             let selection = try selection(call)
             let found = try await notifications.notifications(
@@ -86,7 +86,7 @@ final class NotificationRoutes: APIArea {
     // MARK: - Groups
 
     private func addNotificationGroups(to routes: inout APIRoutes) {
-        routes.onPolled("/api/v2/notifications", needs: "read:notifications") { [self] call, user in
+        routes.on(.get, "/api/v2/notifications", needs: "read:notifications") { [self] call, user in
             let accounts = call.parameters["expand_accounts"] ?? "full"
             guard ["full", "partial_avatars"].contains(accounts) else {
                 throw APIError(

@@ -62,31 +62,13 @@ struct APIRoutes {
         }
     }
 
-    /// Adds a route whose response is the same for everybody who is not signed in. The response is cached until
-    /// something changes: once for all of them, and for each session.
+    /// Adds a route whose response is the same for everybody who is not signed in. They share it until something changes.
     mutating func onCached(_ pattern: String, _ answer: @escaping Answer) {
         on(.get, pattern, by: .shared) { [cache] call in
-            if let user = call.user {
-                return try await cache.response(for: user, call) { call in
-                    try await call.context.amongReaders { _ in try await answer(call) }
-                }
-            }
-            guard call.context.application == nil else {
+            guard call.user == nil, call.context.application == nil else {
                 return try await call.context.amongReaders { _ in try await answer(call) }
             }
             return try await cache.response(forVisitor: call, answer)
-        }
-    }
-
-    /// Adds a personal list that apps poll. Its response is cached until the index changes, and made on the readers' threads.
-    mutating func onPolled(
-        _ pattern: String, needs scope: String,
-        _ answer: @escaping UserAnswer
-    ) {
-        on(.get, pattern, needs: scope, by: .shared) { [cache] call, user in
-            try await cache.response(for: user, call) { call in
-                try await call.context.amongReaders { _ in try await answer(call, user) }
-            }
         }
     }
 

@@ -12,24 +12,22 @@ final class TimelineRoutes: APIArea {
     private let previews: PreviewService
     private let clock: BlogClock
     private let pager: TimelinePager
-    private let cache: CallCache
 
     init(
         timelines: TimelineService, relationships: RelationshipService, previews: PreviewService, clock: BlogClock,
-        pager: TimelinePager, cache: CallCache
+        pager: TimelinePager
     ) {
         self.timelines = timelines
         self.relationships = relationships
         self.previews = previews
         self.clock = clock
         self.pager = pager
-        self.cache = cache
     }
 
     func add(to routes: inout APIRoutes) {
         // Apps ask for this list more often than for anything else. It is short, and each token has a rate limit, so the shared threads can make it.
         routes.on(.get, "/api/v1/timelines/home", needs: "read:statuses", by: .shared) { [self] call, user in
-            try await cache.response(for: user, call) { try await pager.list($0, .homeInApps, of: user) }
+            try await pager.list(call, .homeInApps, of: user)
         }
         routes.onCached("/api/v1/timelines/public") { [self] call in
             try await pager.list(call, .some(try call.conditions))

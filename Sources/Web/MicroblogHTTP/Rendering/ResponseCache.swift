@@ -1,34 +1,26 @@
 import HTTPServer
 import HTTPMessages
-import Microblog
 import StarlingCollections
 import Synchronization
-import TupleSpace
 
 /// The key of a response in `ResponseCache`.
 package struct AnswerAddress: Hashable, Sendable {
     /// The URL with its whole query, however long, so that nobody gets the response of another address.
     private let url: String
     private let language: String
-    private let session: TokenDigest?
 
-    /// - Parameters:
-    ///   - language: the response's language, if it exists in several.
-    ///   - session: the session that gets the response, if the response is not the same for everybody.
-    package init(_ context: RequestContext, language: String = "", session: TokenDigest? = nil) {
+    /// - Parameter language: the response's language, if it exists in several.
+    package init(_ context: RequestContext, language: String = "") {
         let uri = context.request.uri
         url = "\(context.origin.baseURL)\(uri.path)?\(uri.query ?? "")"
         self.language = language
-        self.session = session
     }
 
     fileprivate var byteCount: Int { url.utf8.count }
 }
 
-/// Keeps responses for the next time that the same is asked: those to people who are not signed in for everybody, and
-/// others for one session. A response is used only while the microblog's index has not changed since the response was
-/// begun. So nobody sees posts that were edited, deleted or closed meanwhile, and a change of somebody's rights,
-/// blocks, mutes or filters counts at once.
+/// Keeps responses to people who are not signed in. A response is used only while the microblog's index has not changed since the response was
+/// begun. So nobody sees posts that were edited, deleted or closed meanwhile.
 package final class ResponseCache<Answer: Sendable>: Sendable {
     private struct Entries {
         var revision: UInt64 = 0

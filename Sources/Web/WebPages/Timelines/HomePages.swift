@@ -9,31 +9,27 @@ import TupleSpace
 final class HomePages: Sendable {
     private let accounts: AccountService
     private let notifications: NotificationService
-    private let cluster: any ClusterView
     private let webSessions: WebSessions
     private let viewers: Viewers
     private let formReaders: FormReaders
     private let forms: Forms
     private let newcomerSteps: NewcomerSteps
     private let timelineViews: TimelineViews
-    private let homeCache: ResponseCache<CachedHome>
 
     init(
-        accounts: AccountService, notifications: NotificationService, cluster: any ClusterView,
+        accounts: AccountService, notifications: NotificationService,
         webSessions: WebSessions, viewers: Viewers, formReaders: FormReaders, forms: Forms,
         newcomerSteps: NewcomerSteps,
-        timelineViews: TimelineViews, cacheBytes: Int
+        timelineViews: TimelineViews
     ) {
         self.accounts = accounts
         self.notifications = notifications
-        self.cluster = cluster
         self.webSessions = webSessions
         self.viewers = viewers
         self.formReaders = formReaders
         self.forms = forms
         self.newcomerSteps = newcomerSteps
         self.timelineViews = timelineViews
-        homeCache = ResponseCache(byteLimit: cacheBytes)
     }
 
     func addRoutes(to routes: inout Routes) {
@@ -42,7 +38,7 @@ final class HomePages: Sendable {
             let hasUsers = try await accounts.hasAccounts() || webSessions.isDemo
             guard hasUsers else { return .redirect("/") }
             let (viewer, user) = try await viewers.signedIn(context)
-            return try await home(context, viewer, user)
+            return .page(try await homeView(context, viewer, user), template: "timeline")
         }
         routes.on(.post, "/home/marker") { [self] context in
             let (form, _, user) = try await forms.submitted(context)
@@ -56,29 +52,6 @@ final class HomePages: Sendable {
         viewers.onPage(&routes, "/favourites", needs: .user) { [self] context, viewer, _ in
             try await likes(context, viewer)
         }
-    }
-
-    private func home(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser) async throws -> Response {
-        // These parts of a page do not come from the index. Without a leader, the page has a warning.
-        guard viewer.notice == nil, viewer.renewedCookie == nil, await cluster.hasLeader() else {
-            return .page(try await homeView(context, viewer, user), template: "timeline")
-        }
-        let address = AnswerAddress(
-            context, language: "\(viewer.say.code) \(viewer.writtenLanguage ?? "")", session: user.session.digest)
-        if let known = homeCache.answer(at: address, revision: viewer.revision) {
-            return known.response(token: viewer.formToken)
-        }
-        var anyRequest = viewer
-        anyRequest.formToken = HTMLWithGaps.Gap.token.placeholder
-        var view = try await homeView(context, anyRequest, user)
-        view.form?.key = HTMLWithGaps.Gap.key.placeholder
-        let made = CachedHome(
-            Templates.shared.render(view, "timeline", in: viewer.say),
-            of: Response.page([], in: viewer.say, colours: view.frame.colours))
-        if made.html.byteCount <= CachedHome.byteLimit {
-            homeCache.keep(made, bytes: made.html.byteCount, at: address, revision: viewer.revision)
-        }
-        return made.response(token: viewer.formToken)
     }
 
     private func homeView(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser) async throws
