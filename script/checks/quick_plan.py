@@ -72,6 +72,7 @@ def server_jobs() -> list[Job]:
     commands = {f"compatibility/{part}": f"{compatibility} --part {part}" for part in parts_of("Tests/Compatibility/run")}
     commands["framing"] = f"Tests/Framing/run {PROGRAM} --seeds {FRAMING_SEEDS}"
     commands["audience"] = f"Tests/Audience/run {PROGRAM}"
+    commands["timeline"] = f"Tests/Timeline/run {PROGRAM}"
     commands["community"] = f"script/chaos --community --quick --jobs 1 --program {PROGRAM}"
     return [Job(name, command, needs=PROGRAMS) for name, command in commands.items()]
 

@@ -58,6 +58,7 @@ def server_jobs() -> list[Job]:
     commands = {f"community/{part}": f"{community} --part {part} --jobs 1 --program {PROGRAM}" for part in parts_of(community)}
     commands["framing/seeds"] = f"Tests/Framing/run {PROGRAM} --start {quick_plan.FRAMING_SEEDS} --seeds 30000"
     commands["audience/seeds"] = f"Tests/Audience/run {PROGRAM} --start 2 --seeds 5"
+    commands["timeline/seeds"] = f"Tests/Timeline/run {PROGRAM} --start 2 --seeds 5"
     jobs = [Job(name, command, needs=RELEASE) for name, command in commands.items()]
     jobs.append(Job("killed-workers", f"Tests/Compatibility/run {PROGRAM} --killed-workers", Kind.LOAD, RELEASE, has_tests=True))
     for commit in sorted(file.parent.name for file in Path("Tests/Compatibility").glob("*/help.json")):
