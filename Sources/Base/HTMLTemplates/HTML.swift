@@ -27,8 +27,24 @@
 
     package mutating func reserveCapacity(_ bytes: Int) { storage.reserveCapacity(bytes) }
 
+    /// Compares bytes, which is many times faster than `String.replacing`.
     package func replacing(_ old: HTML, with new: HTML) -> HTML {
-        HTML(trusted: storage.replacing(old.storage, with: new.storage))
+        guard let first = old.storage.utf8.first else { return self }
+        var source = storage
+        return source.withUTF8 { bytes in
+            var (markup, copied, start) = ("", 0, 0)
+            markup.reserveCapacity(bytes.count + new.storage.utf8.count)
+            while let place = bytes[start...].firstIndex(of: first) {
+                start = place + 1
+                guard bytes[place...].starts(with: old.storage.utf8) else { continue }
+                markup += String(decoding: bytes.extracting(copied..<place), as: UTF8.self)
+                markup += new.storage
+                copied = place + old.storage.utf8.count
+                start = copied
+            }
+            markup += String(decoding: bytes.extracting(copied...), as: UTF8.self)
+            return HTML(trusted: markup)
+        }
     }
 }
 
@@ -37,11 +53,14 @@ extension HTML: ExpressibleByStringInterpolation {
         @usableFromInline var markup = ""
 
         @usableFromInline package init(literalCapacity: Int, interpolationCount: Int) {
-            markup.reserveCapacity(literalCapacity + 2 * interpolationCount)
+            // Most values are ids, paths and labels. A string that grows is copied.
+            if literalCapacity > 0 { markup.reserveCapacity(literalCapacity + 48 * interpolationCount) }
         }
 
-        @inlinable package mutating func appendLiteral(_ literal: String) { markup += literal }
-        @inlinable package mutating func appendInterpolation(_ html: HTML) { markup += html.storage }
+        @inlinable package mutating func appendLiteral(_ literal: String) { if !literal.isEmpty { markup += literal } }
+        @inlinable package mutating func appendInterpolation(_ html: HTML) {
+            if !html.isEmpty { markup += html.storage }
+        }
         package mutating func appendInterpolation(_ number: Int) { markup += String(number) }
         package mutating func appendInterpolation(_ number: Double) { markup += String(number) }
 

@@ -51,11 +51,33 @@ enum HTMLEscaping {
         suspects.withUnsafeBufferPointer { suspects in
             var index = start
             while index < bytes.count {
-                if suspects[Int(bytes[index])] & kind != 0 { return index }
-                index &+= 1
+                if kind == inHTML { index = endOfPlainBlocks(in: bytes, from: index) }
+                let end = kind == inHTML ? min(bytes.count, index &+ blockBytes) : bytes.count
+                while index < end {
+                    if suspects[Int(bytes[index])] & kind != 0 { return index }
+                    index &+= 1
+                }
             }
             return nil
         }
+    }
+
+    private static let blockBytes = 64
+
+    /// Skips the blocks of markup that have no suspect. The inner loop has no branch, so the compiler vectorises it.
+    private static func endOfPlainBlocks(in bytes: UnsafeBufferPointer<UInt8>, from start: Int) -> Int {
+        func bit(_ isSet: Bool) -> UInt8 { isSet ? 1 : 0 }
+        var index = start
+        while index &+ blockBytes <= bytes.count {
+            var found: UInt8 = 0
+            for offset in 0..<blockBytes {
+                let byte = bytes[index &+ offset]
+                found |= bit(byte < 0x20) & bit(byte != 0x0A) | bit(byte == 0x7F) | bit(byte == 0xC2)
+            }
+            guard found == 0 else { break }
+            index &+= blockBytes
+        }
+        return index
     }
 
     /// Returns the text that replaces a suspect character, and the number of bytes that it replaces. A `String` is valid UTF-8, so each

@@ -45,7 +45,7 @@ package struct TemplateLibrary: Sendable {
         }
         var renderer = TemplateRenderer(view: value ?? .fields([]))
         renderer.run(instructions)
-        for path in renderer.mismatches { onMismatch(path.isEmpty ? "." : path.joined(separator: ".")) }
+        for path in renderer.mismatches { onMismatch(path.isEmpty ? "." : path.map(\.text).joined(separator: ".")) }
         return renderer.output
     }
 }

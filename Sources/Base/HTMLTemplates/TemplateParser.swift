@@ -9,7 +9,7 @@ enum TemplatePart {
 }
 
 /// The words of a name such as `frame.title`. The name `.` has none.
-typealias FieldPath = [String]
+typealias FieldPath = [FieldName]
 
 /// Builds the tree of a template by matching its opening and closing tags.
 enum TemplateParser {
@@ -58,5 +58,7 @@ enum TemplateParser {
         }
     }
 
-    private static func path(_ tag: TemplateTag) -> FieldPath { tag.name.split(separator: ".").map(String.init) }
+    private static func path(_ tag: TemplateTag) -> FieldPath {
+        tag.name.split(separator: ".").map { FieldName(String($0)) }
+    }
 }

@@ -6,7 +6,12 @@ struct TemplateRenderer {
     /// The view, followed by the values of the open sections.
     private var scopes: [ViewValue]
 
-    init(view: ViewValue) { scopes = [view] }
+    init(view: ViewValue) {
+        scopes = [view]
+        scopes.reserveCapacity(8)
+        // The frame of a page alone takes half of this.
+        output.reserveCapacity(16 << 10)
+    }
 
     mutating func run(_ instructions: [Instruction]) {
         for instruction in instructions {
@@ -53,10 +58,10 @@ struct TemplateRenderer {
     /// This function searches the scopes for the path's first word, from the inside out. The other words name fields within that value.
     private func value(at path: FieldPath) -> ViewValue? {
         guard let first = path.first else { return scopes.last }
-        for scope in scopes.reversed() {
-            guard var value = scope.field(first) else { continue }
-            for name in path.dropFirst() {
-                guard let inner = value.field(name) else { return nil }
+        for index in scopes.indices.reversed() {
+            guard var value = scopes[index].field(first) else { continue }
+            for place in 1..<path.count {
+                guard let inner = value.field(path[place]) else { return nil }
                 value = inner
             }
             return value

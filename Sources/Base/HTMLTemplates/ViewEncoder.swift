@@ -8,18 +8,20 @@ final class ViewEncoder: Encoder {
 
     private enum Shape { case single, list, fields, nested }
 
-    private var shape = Shape.single
-    fileprivate var single: ViewValue?
-    fileprivate var elements: [ViewValue] = []
-    fileprivate var fields: [ViewValue.Field] = []
+    @exclusivity(unchecked) private var shape = Shape.single
+    @exclusivity(unchecked) fileprivate var single: ViewValue?
+    @exclusivity(unchecked) fileprivate var elements: [ViewValue] = []
+    @exclusivity(unchecked) fileprivate var fields: [ViewValue.Field] = []
 
     var codingPath: [any CodingKey] { [] }
     var userInfo: [CodingUserInfoKey: Any] { [:] }
 
     /// Converts a view to the form that tags read. The result is nil if the view is nil, or if its `encode(to:)` writes nothing.
     static func value<View: Encodable>(of view: View) throws -> ViewValue? {
-        // Comparing the types first spares all other values a slow cast.
-        if View.self == HTML.self, let html = view as? HTML { return .html(html) }
+        // The most common types need no encoder of their own. `as?` would take longer than encoding them.
+        if View.self == HTML.self { return .html(unsafeBitCast(view, to: HTML.self)) }
+        if View.self == String.self { return .text(unsafeBitCast(view, to: String.self)) }
+        if View.self == [HTML].self { return .list(unsafeBitCast(view, to: [HTML].self).map(ViewValue.html)) }
         let encoder = ViewEncoder()
         try view.encode(to: encoder)
         switch encoder.shape {
@@ -55,7 +57,7 @@ private struct FieldsContainer<Key: CodingKey>: KeyedEncodingContainerProtocol {
     var codingPath: [any CodingKey] { [] }
 
     func encodeNil(forKey key: Key) {}
-    // The most common types need no encoder of their own.
+    func encodeIfPresent(_ value: String?, forKey key: Key) { if let value { add(.text(value), key) } }
     func encode(_ value: Bool, forKey key: Key) { add(.truth(value), key) }
     func encode(_ value: String, forKey key: Key) { add(.text(value), key) }
     func encode(_ value: Int, forKey key: Key) { add(.text(String(value)), key) }
@@ -65,7 +67,7 @@ private struct FieldsContainer<Key: CodingKey>: KeyedEncodingContainerProtocol {
     }
 
     private func add(_ value: ViewValue, _ key: Key) {
-        encoder.fields.append(.init(name: key.stringValue, value: value))
+        encoder.fields.append(.init(name: FieldName(key.stringValue), value: value))
     }
 
     func nestedContainer<Inner: CodingKey>(keyedBy keys: Inner.Type, forKey: Key) -> KeyedEncodingContainer<Inner> {

@@ -8,7 +8,7 @@ enum ViewValue {
     case fields([Field])
 
     struct Field {
-        var name: String
+        var name: FieldName
         var value: ViewValue
     }
 
@@ -22,9 +22,11 @@ enum ViewValue {
     }
 
     /// Views have few fields, so searching them is faster than building a dictionary.
-    func field(_ name: String) -> ViewValue? {
+    func field(_ name: FieldName) -> ViewValue? {
         guard case .fields(let fields) = self else { return nil }
-        for index in fields.indices where fields[index].name == name { return fields[index].value }
+        for index in fields.indices where fields[index].name.hash == name.hash && fields[index].name.text == name.text {
+            return fields[index].value
+        }
         return nil
     }
 }

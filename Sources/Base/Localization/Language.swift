@@ -1,5 +1,7 @@
 /// A language of the pages. `language("Replying to \(name)")` translates the sentence. Without a translation, it stays in English.
-package struct Language: Sendable {
+///
+/// It is a class because every post and view holds it.
+package final class Language: Sendable {
     /// The translations of one phrase. The first number in the phrase selects the form.
     package typealias Forms = [PluralForm: String]
 
@@ -45,6 +47,7 @@ package struct Language: Sendable {
 
     /// Writes a number with separators, as in `12,345`.
     package func number(_ number: Int) -> String {
+        if number.magnitude < 1_000 { return String(number) }
         var groups: [Substring] = []
         var digits = String(number.magnitude)[...]
         while digits.utf8.count > 3 {

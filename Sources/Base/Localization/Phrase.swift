@@ -42,14 +42,23 @@ package struct Phrase: Equatable, Sendable, CustomStringConvertible {
     /// Replaces the numbers in braces by the arguments.
     static func fill(_ text: String, _ arguments: [Argument], _ write: (Argument) -> String) -> String {
         guard !arguments.isEmpty else { return text }
-        var (filled, rest) = ("", text[...])
-        while let open = rest.firstIndex(of: "{"), let close = rest[open...].firstIndex(of: "}") {
-            filled += rest[..<open]
-            let number = Int(rest[open..<close].dropFirst()) ?? 0
-            filled += arguments.indices.contains(number - 1) ? write(arguments[number - 1]) : String(rest[open...close])
-            rest = rest[rest.index(after: close)...]
+        // Searching characters instead of bytes would take most of a translation's time.
+        var text = text
+        return text.withUTF8 { bytes in
+            func piece(_ range: Range<Int>) -> String { String(decoding: bytes.extracting(range), as: UTF8.self) }
+            var (filled, start) = ("", 0)
+            while let open = bytes[start...].firstIndex(of: UInt8(ascii: "{")),
+                let close = bytes[open...].firstIndex(of: UInt8(ascii: "}"))
+            {
+                let number = Int(piece(open + 1..<close)) ?? 0
+                filled += piece(start..<open)
+                filled +=
+                    (1...arguments.count).contains(number) ? write(arguments[number - 1]) : piece(open..<close + 1)
+                start = close + 1
+            }
+            filled += piece(start..<bytes.count)
+            return filled
         }
-        return filled + rest
     }
 }
 
@@ -63,6 +72,8 @@ extension Phrase: ExpressibleByStringInterpolation {
         package mutating func appendLiteral(_ literal: String) { key += literal }
         package mutating func appendInterpolation(_ number: some BinaryInteger) { add(.number(Int(clamping: number))) }
         package mutating func appendInterpolation(_ phrase: Phrase) { add(.phrase(phrase)) }
+        package mutating func appendInterpolation(_ text: String) { add(.text(text)) }
+        package mutating func appendInterpolation(_ number: Int) { add(.number(number)) }
         package mutating func appendInterpolation(_ text: some StringProtocol) { add(.text(String(text))) }
         package mutating func appendInterpolation(_ value: some CustomStringConvertible) {
             add(.text(value.description))
@@ -70,7 +81,7 @@ extension Phrase: ExpressibleByStringInterpolation {
 
         private mutating func add(_ argument: Argument) {
             arguments.append(argument)
-            key += "{\(arguments.count)}"
+            key += arguments.count == 1 ? "{1}" : "{\(arguments.count)}"
         }
     }
 

@@ -15,7 +15,8 @@ package enum Languages {
         language("ja", "日本語", separator: ",", PluralForm.none),
     ]
 
-    package static func named(_ code: some StringProtocol) -> Language? { all.first { $0.code == code } }
+    package static func named(_ code: String) -> Language? { all.first { $0.code == code } }
+    package static func named(_ code: Substring) -> Language? { named(String(code)) }
 
     /// The best language for the `Accept-Language` header of a browser or an app, such as `de-AT, en;q=0.7`.
     package static func best(for acceptLanguage: String) -> Language {

@@ -38,7 +38,7 @@ package struct WebPages {
             webSessions: parts.webSessions)
         feeds.addRoutes(to: &routes)
         TimelinePages(
-            accounts: microblog.accounts, blogView: microblog.view, clock: microblog.clock, site: microblog.site,
+            accounts: microblog.accounts, blogView: microblog.view, site: microblog.site,
             timelines: microblog.timelines, cluster: parts.cluster, positions: parts.positions, viewers: parts.viewers,
             formReaders: parts.postForms.readers,
             frames: parts.frames, feeds: feeds, peopleLists: parts.peopleLists, personViews: parts.personViews,
@@ -111,9 +111,10 @@ package struct WebPages {
             oldLinks: microblog.oldLinks, timelines: microblog.timelines, viewers: parts.viewers)
         oldLinkRoutes.addRoutes(to: &routes)
         ThreadPages(
-            accounts: microblog.accounts, clock: microblog.clock, timelines: microblog.timelines,
+            accounts: microblog.accounts, timelines: microblog.timelines,
             unread: microblog.notifications.unread, viewers: parts.viewers, frames: parts.frames,
-            oldLinkRoutes: oldLinkRoutes, postForms: parts.postForms, remoteUsers: parts.remoteUsers
+            oldLinkRoutes: oldLinkRoutes, postForms: parts.postForms, postLists: parts.postLists,
+            remoteUsers: parts.remoteUsers
         ).addRoutes(to: &routes)
         EmbeddingPages(
             clock: microblog.clock, site: microblog.site, timelines: microblog.timelines, viewers: parts.viewers,
@@ -203,7 +204,8 @@ package struct WebPages {
             accounts: microblog.accounts, federation: microblog.federation, timelines: microblog.timelines)
         SearchPages(
             clock: microblog.clock, timelines: microblog.timelines, limits: parts.limits, viewers: parts.viewers,
-            frames: parts.frames, addressSearch: addressSearch, peopleLists: parts.peopleLists
+            frames: parts.frames, addressSearch: addressSearch, peopleLists: parts.peopleLists,
+            postLists: parts.postLists
         ).addRoutes(to: &routes)
     }
 

@@ -55,4 +55,15 @@ import Testing
             try #require(page == Array(model(text, isEscaped: isEscaped).utf8))
         }
     }
+
+    @Test(
+        "A control character is found at each position of long markup", arguments: ["\0", "\u{1F}", "\u{7F}", "\u{85}"])
+    func longMarkup(control: String) throws {
+        let library = try TemplateLibrary(["page": "{{{.}}}"])
+        for count in 0...200 {
+            let (before, after) = (String(repeating: "<", count: count), String(repeating: "é\n", count: 200 - count))
+            let page = try library.render(HTML(trusted: before + control + after), with: "page")
+            #expect(page == Array("\(before)\u{FFFD}\(after)".utf8))
+        }
+    }
 }

@@ -142,6 +142,25 @@ struct RenderedPostTests {
         }
     }
 
+    @Test("show nothing of another page or search")
+    func surroundings() async throws {
+        try await withPost { status, source in
+            let (cache, fields) = (RenderedPosts(byteLimit: 8 << 20), PostFormFields(token: "t", back: "/"))
+            var shown = source(status.changed { $0.message = "Green tea" }, 1)
+            let query = PostQuery("tea", BlogClock(InMemoryTupleStore().clock), localName: { _ in nil })
+            #expect(
+                cache.html(of: shown, fields, highlight: SearchHighlight(query)).markup.contains("<mark>tea</mark>"))
+            let pages: [PostSource.Surroundings] = [
+                .init(), .init(isPinned: true), .init(notice: "Not sent"), .init(replyURL: "/notifications"),
+                .init(cause: .init(icon: "reply", html: "mentioned you")), .init(),
+            ]
+            for page in pages {
+                shown.surroundings = page
+                #expect(cache.html(of: shown, fields) == PostView(shown, fields).html)
+            }
+        }
+    }
+
     @Test("stay within their limit of memory")
     func memory() async throws {
         try await withPost { status, source in

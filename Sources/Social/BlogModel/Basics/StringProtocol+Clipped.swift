@@ -1,6 +1,7 @@
 extension StringProtocol {
     /// The first characters. Unlike `prefix`, this also limits the bytes: one character may have any number of accents.
     @inlinable package func clipped(to characters: Int) -> String {
+        if utf8.count <= characters { return String(self) }
         var bytesLeft = characters * BlogLimits.bytesPerCharacter
         guard utf8.count > bytesLeft else { return String(prefix(characters)) }
         var text = ""

@@ -24,7 +24,7 @@ enum Folding {
         return word.allSatisfy(\.properties.isUnifiedIdeograph) ? Array(word) : loose(String(scalars: word))
     }
 
-    private static func small(ascii: Unicode.Scalar) -> Unicode.Scalar {
+    static func small(ascii: Unicode.Scalar) -> Unicode.Scalar {
         (0x41...0x5A).contains(ascii.value) ? Unicode.Scalar(UInt8(ascii.value) | 0x20) : ascii
     }
 

@@ -23,9 +23,15 @@ package struct SearchTerms: Sendable {
 
     private func ranges(in text: [Unicode.Scalar]) -> [Range<Int>] {
         let words = Words.all(in: text)
-        let folded = words.map { Folding.loose(text[$0.range]) }
+        // Most words are ASCII, and are compared in place.
+        let folded = words.map { $0.range.allSatisfy { text[$0].isASCII } ? nil : Folding.loose(text[$0.range]) }
         func matches(_ place: Int, _ sought: [Unicode.Scalar]) -> Bool {
-            words[place].kind == .letters ? folded[place].starts(with: sought) : folded[place] == sought
+            guard let word = folded[place] else {
+                let range = words[place].range
+                return range.count >= sought.count
+                    && zip(range, sought).allSatisfy { Folding.small(ascii: text[$0]) == $1 }
+            }
+            return words[place].kind == .letters ? word.starts(with: sought) : word == sought
         }
         // A mark within a row of emoji could take a skin tone from its hand.
         func isJoined(_ left: Int, _ right: Int) -> Bool {

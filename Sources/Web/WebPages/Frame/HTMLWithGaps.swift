@@ -7,7 +7,7 @@ struct HTMLWithGaps: Sendable {
     /// The raw value is the last letter of the placeholder.
     enum Gap: UInt8 {
         case token = 0x61
-        case back, next
+        case back, next, message
 
         /// The text with which the HTML is rendered. Escaping does not change it.
         var placeholder: String { HTMLWithGaps.mark + String(Unicode.Scalar(rawValue)) }
@@ -20,11 +20,13 @@ struct HTMLWithGaps: Sendable {
     private var pieces: [(html: HTML, gap: Gap?)] = []
     let byteCount: Int
 
-    /// - Parameter html: the UTF-8 of `HTML` or of a rendered template, with placeholders.
-    init(_ html: [UInt8]) {
-        byteCount = html.count
+    /// - Parameter html: has placeholders.
+    init(_ html: HTML) {
+        var markup = html.markup
+        byteCount = markup.utf8.count
         let mark = Array(Self.mark.utf8)
-        html.withUnsafeBytes { html in
+        markup.withUTF8 { bytes in
+            let html = UnsafeRawBufferPointer(bytes)
             func text(_ range: Range<Int>) -> HTML {
                 HTML(trusted: String(decoding: UnsafeRawBufferPointer(rebasing: html[range]), as: UTF8.self))
             }
@@ -43,13 +45,13 @@ struct HTMLWithGaps: Sendable {
         }
     }
 
-    /// - Parameter value: the text for a gap, which is then escaped.
-    func filled(_ value: (Gap) -> String) -> HTML {
+    /// - Parameter bytes: an estimate of the size of all values.
+    func filled(adding bytes: Int, _ value: (Gap) -> HTML) -> HTML {
         var html: HTML = ""
-        html.reserveCapacity(byteCount + 128 * pieces.count)
+        html.reserveCapacity(byteCount + bytes)
         for (piece, gap) in pieces {
             html += piece
-            if let gap { html += HTML(text: value(gap)) }
+            if let gap { html += value(gap) }
         }
         return html
     }

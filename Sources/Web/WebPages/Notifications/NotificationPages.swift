@@ -150,12 +150,10 @@ final class NotificationPages: Sendable {
                     group, notifications, decisions, relationships, clock, back: back, viewer)
                 return row
             }
-            var post = PostView(status, clock, back: back, viewer: viewer, in: .notifications)
-            post.showExcerpt(of: status.original.post.parent.flatMap { parents[$0.post] })
-            post.cause = group.cause(viewer.say)
-            post.topic = nil
-            if post.mayReply { post.replyURL = Self.adding("reply=\(post.id)", to: back) }
-            row.post = post.html
+            let surroundings = PostSource.Surroundings(
+                parent: status.original.post.parent.flatMap { parents[$0.post] }, hidesTopic: true,
+                cause: group.cause(viewer.say), replyURL: Self.adding("reply=\(status.original.id)", to: back))
+            row.post = postLists.html(of: status, back: back, viewer, in: .notifications, surroundings)
             return row
         }
     }
@@ -180,15 +178,13 @@ final class NotificationPages: Sendable {
             around: status.id, before: nil, since: nil, upTo: (1, GatewayLimits.repliesPerPage), for: reader)
         for reply in thread.below
         where reply.account.name == reader?.name && reply.original.post.parent?.post == status.id {
-            var post = PostView(reply, clock, back: back, viewer: viewer, in: nil)
-            post.isBelowParent = true
-            post.topic = nil
-            rows[place].post? += post.html
+            rows[place].post? += postLists.html(
+                of: reply, back: back, viewer, in: nil, .init(isBelowParent: true, hidesTopic: true))
         }
     }
 
     private static func adding(_ parameter: String, to address: String) -> String {
-        "\(address)\(address.contains("?") ? "&" : "?")\(parameter)"
+        "\(address)\(address.utf8.contains(UInt8(ascii: "?")) ? "&" : "?")\(parameter)"
     }
 
     /// The people whose notifications are held until the user accepts them. For example, an admin limits their

@@ -67,9 +67,9 @@ struct NotificationSummary: Encodable, Sendable {
         sentenceHTML = group.sentenceHTML(say)
         guard group.hasProfiles, let reader = viewer.user?.reader else { return }
         people = group.accounts.prefix(Self.shownFaces).map {
-            let link = PostView.link(to: $0)
-            return Person(
-                name: $0.distinctName, url: link.url ?? PagePath.id(ofPerson: $0.name), face: Avatar.url(of: $0))
+            Person(
+                name: $0.distinctName, url: PagePath.person($0.name) ?? PagePath.id(ofPerson: $0.name),
+                face: Avatar.url(of: $0))
         }
         if group.peopleCount > people.count {
             let list = postURL.map { $0 + (kind == .boost ? "/reblogs" : "/favourites") }
@@ -94,14 +94,16 @@ extension ShownNotificationGroup {
     }
 
     /// The line above a whole post. A reply needs none, because it names its parent.
-    func cause(_ say: Language) -> (icon: String, html: HTML)? {
+    func cause(_ say: Language) -> PostView.Cause? {
         if latest.kind == .mention, isReply, !isMessage { return nil }
         let sentence: HTML = "\(PostView.name(account.distinctName)) \(action(say))"
-        return isMessage ? ("message", PostView.anchor(url, "", sentence)) : (latest.kind.icon, sentence)
+        return isMessage
+            ? .init(icon: "message", html: PostView.anchor(url, "", sentence))
+            : .init(icon: latest.kind.icon, html: sentence)
     }
 
     fileprivate var account: Account { accounts[0] }
-    fileprivate var peopleCount: Int { Set(group.members.map(\.from)).count }
+    fileprivate var peopleCount: Int { group.members.count == 1 ? 1 : Set(group.members.map(\.from)).count }
     /// Deleted users and the moderators of another instance have no profile on this site.
     fileprivate var hasProfiles: Bool { report?.isByFormerUser != true && report?.server == nil }
     private var isReply: Bool { status?.original.post.parent != nil }
@@ -113,11 +115,10 @@ extension ShownNotificationGroup {
     }
 
     fileprivate func sentenceHTML(_ say: Language) -> HTML {
-        let link = PostView.link(to: account)
         let others = peopleCount - 1
         let hole = PostView.hole
         let name = report?.isByFormerUser == true ? say("Somebody whose account is deleted") : account.plainName
-        var html = PostView.anchor(hasProfiles ? link.url : nil, "", PostView.name(name))
+        var html = PostView.anchor(hasProfiles ? PagePath.person(account.name) : nil, "", PostView.name(name))
         // A remote user may have the same display name as a local user.
         if account.name.isRemote, account.displayName != nil {
             html += " <bdi class=\"quiet\">@\(account.handle.text)</bdi>"

@@ -125,8 +125,9 @@ final class RemoteUsers: Sendable {
 
     /// Tells the author of a post which remote users do not get it because nobody has found them; nil for all others.
     func noticeOfUnknownPeople(in status: Status, _ viewer: Viewer) -> String? {
+        guard viewer.isFederated else { return nil }
         let (id, author, _) = status.original
-        guard viewer.isFederated, viewer.user?.name == author.name else { return nil }
+        guard viewer.user?.name == author.name else { return nil }
         let (written, now) = (clock.time(of: id), clock.now)
         guard written + Self.searchTime < now, now < written + Self.noticeLifetime else { return nil }
         let names = outbox.unreachedPeople(in: id).map { "@\($0)" }

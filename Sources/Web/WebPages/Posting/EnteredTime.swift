@@ -27,9 +27,9 @@ struct EnteredTime: Encodable, Sendable {
     }
 
     /// The options of the time zone.
-    var zoneOptions: HTML {
-        Self.zones.map { "<option\($0.name == zone ? " selected" : "")>\($0.name)</option>" }.joined()
-    }
+    var zoneOptions: HTML { Self.options.html(choosing: zone) }
+
+    private static let options = FixedOptions(zones.map { ($0.name, $0.name) })
 
     /// The offsets from UTC that are in use, in summer or in winter.
     private static let zones: [(name: String, minutes: Int)] = {

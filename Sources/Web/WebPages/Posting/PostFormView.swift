@@ -129,7 +129,7 @@ struct PostFormView: Encodable, Sendable {
         avatarURL = viewer.user.map { Avatar.url(of: $0.account) }
         attachmentTypes = viewer.attachmentTypes
         pictureFormats = viewer.pictureFormats
-        takesVideo = viewer.attachmentTypes != viewer.pictureTypes
+        takesVideo = attachmentTypes != viewer.pictureTypes
         isUpgrading = viewer.isUpgrading
         partsTakeFiles = viewer.uploads?.threadsTakeFiles ?? false
         hasOpenFollowers = viewer.isFederated && viewer.user != nil && !viewer.approvesFollowers

@@ -30,10 +30,12 @@ enum PostLanguage {
 
     /// The same languages as HTML. Every page with a post form has them, so they are no part of its template.
     static func options(chosen: String) -> HTML {
-        known(chosen).map { code, name in
-            "<option value=\"\(code)\"\(code == chosen ? " selected" : "")>\(name)</option>"
-        }.joined()
+        let html = rendered.html(choosing: chosen)
+        return chosen.isEmpty || rendered.contains(chosen)
+            ? html : "<option value=\"\(chosen)\" selected>\(chosen)</option>\(html)"
     }
+
+    private static let rendered = FixedOptions(all.map { (value: $0.0, label: $0.1) })
 
     /// Apps may have chosen a language that is not in the list.
     private static func known(_ chosen: String?) -> [(String, String)] {

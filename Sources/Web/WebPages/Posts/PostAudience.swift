@@ -27,8 +27,10 @@ struct PostAudience: Equatable, Sendable {
 
     /// Reads the value of the form's field `visibility`.
     init?(value: String) {
-        guard let visibility = Visibility(rawValue: String(value.trimmingPrefix(Self.prefix))) else { return nil }
-        self.init(visibility, isMembersOnly: value.hasPrefix(Self.prefix))
+        let isMembersOnly = value.hasPrefix(Self.prefix)
+        let name = isMembersOnly ? String(value.dropFirst(Self.prefix.count)) : value
+        guard let visibility = Visibility(rawValue: name) else { return nil }
+        self.init(visibility, isMembersOnly: isMembersOnly)
     }
 
     /// The default for a new post.

@@ -6,7 +6,19 @@ import TupleSpace
 struct PostGroups {
     struct Entry {
         var status: Status
-        var boosters: [Account]
+        var boosters: [Account] = []
+        // These are of the original post. Each call of `Status.original` copies all of it.
+        let id: TupleID
+        let author: AccountName
+        let parent: TupleID?
+        let isParentGone: Bool
+
+        init(_ status: Status) {
+            let (id, account, post) = status.original
+            self.status = status
+            self.id = id
+            (author, parent, isParentGone) = (account.name, post.parent?.post, post.isParentGone)
+        }
     }
 
     /// The group with the newest post comes first. Within a group, the oldest post does.
@@ -15,13 +27,14 @@ struct PostGroups {
     private var changes: [Int] = []
 
     init(_ statuses: [Status]) {
-        var entries: [TupleID: Entry] = [:]
+        var entries = [TupleID: Entry](minimumCapacity: statuses.count)
         var order: [TupleID] = []
         for status in statuses {
-            let id = status.original.id
+            let entry = Entry(status)
+            let id = entry.id
             if entries[id] == nil {
                 order.append(id)
-                entries[id] = Entry(status: status, boosters: [])
+                entries[id] = entry
             }
             if case .boost = status.content { entries[id]?.boosters.append(status.account) }
         }
@@ -29,7 +42,7 @@ struct PostGroups {
             guard let newest = entries.removeValue(forKey: id) else { continue }
             var group = [newest]
             // Boosted posts stay separate.
-            while let last = group.last, last.boosters.isEmpty, let parent = last.status.original.post.parent?.post,
+            while let last = group.last, last.boosters.isEmpty, let parent = last.parent,
                 let above = entries[parent], above.boosters.isEmpty
             {
                 entries[parent] = nil
@@ -43,20 +56,17 @@ struct PostGroups {
         }
     }
 
-    private func author(of group: Int) -> AccountName? { groups[group].first?.status.original.account.name }
+    private func author(of group: Int) -> AccountName? { groups[group][0].author }
 
     /// The first post below a group that is by somebody else. Readers go on there who mute or block the author.
     func next(after group: Int, notBy author: AccountName) -> String? {
         var next = group + 1
         if groups.indices.contains(next), self.author(of: next) == author { next = changes[next] }
-        return groups.indices.contains(next) ? groups[next].first?.status.original.id.description : nil
+        return groups.indices.contains(next) ? groups[next][0].id.description : nil
     }
 
     /// Parent posts that are not on the page.
     var missingParents: [TupleID] {
-        groups.compactMap { group in
-            let post = group.first?.status.original.post
-            return post?.isParentGone == false ? post?.parent?.post : nil
-        }
+        groups.compactMap { $0[0].isParentGone ? nil : $0[0].parent }
     }
 }

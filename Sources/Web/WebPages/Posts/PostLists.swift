@@ -2,7 +2,7 @@ import HTMLTemplates
 import Microblog
 import TupleSpace
 
-/// Renders the posts of a list. All lists share one cache of rendered posts.
+/// Renders posts, alone or as a list. All pages share one cache of rendered posts.
 final class PostLists: Sendable {
     private let clock: BlogClock
     private let relationships: RelationshipService
@@ -24,15 +24,26 @@ final class PostLists: Sendable {
         let parents = try await excerptedParents(groups.missingParents, viewer, in: filters)
         return groups.groups.enumerated().map { number, group in
             group.enumerated().map { index, entry in
-                let (_, author, post) = entry.status.original
                 var source = PostSource(entry.status, clock, viewer: viewer, in: filters)
                 source.surroundings = .init(
                     boosters: entry.boosters.map(PostView.link), hidesParent: index > 0,
-                    parent: index > 0 ? nil : post.parent.flatMap { parents[$0.post] })
-                let next = groups.next(after: number, notBy: author.name)
+                    parent: index > 0 ? nil : entry.parent.flatMap { parents[$0] })
+                let next = groups.next(after: number, notBy: entry.author)
                 return renderedPosts.html(of: source, PostFormFields(token: viewer.formToken, back: back, next: next))
             }.joined()
         }
+    }
+
+    /// Renders a post that is in no group.
+    func html(
+        of status: Status, back: String, _ viewer: Viewer, in filters: PostFilter.Place?,
+        as place: PostView.Place = .list,
+        _ surroundings: PostSource.Surroundings = .init(), highlight: SearchHighlight? = nil
+    ) -> HTML {
+        var source = PostSource(status, clock, viewer: viewer, in: filters, as: place)
+        source.surroundings = surroundings
+        return renderedPosts.html(
+            of: source, PostFormFields(of: status, as: place, back: back, viewer), highlight: highlight)
     }
 
     /// Those of the parent posts whose beginning is shown above their replies.
@@ -41,16 +52,16 @@ final class PostLists: Sendable {
     {
         guard !ids.isEmpty else { return [:] }
         let parents = try await timelines.statuses(Array(Set(ids)), for: viewer.user?.reader)
-        let quoted = parents.filter { isQuoted($0, to: viewer, in: filters) }
-        return Dictionary(quoted.map { ($0.id, $0.original.post) }) { first, _ in first }
-    }
-
-    /// Whether replies quote the beginning of this post. They do not if the reader mutes its author, or has a filter
-    /// for it.
-    private func isQuoted(_ status: Status, to viewer: Viewer, in filters: PostFilter.Place?) -> Bool {
-        let actions: [PostFilter.Action] = [.hide, .warn]
-        if let filters, actions.contains(where: { status.filter($0, in: filters) != nil }) { return false }
-        return viewer.user.map { !relationships.relationship(of: $0.name, to: status.account.name).isMuting }
-            ?? true
+        var (quoted, mutes) = ([TupleID: PostContent](minimumCapacity: parents.count), [AccountName: Bool]())
+        for parent in parents {
+            // Replies do not quote a post if the reader has a filter for it, or mutes its author.
+            if let filters, parent.filter(.hide, in: filters) ?? parent.filter(.warn, in: filters) != nil { continue }
+            let author = parent.account.name
+            if let user = viewer.user, mutes[author] == nil {
+                mutes[author] = relationships.relationship(of: user.name, to: author).isMuting
+            }
+            if mutes[author] != true { quoted[parent.id] = parent.original.post }
+        }
+        return quoted
     }
 }

@@ -54,13 +54,19 @@ struct PostSource: Equatable, Sendable {
         }
     }
 
-    /// The post's neighbours in a list.
+    /// What the post's page changes about it. `PostView` explains the fields that it shares.
     struct Surroundings: Equatable, Sendable {
         var boosters: [PostView.Link] = []
         /// Whether the parent post stands above this one.
         var hidesParent = false
         /// Nil if the parent post is not quoted.
-        var parent: PostContent?
+        @Boxed var parent: PostContent?
+        var isBelowParent = false
+        var hidesTopic = false
+        var isPinned = false
+        var notice: String?
+        var cause: PostView.Cause?
+        var replyURL: String?
     }
 
     private(set) var status: Status
@@ -70,6 +76,17 @@ struct PostSource: Equatable, Sendable {
     let filters: PostFilter.Place?
     private(set) var place: PostView.Place
     var surroundings = Surroundings()
+    /// The reader's marks and rights, one bit each.
+    private let marks: Int
+
+    /// Tells apart the usual ways in which one post appears at the same time.
+    var variant: Int {
+        Self.bits(surroundings.hidesParent, surroundings.parent == nil, surroundings.hidesTopic, after: marks)
+    }
+
+    @inline(__always) private static func bits(_ flags: Bool..., after start: Int = 0) -> Int {
+        flags.reduce(start) { $0 << 1 | ($1 ? 1 : 0) }
+    }
 
     /// - Parameter filters: the reader's filters for this place apply to the post. nil applies none.
     init(
@@ -78,7 +95,9 @@ struct PostSource: Equatable, Sendable {
     ) {
         let (id, account, post) = status.original
         self.status = status
-        self.filters = filters
+        // Unless a filter matches, a post looks the same in all timelines.
+        self.filters = post.filters.isEmpty && post.quote == nil ? nil : filters
+        marks = Self.bits(post.isFavourite, post.isBoosted, post.isBookmarked, post.mayQuote, post.mayBoost)
         self.place = place
         reader = Reader(viewer, of: post, by: account.name)
         times = Times(id, post, clock, viewer.say)
@@ -105,4 +124,12 @@ struct PostFormFields: Sendable {
     var back: String
     /// The post where the reader goes on if they mute or block the author.
     var next: String?
+}
+
+extension PostFormFields {
+    /// The fields of a post that is in no group. In a conversation, readers go on at its parent.
+    init(of status: Status, as place: PostView.Place, back: String, _ viewer: Viewer) {
+        self.init(token: viewer.formToken, back: back)
+        if case .thread = place { next = status.original.post.parent?.post.description }
+    }
 }

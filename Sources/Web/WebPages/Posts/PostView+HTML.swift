@@ -11,6 +11,7 @@ extension PostView {
     package var html: HTML {
         let place: HTML = isMain ? "post main" : "post"
         var html: HTML = "<article class=\"\(place)\" id=\"post-\(id)\" tabindex=\"-1\" aria-labelledby=\"by-\(id)\""
+        html.reserveCapacity(4_096)
         if let boost { html += " data-boost=\"\(boost)\"" }
         if isOwn { html += " data-own" }
         html += isMain ? " aria-current=\"true\">\n" : ">\n"
@@ -63,14 +64,14 @@ extension PostView {
         }
         if filtered != nil { html += "</details>" }
         html += "</div>\n"
-        html += buttons
+        appendButtons(to: &html)
         html += "</article>"
         return html
     }
 
     /// Anybody can copy a display name, so the handle always stands beside it.
     var handleHTML: HTML {
-        let kind: HTML = user.contains("@") ? "name remote" : "name"
+        let kind: HTML = user.utf8.contains(UInt8(ascii: "@")) ? "name remote" : "name"
         return author.name == user ? "" : " <bdi class=\"\(kind)\">@\(user)</bdi>"
     }
 
@@ -136,28 +137,31 @@ extension PostView {
 
     // MARK: - Below the post
 
-    private var buttons: HTML {
+    private func appendButtons(to html: inout HTML) {
         // Add the author's name for screen readers to each label. Otherwise, a list of thirty "Like" buttons tells their users nothing.
         let whose: HTML = "<span class=\"unseen\"> – \(Self.name(author.name))</span>"
         func label(_ icon: String, _ text: String, _ count: Int) -> HTML {
             let number: HTML = count > 0 ? " <span class=\"count\">\(say.number(count))</span>" : ""
             return "\(Self.icon(icon))<span class=\"label\">\(text)</span>\(number)\(whose)"
         }
-        var html: HTML =
-            "<a href=\"\(replyURL ?? path)#compose\">\(label("reply", say("Reply"), replies))</a>\n"
+        html += token == nil ? "<div class=\"marks\">" : "<form class=\"marks\" method=\"post\">"
+        html += "<a href=\"\(replyURL ?? path)#compose\">\(label("reply", say("Reply"), replies))</a>\n"
         for mark in marks { html += button(mark, label(mark.icon, mark.label, mark.count)) }
         for figure in isMain ? [] : figures {
             html +=
                 "<a class=\"quiet\" href=\"\(figure.url)\">\(Self.icon(figure.icon))\(figure.text)</a>"
         }
-        guard let token else { return "<div class=\"marks\">\(html)</div>\n" }
-        html += "<details class=\"menu\"><summary>\(label("more", say("More"), 0))</summary><ul>\(menu)</ul></details>"
-        var values = [("token", token), ("back", back)]
-        if otherPerson != nil { values.append(("posts", [id, next].compactMap { $0 }.joined(separator: "-"))) }
-        let hidden: [HTML] = values.map { name, value in
-            "<input type=\"hidden\" name=\"\(name)\" value=\"\(value)\">"
+        guard let token else { return html += "</div>\n" }
+        html += "<details class=\"menu\"><summary>\(label("more", say("More"), 0))</summary><ul>"
+        appendMenu(to: &html)
+        html += "</ul></details>"
+        func hidden(_ name: HTML, _ value: String) {
+            html += "<input type=\"hidden\" name=\"\(name)\" value=\"\(value)\">"
         }
-        return "<form class=\"marks\" method=\"post\">\(html)\(hidden.joined())</form>\n"
+        hidden("token", token)
+        hidden("back", back)
+        if otherPerson != nil { hidden("posts", next.map { "\(id)-\($0)" } ?? id) }
+        html += "</form>\n"
     }
 
     private func button(_ mark: Mark, _ label: HTML) -> HTML {
@@ -165,44 +169,47 @@ extension PostView {
     }
 
     /// Actions that are rarely needed.
-    private var menu: HTML {
-        func item(_ html: HTML) -> HTML { "<li>\(html)</li>" }
-        func link(_ path: String, _ text: String) -> HTML {
-            item("<a href=\"\(path)\">\(text)</a>")
+    private func appendMenu(to html: inout HTML) {
+        func item(_ start: HTML, _ path: HTML, _ attributes: HTML, _ text: String, _ end: HTML) {
+            html += start
+            html += path
+            html += attributes
+            html += HTML(text: text)
+            html += end
         }
-        func press(_ path: String, _ text: String, _ value: String? = nil) -> HTML {
-            let state: HTML = value.map { " name=\"set\" value=\"\($0)\"" } ?? ""
-            return item("<button formaction=\"\(path)\"\(state)>\(text)</button>")
+        func link(_ path: HTML, _ text: String) { item("<li><a href=\"", path, "\">", text, "</a></li>") }
+        func press(_ path: HTML, _ text: String, _ value: String? = nil) {
+            let state: HTML = value.map { "\" name=\"set\" value=\"\($0)\">" } ?? "\">"
+            item("<li><button formaction=\"", path, state, text, "</button></li>")
         }
         let line: HTML = "<li class=\"apart\" aria-hidden=\"true\"></li>"
         // The first group passes the post on, and the second tells more about it.
-        var html: HTML = mayQuote ? link("/compose?quote=\(id)", say("Quote")) : ""
-        html += press("/posts/\(id)/link", say("Copy link"))
-        if isPublic, original == nil { html += link("/posts/\(id)/embedding", say("Embed")) }
+        if mayQuote { link("/compose?quote=\(id)", say("Quote")) }
+        press("/posts/\(id)/link", say("Copy link"))
+        if isPublic, original == nil { link("/posts/\(id)/embedding", say("Embed")) }
         html += line
-        html += link(path, say("Open the conversation"))
-        html += link("\(path)/favourites", say("Likes and boosts"))
-        if let quotesLink { html += link(quotesLink.path, quotesLink.text) }
-        if edited != nil { html += link("/posts/\(id)/history", say("Earlier versions")) }
-        if let linkToOriginal { html += item(linkToOriginal) }
+        link(HTML(text: path), say("Open the conversation"))
+        link("\(path)/favourites", say("Likes and boosts"))
+        if let quotesLink { link(HTML(text: quotesLink.path), quotesLink.text) }
+        if edited != nil { link("/posts/\(id)/history", say("Earlier versions")) }
+        if let linkToOriginal { html += "<li>\(linkToOriginal)</li>" }
         // The last group changes the post, or the reader's relation to it and its author.
         html += line
-        for mark in more { html += press("/posts/\(id)/\(mark.action)", mark.label, mark.value) }
+        for mark in more { press("/posts/\(id)/\(mark.action)", mark.label, mark.value) }
         if isOwn {
-            html += link("/posts/\(id)/edit", say("Edit"))
-            html += press("/posts/\(id)/delete", say("Delete"))
+            link("/posts/\(id)/edit", say("Edit"))
+            press("/posts/\(id)/delete", say("Delete"))
         }
-        if mayRemove { html += press("/moderation/posts/\(id)/delete", say("Delete as a moderator")) }
+        if mayRemove { press("/moderation/posts/\(id)/delete", say("Delete as a moderator")) }
         let name = "@\(user)"
         if let otherPerson {
             let person = PagePath.id(ofPerson: AccountName(otherPerson))
-            html += press(
+            press(
                 "\(person)/mute", isAuthorMuted ? say("Unmute \(name)") : say("Mute \(name)"),
                 isAuthorMuted ? "no" : "yes")
-            html += press("\(person)/block", say("Block \(name)"), "yes")
+            press("\(person)/block", say("Block \(name)"), "yes")
         }
-        if !isOwn { html += link("/posts/\(id)/report", say("Report \(name)")) }
-        return html
+        if !isOwn { link("/posts/\(id)/report", say("Report \(name)")) }
     }
 
     // MARK: - Parts

@@ -83,6 +83,11 @@ package struct PostView: Sendable {
         }
     }
 
+    struct Cause: Equatable, Sendable {
+        var icon: String
+        var html: HTML
+    }
+
     /// The post's position on its page.
     package enum Place: Sendable {
         /// The post is in a list, which may show only its beginning.
@@ -174,7 +179,7 @@ package struct PostView: Sendable {
     /// Whether the post comes first because its author pinned it.
     var isPinned = false
     /// The line that says why the post is among the reader's notifications.
-    var cause: (icon: String, html: HTML)?
+    var cause: Cause?
     /// The page with the form for a reply, if that is not the post's own page.
     var replyURL: String?
     var replies: Int
@@ -202,8 +207,7 @@ package struct PostView: Sendable {
         _ status: Status, _ clock: BlogClock, back: String, viewer: Viewer,
         in filters: PostFilter.Place? = .public, as place: Place = .list
     ) {
-        var fields = PostFormFields(token: viewer.formToken, back: back)
-        if case .thread = place { fields.next = status.original.post.parent?.post.description }
+        let fields = PostFormFields(of: status, as: place, back: back, viewer)
         self.init(PostSource(status, clock, viewer: viewer, in: filters, as: place), fields)
     }
 
@@ -226,8 +230,7 @@ package struct PostView: Sendable {
         opensWarning = reader.opensWarnings
         avatarHTML = Self.avatar(of: account, isInline: !reader.isSignedIn)
         // Most posts name their topic in the text, as in `#tea`.
-        let isNamed =
-            [Post.noTopic, ""].contains(post.topic) || words.lowercased().contains("#\(post.topic.lowercased())")
+        let isNamed = source.surroundings.hidesTopic || Self.names(post.topic, in: words)
         topic = isNamed ? nil : Link(name: post.topic.clipped(to: 64), url: PagePath.topic(post.topic))
         let titled = (post.remote?.page).flatMap(body.linkingTitle)
         hasTitle = titled != nil
@@ -304,7 +307,7 @@ package struct PostView: Sendable {
         token = reader.isSignedIn ? fields.token : nil
         marks = []
         figures = []
-        showExcerpt(of: source.surroundings.parent)
+        show(source.surroundings)
         addQuote(of: post, source)
         addMarks(of: post, for: reader)
     }
@@ -344,8 +347,18 @@ package struct PostView: Sendable {
     /// Buttons in the menu.
     var more: [Mark] = []
 
-    mutating func showExcerpt(of parent: PostContent?) {
-        guard let parent else { return }
+    /// Whether the text has the topic as a hashtag, or there is no topic.
+    private static func names(_ topic: String, in text: String) -> Bool {
+        guard !topic.isEmpty, topic != Post.noTopic else { return true }
+        guard let first = text.utf8.firstIndex(of: UInt8(ascii: "#")) else { return false }
+        return text[first...].lowercased().contains("#\(topic.lowercased())")
+    }
+
+    private mutating func show(_ surroundings: PostSource.Surroundings) {
+        (isBelowParent, isPinned) = (surroundings.isBelowParent, surroundings.isPinned)
+        (notice, cause) = (surroundings.notice, surroundings.cause)
+        if mayReply { replyURL = surroundings.replyURL }
+        guard let parent = surroundings.parent else { return }
         parentExcerpt = parent.excerpt(say)
         parentLanguage = parent.details.warning.isEmpty ? parent.details.language : nil
     }
@@ -365,21 +378,6 @@ package struct PostView: Sendable {
         Link(
             name: account.displayName ?? account.handle.text.clipped(to: 64), url: url, emoji: account.remoteEmoji,
             handle: account.handleBesideName)
-    }
-}
-
-extension PostContent {
-    /// Describes a post in a line of text. It contains nothing that a content warning hides, because the reader could not open it there.
-    package func excerpt(_ say: Language) -> String {
-        guard details.warning.isEmpty else { return say("Content warning: \(details.warning)") }
-        let text = details.withoutMarkup(ownText).prefix(200)
-        if text.isEmpty, pictures.isEmpty, let quoted = quote?.status?.original.post {
-            return "“\(quoted.excerpt(say))”"
-        }
-        if text.isEmpty, let kind = pictures.first?.kind, [.video, .gifv, .audio].contains(kind) {
-            return kind == .audio ? say("Audio") : say("Video")
-        }
-        return text.isEmpty && !pictures.isEmpty ? say("\(pictures.count) pictures") : String(text)
     }
 }
 

@@ -4,7 +4,7 @@ import StarlingCollections
 import Synchronization
 import TupleSpace
 
-/// Keeps the HTML of the posts in lists, so that a post is rendered once for all readers who see it alike.
+/// Keeps the HTML of posts, so that a post is rendered once for all readers who see it alike.
 ///
 /// The caller reads each post with the reader's rights, as it would without this cache. An entry is used only if its whole source
 /// is equal, so nothing needs to be removed when a post changes.
@@ -14,12 +14,21 @@ final class RenderedPosts: Sendable {
         var id: TupleID
         var reader: PostSource.Reader
         var filters: PostFilter.Place?
-        var flags: [Bool]
+        var place: PostView.Place
+        var flags: Int
+
+        /// Few entries share these, and hashing the others would take longer than comparing them.
+        func hash(into hasher: inout Hasher) {
+            hasher.combine(id)
+            hasher.combine(flags)
+        }
     }
 
     private final class Entry: Sendable {
         let source: PostSource
         let html: HTMLWithGaps
+        /// The text is a gap, so that all searches can use one entry.
+        let message: HTML
         /// An estimate, with the source.
         let bytes: Int
 
@@ -27,11 +36,14 @@ final class RenderedPosts: Sendable {
             typealias Gap = HTMLWithGaps.Gap
             let fields = PostFormFields(
                 token: Gap.token.placeholder, back: Gap.back.placeholder, next: hasNext ? Gap.next.placeholder : nil)
-            html = HTMLWithGaps(Array(PostView(source, fields).html.markup.utf8))
+            var view = PostView(source, fields)
+            message = view.messageHTML
+            if !message.isEmpty { view.messageHTML = HTML(text: Gap.message.placeholder) }
+            html = HTMLWithGaps(view.html)
             self.source = source
             // Lists show only the beginning of a long post.
             let posts = [source.status.original.post, source.quoted?.status.original.post, source.surroundings.parent]
-            bytes = html.byteCount + posts.reduce(0) { $0 + ($1?.renderedBytes ?? 0) }
+            bytes = html.byteCount + message.markup.utf8.count + posts.reduce(0) { $0 + ($1?.renderedBytes ?? 0) }
         }
     }
 
@@ -43,18 +55,26 @@ final class RenderedPosts: Sendable {
     var size: (count: Int, bytes: Int) { entries.withLock { $0.size } }
 
     /// The same as `PostView(source, fields).html`.
-    func html(of source: PostSource, _ fields: PostFormFields) -> HTML {
-        guard source.isLasting else { return PostView(source, fields).html }
-        return entry(for: source, hasNext: fields.next != nil).html.filled { gap in
-            gap == .token ? fields.token : gap == .back ? fields.back : fields.next ?? ""
+    /// - Parameter highlight: marks words in the post's text.
+    func html(of source: PostSource, _ fields: PostFormFields, highlight: SearchHighlight? = nil) -> HTML {
+        let entry = entry(for: source, hasNext: fields.next != nil)
+        let message = highlight?.marked(entry.message) ?? entry.message
+        let bytes = message.markup.utf8.count + fields.token.utf8.count + fields.back.utf8.count
+        return entry.html.filled(adding: bytes) { gap in
+            switch gap {
+            case .token: HTML(text: fields.token)
+            case .back: HTML(text: fields.back)
+            case .next: HTML(text: fields.next ?? "")
+            case .message: message
+            }
         }
     }
 
     private func entry(for source: PostSource, hasNext: Bool) -> Entry {
-        let post = source.status.original.post
+        guard source.isLasting else { return Entry(source, hasNext: hasNext) }
         let key = Key(
-            id: source.status.id, reader: source.reader, filters: source.filters,
-            flags: [hasNext, post.isFavourite, post.isBoosted, post.isBookmarked, post.mayQuote, post.mayBoost])
+            id: source.status.id, reader: source.reader, filters: source.filters, place: source.place,
+            flags: source.variant << 1 | (hasNext ? 1 : 0))
         if let known = entries.withLock({ $0.value(for: key) }), known.source == source { return known }
         let entry = Entry(source, hasNext: hasNext)
         _ = entries.withLock { $0.set(entry, for: key, bytes: entry.bytes) }

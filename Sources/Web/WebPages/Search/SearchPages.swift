@@ -20,10 +20,11 @@ final class SearchPages: Sendable {
     private let frames: Frames
     private let addressSearch: AddressSearch
     private let peopleLists: PeopleLists
+    private let postLists: PostLists
 
     init(
         clock: BlogClock, timelines: TimelineService, limits: RequestLimits, viewers: Viewers, frames: Frames,
-        addressSearch: AddressSearch, peopleLists: PeopleLists
+        addressSearch: AddressSearch, peopleLists: PeopleLists, postLists: PostLists
     ) {
         self.clock = clock
         self.timelines = timelines
@@ -32,6 +33,7 @@ final class SearchPages: Sendable {
         self.frames = frames
         self.addressSearch = addressSearch
         self.peopleLists = peopleLists
+        self.postLists = postLists
     }
 
     func addRoutes(to routes: inout Routes) {
@@ -76,9 +78,7 @@ final class SearchPages: Sendable {
             let highlight = SearchHighlight(query)
             // Results are not grouped into conversations.
             view.posts = found.statuses.filter { !$0.isHidden(in: .public) }.map {
-                var post = PostView($0, clock, back: back, viewer: viewer)
-                post.messageHTML = highlight.marked(post.messageHTML)
-                return post.html
+                postLists.html(of: $0, back: back, viewer, in: .public, highlight: highlight)
             }
         }
         if !hasProblem, view.people.isEmpty, view.topics.isEmpty, view.posts.isEmpty {

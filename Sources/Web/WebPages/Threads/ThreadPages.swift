@@ -10,28 +10,28 @@ import WebBasics
 /// The page of a post with its conversation.
 final class ThreadPages: Sendable {
     private let accounts: AccountService
-    private let clock: BlogClock
     private let timelines: TimelineService
     private let unread: UnreadNotifications
     private let viewers: Viewers
     private let frames: Frames
     private let oldLinkRoutes: OldLinkRoutes
     private let postForms: PostForms
+    private let postLists: PostLists
     private let remoteUsers: RemoteUsers
 
     init(
-        accounts: AccountService, clock: BlogClock, timelines: TimelineService, unread: UnreadNotifications,
+        accounts: AccountService, timelines: TimelineService, unread: UnreadNotifications,
         viewers: Viewers, frames: Frames,
-        oldLinkRoutes: OldLinkRoutes, postForms: PostForms, remoteUsers: RemoteUsers
+        oldLinkRoutes: OldLinkRoutes, postForms: PostForms, postLists: PostLists, remoteUsers: RemoteUsers
     ) {
         self.accounts = accounts
-        self.clock = clock
         self.timelines = timelines
         self.unread = unread
         self.viewers = viewers
         self.frames = frames
         self.oldLinkRoutes = oldLinkRoutes
         self.postForms = postForms
+        self.postLists = postLists
         self.remoteUsers = remoteUsers
     }
 
@@ -61,27 +61,26 @@ final class ThreadPages: Sendable {
         var frame = await frames.frame("\(name): “\(post.excerpt(say).prefix(80))”", at: path, viewer)
         frame.preview = Self.preview(of: status, context.origin.baseURL, say)
         frame.isUnlisted = post.visibility != .public || !accounts.preferences(of: author.name).isIndexable
-        func postView(_ status: Status, _ place: PostView.Place) -> PostView {
-            var view = PostView(
-                status, clock, back: WayBack.address(context), viewer: viewer, in: .thread, as: place)
+        let back = WayBack.address(context)
+        func html(_ status: Status, _ place: PostView.Place, isBelowParent: Bool = false) -> HTML {
             // The page's own post names the topic.
-            if status.id != id, status.original.post.topic == post.topic { view.topic = nil }
-            view.notice = remoteUsers.noticeOfUnknownPeople(in: status, viewer)
-            return view
+            let surroundings = PostSource.Surroundings(
+                isBelowParent: isBelowParent, hidesTopic: status.id != id && status.original.post.topic == post.topic,
+                notice: remoteUsers.noticeOfUnknownPeople(in: status, viewer))
+            return postLists.html(of: status, back: back, viewer, in: .thread, as: place, surroundings)
         }
         let replies = ReplyTree(thread.below, to: id).html(say) { status, isBelowParent in
-            var view = postView(status, .thread)
-            view.isBelowParent = isBelowParent
-            return thread.cut.contains(status.id) ? "\(view.html)\(Self.linkToMoreReplies(view, say))" : view.html
+            let reply = html(status, .thread, isBelowParent: isBelowParent)
+            return thread.cut.contains(status.id) ? "\(reply)\(Self.linkToMoreReplies(status, say))" : reply
         }
         let (earlier, part) = (thread.above.dropLast(), before.map { "before=\($0)&" } ?? "")
         let page = ThreadView(
             frame: frame, firstURL: thread.first.map(PagePath.id(ofPost:)),
             earlierURL: thread.first.flatMap { _ in earlier.first.map(PagePath.status) },
-            earlier: earlier.map { postView($0, .list).html },
+            earlier: earlier.map { html($0, .list) },
             earlierLabel: earlier.isEmpty ? nil : say("\(earlier.count) earlier posts"),
-            parent: thread.above.last.map { postView($0, .parent).html }, post: postView(status, .own).html,
-            form: await postForms.replyForm(to: status, back: WayBack.address(context), viewer),
+            parent: thread.above.last.map { html($0, .parent) }, post: html(status, .own),
+            form: await postForms.replyForm(to: status, back: back, viewer),
             signIn: frame.signIn.map { $0 + PercentCoding.encode("#compose") }, replies: replies,
             earlierRepliesURL: thread.earlier.map { "\(path)?before=\($0)" }, newestURL: before.map { _ in path },
             stream: LiveList.conversation(id).address(from: thread.newest),
@@ -89,9 +88,10 @@ final class ThreadPages: Sendable {
         return .page(page, template: "thread")
     }
 
-    private static func linkToMoreReplies(_ view: PostView, _ say: Language) -> HTML {
-        let (label, name) = (say("More replies"), view.author.name)
-        return "<p class=\"pager\"><a href=\"\(view.path)\">\(label)<span class=\"unseen\"> – \(name)</span></a></p>"
+    private static func linkToMoreReplies(_ status: Status, _ say: Language) -> HTML {
+        let (label, name) = (say("More replies"), PostView.link(to: status.account).name)
+        let path = PagePath.post(status.id, by: status.account.handle)
+        return "<p class=\"pager\"><a href=\"\(path)\">\(label)<span class=\"unseen\"> – \(name)</span></a></p>"
     }
 
     /// The preview that other sites show for a link to a post. It contains nothing that a content warning hides.

@@ -9,7 +9,6 @@ import TupleSpace
 final class TimelinePages: Sendable {
     private let accounts: AccountService
     private let blogView: BlogView
-    private let clock: BlogClock
     private let site: SiteService
     private let timelines: TimelineService
     private let cluster: any ClusterView
@@ -27,7 +26,7 @@ final class TimelinePages: Sendable {
     private let pageCache: ResponseCache<CachedPage>
 
     init(
-        accounts: AccountService, blogView: BlogView, clock: BlogClock, site: SiteService, timelines: TimelineService,
+        accounts: AccountService, blogView: BlogView, site: SiteService, timelines: TimelineService,
         cluster: any ClusterView, positions: LatestPosition, viewers: Viewers, formReaders: FormReaders, frames: Frames,
         feeds: FeedRoutes,
         peopleLists: PeopleLists, personViews: PersonViews, postLists: PostLists, remoteUsers: RemoteUsers,
@@ -35,7 +34,6 @@ final class TimelinePages: Sendable {
     ) {
         self.accounts = accounts
         self.blogView = blogView
-        self.clock = clock
         self.site = site
         self.timelines = timelines
         self.cluster = cluster
@@ -204,9 +202,7 @@ final class TimelinePages: Sendable {
             }
         }
         view.posts = pinned.map { status in
-            var post = PostView(status, clock, back: back, viewer: viewer, in: .account)
-            post.isPinned = true
-            return post.html
+            postLists.html(of: status, back: back, viewer, in: .account, .init(isPinned: true))
         }
         view.posts += try await postLists.html(
             statuses, back: back, viewer, in: timeline.selection.place ?? .public)
