@@ -15,7 +15,7 @@ extension JSON: ExpressibleByDictionaryLiteral, ExpressibleByArrayLiteral, Expre
 
     /// The members of both objects.
     package func adding(_ other: JSON) -> JSON {
-        guard case .object(let members) = self, case .object(let more) = other else { return self }
+        guard case .object(let members) = self, case .object(let more) = other, !more.isEmpty else { return self }
         return .object(members + more)
     }
 

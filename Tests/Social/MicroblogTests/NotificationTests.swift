@@ -25,7 +25,9 @@ struct NotificationTests {
             Notification(id: NotificationID(rawValue: 2 * day + 1), kind: .favourite, from: "c", post: 9),
         ]
         func page(_ notifications: [Notification], _ limit: Int, _ kinds: Set<NotificationKind>) -> [[UInt64]] {
-            NotificationGroup.page(notifications, limit: limit, together: kinds).map { $0.members.map(\.id.rawValue) }
+            var grouper = NotificationGrouper(limit: limit, together: kinds)
+            _ = notifications.allSatisfy { grouper.add($0) }
+            return grouper.groups.map { $0.group.members.map(\.id.rawValue) }
         }
         #expect(
             page(all, 9, NotificationKind.grouped) == [

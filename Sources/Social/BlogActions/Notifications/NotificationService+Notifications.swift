@@ -27,6 +27,21 @@ extension NotificationService {
         return Array(page.minID == nil ? notices.prefix(limit) : notices.suffix(limit))
     }
 
+    /// Whether the user's list has an older notification.
+    package func hasNotifications(before id: NotificationID?, of user: SignedInUser, _ selection: NotificationSelection)
+        async throws -> Bool
+    {
+        guard let id else { return false }
+        let page = StatusPage(limit: 1, maxID: id.tuple)
+        if filtersHideSome(of: user.name) { return try await !notifications(of: user, only: selection, page).isEmpty }
+        return index.read { !$0.notificationFeed.notifications(of: user.reader, only: selection, page).isEmpty }
+    }
+
+    /// If not, the index alone knows which notifications the user sees.
+    func filtersHideSome(of name: AccountName) -> Bool {
+        timelines.filters(of: name).contains { $0.action == .hide && $0.places.contains(.notifications) }
+    }
+
     func notices(_ found: [BlogNotification], for name: AccountName) async throws -> [ShownNotification] {
         let (posts, reports) = (try await posts(of: found, for: name), try await reports(of: found))
         return index.read { state in found.compactMap { Self.notice($0, posts, reports, state) } }
@@ -48,7 +63,7 @@ extension NotificationService {
     private func posts(of notifications: [BlogNotification], for name: AccountName) async throws -> [TupleID:
         Status]
     {
-        let ids = Array(Set(notifications.compactMap(\.post)))
+        let ids = Set(notifications.compactMap(\.post)).sorted(by: >)
         let posts = try await timelines.statuses(ids, for: .member(name))
         return Dictionary(posts.map { ($0.id, $0) }) { first, _ in first }
     }
@@ -85,22 +100,10 @@ extension NotificationService {
         of user: SignedInUser, only selection: NotificationSelection,
         together kinds: Set<NotificationKind>, _ page: StatusPage
     ) async throws -> (groups: [ShownNotificationGroup], oldest: NotificationID?, newest: NotificationID?) {
-        let (groups, counts) = index.read { state in
-            let (above, below) = page.notificationBounds
-            let all = Array(state.notificationFeed.notifications(of: user.reader, only: selection))
-            let wanted = all.filter { $0.id > above && $0.id < below }
-            let groups =
-                page.minID != nil
-                ? NotificationGroup.page(wanted, limit: page.limit, together: kinds)
-                : NotificationGroup.page(wanted.reversed(), limit: page.limit, together: kinds)
-            var counts: [String: Int] = [:]
-            for notification in all {
-                counts[notification.groupKey(together: kinds), default: 0] += 1
-            }
-            return (groups, counts)
-        }
-        let ids = groups.flatMap { $0.members.map(\.id) }
-        let shown = try await notices(groups, counts, for: user.name)
+        let groups = index.read { $0.notificationFeed.groups(of: user.reader, only: selection, together: kinds, page) }
+            .groups
+        let ids = groups.flatMap { $0.group.members.lazy.map(\.id) }
+        let shown = try await notices(groups, for: user.name)
         // Clients take an empty page for the end. If only filters made it empty, go on with the next one.
         if shown.isEmpty, groups.count == page.limit, let oldest = ids.min(), let newest = ids.max() {
             var next = page
@@ -115,7 +118,7 @@ extension NotificationService {
         let members = members(of: key, of: user)
         guard !members.isEmpty else { return nil }
         let group = NotificationGroup(key: key, members: members)
-        return try await notices([group], [key: members.count], for: user.name).first
+        return try await notices([(group, members.count)], for: user.name).first
     }
 
     /// The people in a group, the latest first, without duplicates.
@@ -135,16 +138,17 @@ extension NotificationService {
     }
 
     private func notices(
-        _ groups: [NotificationGroup], _ counts: [String: Int], for name: AccountName
+        _ groups: [(group: NotificationGroup, count: Int)], for name: AccountName
     ) async throws -> [ShownNotificationGroup] {
-        let latest = groups.map { $0.members[0] }
+        let latest = groups.map { $0.group.members[0] }
         let (posts, reports) = (try await posts(of: latest, for: name), try await reports(of: latest))
         return index.read { state in
-            groups.compactMap { group in
+            groups.compactMap { group, count in
                 guard let notice = Self.notice(group.members[0], posts, reports, state) else { return nil }
                 return ShownNotificationGroup(
-                    group: group, count: counts[group.key] ?? group.members.count,
-                    accounts: Array(Self.accounts(who: group.members, in: state).prefix(Self.namedPerGroup)),
+                    group: group, count: count,
+                    accounts: group.members.count == 1
+                        ? [notice.account] : Self.accounts(who: group.members, upTo: Self.namedPerGroup, in: state),
                     status: notice.status, report: notice.report)
             }
         }
@@ -166,7 +170,7 @@ extension NotificationService {
 
     /// The newest notification, even if a filter hides it.
     package func newestNotification(of user: SignedInUser) -> NotificationID? {
-        index.read { $0.notificationFeed.notifications(of: user.reader).last?.id }
+        index.read { $0.notificationFeed.notifications(of: user.reader, only: .init(), StatusPage(limit: 1)).first?.id }
     }
 
     // MARK: - Clearing
@@ -200,9 +204,13 @@ extension NotificationService {
     }
 
     /// The people who caused the notifications, in the same order, without duplicates.
-    private static func accounts(who notifications: [BlogNotification], in state: BlogIndex.State) -> [Account] {
+    private static func accounts(
+        who notifications: [BlogNotification], upTo limit: Int = .max, in state: BlogIndex.State
+    ) -> [Account] {
         var names: Set<AccountName> = []
-        return notifications.filter { names.insert($0.from).inserted }.map { state.author($0.from) }
+        return notifications.filter { names.count < limit && names.insert($0.from).inserted }.map {
+            state.author($0.from)
+        }
     }
 }
 

@@ -25,6 +25,7 @@ extension BlogIndex.Person {
     /// The numbers of the user's notifications. This takes a while, so do not hold the index's lock.
     /// - Returns: also those that must be stored before any app sees them.
     var notificationNumbers: (all: NotificationNumbers, new: [NotificationNumbers.Entry]) {
+        if let entries = settledNumbers { return (NotificationNumbers(entries: entries), []) }
         var numbers = attention.numbers
         var (taken, new) = (TakenNumbers(numbers.values), [NotificationNumbers.Entry]())
         func give(_ id: NotificationID, isStored: Bool? = nil) {
@@ -47,6 +48,31 @@ extension BlogIndex.Person {
             if let number = numbers[id] { entries.append(.init(id: id, number: number)) }
         }
         return (NotificationNumbers(entries: entries), new)
+    }
+
+    /// The usual case, which needs no table: each notification has a stored number, or its second to itself. Otherwise nil.
+    private var settledNumbers: [NotificationNumbers.Entry]? {
+        let (stored, gone) = (attention.numbers, attention.lastWithdrawn)
+        var (entries, seconds) = ([NotificationNumbers.Entry](), [UInt64]())
+        entries.reserveCapacity(notifications.count)
+        for position in 0..<notifications.count {
+            let item = notifications[position]
+            guard item.id != entries.last?.id else { continue }
+            if let number = stored[item.id] {
+                entries.append(.init(id: item.id, number: number))
+                continue
+            }
+            let second = NotificationNumbers.second(of: item.id)
+            guard !item.isLate, second != seconds.last else { return nil }
+            seconds.append(second)
+            entries.append(.init(id: item.id, number: second))
+        }
+        let taken = Set(seconds)
+        if gone > .zero, stored[gone] == nil {
+            let second = NotificationNumbers.second(of: gone)
+            if taken.contains(second) || stored.values.contains(second) { return nil }
+        }
+        return stored.values.contains(where: taken.contains) ? nil : entries
     }
 }
 

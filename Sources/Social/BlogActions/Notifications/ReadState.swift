@@ -7,6 +7,7 @@ struct ReadState {
     private let state: BlogIndex.State
     private let name: AccountName
     private let person: PersonID
+    private let hasDirects: Bool
     let seen: SeenMentions
     /// All notifications up to this one are read.
     let lastRead: NotificationID
@@ -14,6 +15,7 @@ struct ReadState {
     init?(of name: AccountName, in state: BlogIndex.State) {
         guard let person = state.people.number(of: name), let row = state.person(name) else { return nil }
         (self.state, self.name, self.person) = (state, name, person)
+        hasDirects = !row.directs.isEmpty
         seen = row.attention.seenMentions
         // An app may send any id. One from the future must not silence all notifications to come.
         let newest = row.notifications.last?.id.tuple ?? .zero
@@ -26,16 +28,17 @@ struct ReadState {
     func isRead(_ notification: BlogNotification) -> Bool {
         guard notification.id > lastRead else { return true }
         guard let post = notification.post, SeenMentions.kinds.contains(notification.kind) else { return false }
-        return seen.contains(notification.id) || state.conversations.unreadState(for: name).read.contains(post)
+        return seen.contains(notification.id)
+            || hasDirects && state.conversations.unreadState(for: name).read.contains(post)
             || state.reactions.hasReacted(person, to: post, after: notification.id.tuple)
     }
 
     /// The oldest unread notifications, including those that filters hide.
     func unread(for reader: Reader, only selection: NotificationSelection, upTo limit: Int) -> [BlogNotification] {
         var found: [BlogNotification] = []
-        for notification in state.notificationFeed.notifications(of: reader, only: selection, above: lastRead) {
-            guard found.count < limit else { break }
-            if !isRead(notification) { found.append(notification) }
+        state.notificationFeed.forEach(of: reader, only: selection, above: lastRead) {
+            if found.count < limit, !isRead($0) { found.append($0) }
+            return found.count < limit
         }
         return found
     }

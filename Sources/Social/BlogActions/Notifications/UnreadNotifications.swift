@@ -17,9 +17,7 @@ package struct UnreadNotifications: BlogService {
     package func all(of reader: Reader, only selection: NotificationSelection, upTo limit: Int = .max) async throws
         -> [BlogNotification]
     {
-        let hidesSome = notifications.timelines.filters(of: reader.name).contains {
-            $0.action == .hide && $0.places.contains(.notifications)
-        }
+        let hidesSome = notifications.filtersHideSome(of: reader.name)
         let found = unfiltered(of: reader, only: selection, upTo: hidesSome ? .max : limit)
         guard hidesSome, !found.isEmpty else { return found }
         return try await notifications.notices(found, for: reader.name).prefix(limit).map(\.notification)

@@ -68,7 +68,7 @@ package struct HomeTimeline {
         if state.limited.visibility(of: id) == .direct, state.author(ofPost: id) != person.name { return false }
         // A reply to somebody whom the person does not follow is half a conversation.
         if let parent = state.threads.addressee(of: id), let author = state.author(ofPost: id), author != person.name {
-            guard [person.name, author].contains(parent.author) || person.follows(parent.author) else {
+            guard parent.author == person.name || parent.author == author || person.follows(parent.author) else {
                 return false
             }
         } else if state.threads.lacksParent(id) {

@@ -20,25 +20,30 @@ package struct NotificationFeed {
         return list.position(ofMentionIn: post).map { list[$0].id.tuple }
     }
 
-    /// A page of notifications, newest first.
-    package func notifications(
-        of reader: Reader, only selection: NotificationSelection, _ page: StatusPage
-    ) -> [BlogNotification] {
-        let wanted = notifications(
-            of: reader, only: selection, above: page.notificationBounds.above, below: page.notificationBounds.below)
-        return page.minID != nil ? wanted.prefix(page.limit).reversed() : wanted.suffix(page.limit).reversed()
+    /// All notifications, oldest first.
+    package func notifications(of reader: Reader, only wanted: NotificationSelection = .init()) -> [BlogNotification] {
+        var found: [BlogNotification] = []
+        forEach(of: reader, only: wanted) {
+            found.append($0)
+            return true
+        }
+        return found
     }
 
-    /// All notifications, oldest first. Each one is checked only when the caller reads it.
-    package func notifications(
-        of reader: Reader, only selection: NotificationSelection = .init(), above: NotificationID = .zero,
-        below: NotificationID = .max
-    ) -> some BidirectionalCollection<BlogNotification> {
-        let person = state.person(reader.name) ?? BlogIndex.Person(name: reader.name)
+    /// Goes on while `body` returns true. `isWanted` comes first, and so saves the costly checks.
+    package func forEach(
+        of reader: Reader, only selection: NotificationSelection, above: NotificationID = .zero,
+        below: NotificationID = .max, newestFirst: Bool = false,
+        where isWanted: (BlogNotification) -> Bool = { _ in true }, _ body: (BlogNotification) -> Bool
+    ) {
+        guard above < .max, let person = state.person(reader.name) else { return }
+        let (first, end) = (person.notifications.position(of: above.next), person.notifications.position(of: below))
+        guard first < end else { return }
         let isNotified = isNotified(to: person, selection, hearsOfReports: reader.hearsOfReports)
-        let first = above < .max ? person.notifications.position(of: above.next) : person.notifications.count
-        let range = first..<max(first, person.notifications.position(of: below))
-        return person.notifications[range].lazy.map(notification).filter(isNotified)
+        for offset in 0..<end - first {
+            let next = notification(person.notifications[newestFirst ? end - 1 - offset : first + offset])
+            if isWanted(next), isNotified(next), !body(next) { return }
+        }
     }
 
     private func isNotified(
@@ -68,9 +73,7 @@ package struct NotificationFeed {
             }
             if let post = notification.post {
                 guard state.posts[post] != nil, access.allows(post), isConfirmed(notification, of: post, to: person)
-                else {
-                    return false
-                }
+                else { return false }
             }
             switch action(on: notification, for: person) {
             case .accept: return true
@@ -81,11 +84,9 @@ package struct NotificationFeed {
     }
 
     /// Whether the current posts confirm the notification. For example, a favourite must be of the reader's own post.
-    private func isConfirmed(_ notification: BlogNotification, of post: TupleID, to person: BlogIndex.Person)
-        -> Bool
-    {
+    private func isConfirmed(_ notification: BlogNotification, of post: TupleID, to person: BlogIndex.Person) -> Bool {
         let author = state.author(ofPost: post)
-        if [.favourite, .boost].contains(notification.kind) { return author == person.name }
+        if notification.kind == .favourite || notification.kind == .boost { return author == person.name }
         if notification.kind == .quotedUpdate { return isConfirmed(notification, ofQuoteIn: post, to: person) }
         guard let author, author == notification.from else { return false }
         switch notification.kind {
@@ -104,9 +105,7 @@ package struct NotificationFeed {
         case .status:
             // The option counts only while the user follows the author: earlier servers left it in place after an unfollow.
             guard person.follows(author), let since = state.followers.watchers(of: author)[person.name], since < post
-            else {
-                return false
-            }
+            else { return false }
             return !state.threads.isReplyToOther(post)
                 && person.notifications.isFirst(notification.id, notification.kind)
         }
@@ -144,15 +143,13 @@ package struct NotificationFeed {
     }
 
     private static let newFollower = TimeSpan.days(3)
-
     private static let newAccount = TimeSpan.days(30)
 
     /// Applies the reader's policy to a notification. It compares the times at which the tuples were written, so that the result stays the same.
     private func action(on notification: BlogNotification, for person: BlogIndex.Person) -> NotificationPolicy.Action {
         let policy = person.attention.policies.policy(for: notification.id)
-        let isLimited = !person.follows(notification.from) && state.isLimited(notification.from)
-        guard !policy.actions.isEmpty || isLimited,
-            notification.kind.traits.contains(.obeysPolicy),
+        let isLimited = state.hasLimits && !person.follows(notification.from) && state.isLimited(notification.from)
+        guard !policy.actions.isEmpty || isLimited, notification.kind.traits.contains(.obeysPolicy),
             !person.attention.accepts(notification.from)
         else { return .accept }
         let from = state.author(notification.from)

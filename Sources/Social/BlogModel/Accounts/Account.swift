@@ -31,7 +31,11 @@ import TupleSpace
     package var name: AccountName
     package var role: Role
     package var standing: Standing
-    package var profile: Profile
+    package var profile: Profile {
+        get { sharedProfile.value }
+        set { sharedProfile = Shared(newValue) }
+    }
+    private var sharedProfile: Shared<Profile>
     /// See `remote`.
     @Boxed var remoteData: RemoteData?
 
@@ -42,7 +46,7 @@ import TupleSpace
         self.name = name
         self.role = role
         self.standing = standing
-        self.profile = profile
+        sharedProfile = Shared(profile)
     }
 
     /// The display name; nil if the user name is shown instead. Earlier programs accepted names without visible characters.

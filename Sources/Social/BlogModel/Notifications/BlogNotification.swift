@@ -26,7 +26,7 @@ package struct BlogNotification: Equatable, Sendable {
     /// The key of the notification's group: its kind, post and day (UTC). The day comes from the id, because a group must not change later.
     /// - Parameter kinds: the kinds to group.
     package func groupKey(together kinds: Set<NotificationKind> = NotificationKind.grouped) -> String {
-        guard kinds.contains(kind), kind.traits.contains(.isGrouped) else { return "ungrouped-\(id)" }
+        guard kind.traits.contains(.isGrouped), kinds.contains(kind) else { return "ungrouped-\(id)" }
         return
             "\(kind.rawValue)-\(post.map { "\($0)-" } ?? "")\(WallTime(milliseconds: id.tuple.milliseconds).dayNumber)"
     }
@@ -41,33 +41,13 @@ package struct NotificationGroup: Equatable, Sendable {
         self.key = key
         self.members = members
     }
-
-    /// A page of groups, the one with the newest notification first.
-    /// - Parameter notifications: those from the beginning of the page on. The page ends at the first one whose
-    ///   group does not fit.
-    package static func page(
-        _ notifications: [BlogNotification], limit: Int, together kinds: Set<NotificationKind>
-    ) -> [NotificationGroup] {
-        var groups: [NotificationGroup] = []
-        var places: [String: Int] = [:]
-        for notification in notifications {
-            let key = notification.groupKey(together: kinds)
-            if let index = places[key] {
-                groups[index].members.append(notification)
-            } else {
-                guard groups.count < limit else { break }
-                places[key] = groups.count
-                groups.append(NotificationGroup(key: key, members: [notification]))
-            }
-        }
-        for index in groups.indices { groups[index].members.sort { $0.id > $1.id } }
-        return groups.sorted { $0.members[0].id > $1.members[0].id }
-    }
 }
 
 /// The notifications that a user wants to see.
 package struct NotificationSelection: Sendable {
-    package var kinds = Set(NotificationKind.allCases)
+    private static let allKinds = Set(NotificationKind.allCases)
+
+    package var kinds = allKinds
     /// The user who must have caused the notifications; nil: anybody.
     package var from: AccountName?
     /// Whether to include notifications that the `NotificationPolicy` filters.

@@ -87,8 +87,10 @@ package struct NotificationNumbers: Sendable {
     package func key(ofGroup name: String) -> String { replaced(name) { id(of: $0)?.rawValue ?? 0 } }
 
     private func replaced(_ key: String, _ change: (UInt64) -> UInt64) -> String {
-        guard key.hasPrefix(Self.single), let id = UInt64(key.dropFirst(Self.single.count)) else { return key }
-        return "\(Self.single)\(change(id))"
+        guard key.hasPrefix(Self.single), let id = UInt64(Substring(key.utf8.dropFirst(Self.single.utf8.count))) else {
+            return key
+        }
+        return Self.single + String(change(id))
     }
 
     /// The index of the first entry with this id or a higher one.

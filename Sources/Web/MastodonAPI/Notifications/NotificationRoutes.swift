@@ -26,7 +26,7 @@ final class NotificationRoutes: APIArea {
             return call.respond(
                 found.map { call.entities.notification($0, numbers, fallback(call)) },
                 oldest: oldest.map(numbers.number), newest: newest.map(numbers.number),
-                hasOlder: try await hasNotifications(before: oldest, of: user, selection))
+                hasOlder: try await notifications.hasNotifications(before: oldest, of: user, selection))
         }
         routes.on(.get, "/api/v1/notifications/unread_count", needs: "read:notifications") { [self] call, user in
             let count = await notifications.unread.count(
@@ -58,14 +58,6 @@ final class NotificationRoutes: APIArea {
         addNotificationGroups(to: &routes)
     }
 
-    private func hasNotifications(
-        before id: NotificationID?, of user: SignedInUser, _ selection: NotificationSelection
-    ) async throws -> Bool {
-        guard let id else { return false }
-        let page = StatusPage(limit: 1, maxID: id.tuple)
-        return try await !notifications.notifications(of: user, only: selection, page).isEmpty
-    }
-
     private static func countLimit(_ call: Call) -> Int {
         min(max(call.parameters.hint("limit") ?? 100, 1), 1_000)
     }
@@ -73,8 +65,10 @@ final class NotificationRoutes: APIArea {
     private func selection(_ call: Call) throws -> NotificationSelection {
         let (wanted, unwanted) = (call.parameters.all("types"), call.parameters.all("exclude_types"))
         var selection = NotificationSelection()
-        selection.kinds = selection.kinds.filter {
-            (wanted.isEmpty || wanted.contains($0.apiName)) && !unwanted.contains($0.apiName)
+        if !wanted.isEmpty || !unwanted.isEmpty {
+            selection.kinds = selection.kinds.filter {
+                (wanted.isEmpty || wanted.contains($0.apiName)) && !unwanted.contains($0.apiName)
+            }
         }
         // If the account does not exist, use the empty name, which nobody has.
         selection.from = try call.parameters.id("account_id").map { accounts.account($0)?.name ?? "" }
@@ -101,7 +95,7 @@ final class NotificationRoutes: APIArea {
             return call.respond(
                 call.entities.notificationGroups(found.groups, numbers, fallback(call), isPartial: accounts != "full"),
                 oldest: found.oldest.map(numbers.number), newest: found.newest.map(numbers.number),
-                hasOlder: try await hasNotifications(before: found.oldest, of: user, selection))
+                hasOlder: try await notifications.hasNotifications(before: found.oldest, of: user, selection))
         }
         routes.on(.get, "/api/v2/notifications/unread_count", needs: "read:notifications") { [self] call, user in
             let count = await notifications.unread.count(

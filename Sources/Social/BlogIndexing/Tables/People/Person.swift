@@ -12,7 +12,7 @@ extension BlogIndex {
         package internal(set) var closedPosts = 0
         package internal(set) var boosts = StoredList.empty
         /// Direct posts that this user wrote or received.
-        var directs = StoredList.empty
+        package internal(set) var directs = StoredList.empty
         package internal(set) var favourites = StoredList.empty
         package internal(set) var bookmarks = StoredList.empty
         /// The followed names, each with the id of the tuple.
