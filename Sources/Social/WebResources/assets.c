@@ -109,6 +109,12 @@ static const unsigned char previews_js[] = {
 static const unsigned char remote_js[] = {
 #embed "Assets/Script/remote.js"
 };
+static const unsigned char arrival_js[] = {
+#embed "Assets/Script/arrival.js"
+};
+static const unsigned char actions_js[] = {
+#embed "Assets/Script/actions.js"
+};
 static const unsigned char send_js[] = {
 #embed "Assets/Script/send.js"
 };
@@ -231,6 +237,8 @@ const struct web_resource web_assets[] = {
     {"retries.js", retries_js, sizeof retries_js},
     {"previews.js", previews_js, sizeof previews_js},
     {"remote.js", remote_js, sizeof remote_js},
+    {"actions.js", actions_js, sizeof actions_js},
+    {"arrival.js", arrival_js, sizeof arrival_js},
     {"send.js", send_js, sizeof send_js},
     {"marks.js", marks_js, sizeof marks_js},
     {"gallery.js", gallery_js, sizeof gallery_js},

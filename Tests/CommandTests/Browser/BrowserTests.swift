@@ -20,6 +20,13 @@ struct BrowserTests {
         }
     }
 
+    @Test("a page whose server dies goes on at another one, with its place, its draft and its unanswered like")
+    func movingOn() async throws {
+        try await run("moving_on.py", servers: 3, flags: ["--no-request-limits"]) {
+            [String($0.pid("a") ?? 0), "http://\($0.httpAddress("b"))"]
+        }
+    }
+
     @Test("a passkey and an authenticator app are added at one server, and work once at another")
     func secondFactors() async throws {
         try await run("second_factors.py", servers: 3) { ["http://\($0.httpAddress("b"))"] }

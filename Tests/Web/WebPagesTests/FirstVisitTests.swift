@@ -29,7 +29,7 @@ struct FirstVisitTests {
         for reply in post.replies ?? [] { try await writeText(of: reply, replyingTo: id, to: blog) }
     }
 
-    @Test("takes at most 35 KB for a full page of text, its script and its icon")
+    @Test("takes at most 40 KB for a full page of text, its script and its icon")
     func size() async throws {
         let store = InMemoryTupleStore()
         let blog = Microblog(store: store)
@@ -40,7 +40,7 @@ struct FirstVisitTests {
         try await withServer(store: store) { client in
             var sum = 0
             for path in ["/", Asset.script.url, Asset.bird.url] { sum += try await weight(of: path, client) }
-            #expect(sum <= 35_000)
+            #expect(sum <= 40_000)
         }
     }
 

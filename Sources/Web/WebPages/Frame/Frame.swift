@@ -57,6 +57,8 @@ package struct Frame: Encodable, Sendable {
     var site: String
     var colours: Colours?
     var logo, icon: Picture?
+    /// This server's own address, if the page links to other servers.
+    var ownAddress: String?
     /// The address of the site's cover.
     var cover: String?
     /// Nil for visitors, and if the site has no announcements.

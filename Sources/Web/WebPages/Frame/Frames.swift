@@ -67,6 +67,9 @@ package final class Frames: Sendable {
             server: status.server, others: others, hasOthers: !others.isEmpty, path: path,
             banner: banner ?? Self.warning(status, say), notice: viewer.notice,
             renewedCookie: viewer.renewedCookie, sent: viewer.sent)
+        if !others.isEmpty {
+            frame.ownAddress = status.members.first { $0.name == status.server }.flatMap(status.address)
+        }
         // The site's pictures need the view, too.
         if blogView.isServing { frame.show(site.look) }
         frame.scheme = viewer.preferences.scheme?.rawValue

@@ -3,7 +3,7 @@ import { memory, tabMemory } from "./texts.js";
 // Keeps drafts in this browser until they are posted. Drafts of private and direct posts stay only as long as the tab
 // is open.
 const account = document.querySelector(".you ul a");
-const drafts = `draft ${account ? account.pathname : ""} `;
+export const drafts = `draft ${account ? account.pathname : ""} `;
 // A draft belongs to the destination with which its form began: a parent post, a quoted post, recipients or a topic.
 // The address may also choose the readers. A draft never fills the form of another destination.
 const named = (field) => field?.defaultValue ? `${field.name}-${encodeURIComponent(field.defaultValue)}` : "";
@@ -29,12 +29,9 @@ const keepTexts = (form, texts) => {
   memory.set(place(form), isClosed(form) ? null : texts);
   tabMemory.set(place(form), isClosed(form) ? texts : null);
 };
-export const keep = (form) => {
-  const fields = written(form);
-  // The names with which a reply begins are no draft yet.
-  const isBegun = !/^(@\S+ )*\s*$/.test(form.elements.message.value) || fields.some(([name, value]) => value.size || name.startsWith("part"));
-  keepTexts(form, isBegun && JSON.stringify(fields.filter((field) => !isPicture(field))));
-};
+// The names with which a reply begins are no draft yet.
+export const isBegun = (form) => !/^(@\S+ )*\s*$/.test(form.elements.message.value) || written(form).some(([name, value]) => value.size || name.startsWith("part"));
+export const keep = (form) => keepTexts(form, isBegun(form) && JSON.stringify(written(form).filter((field) => !isPicture(field))));
 
 // Pictures are too large for web storage, so they go into the Cache API, which only pages with TLS have.
 const album = async (name, act) => {

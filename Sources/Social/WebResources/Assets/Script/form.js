@@ -1,7 +1,7 @@
 import { all, learnTexts, make, memory, say, tabMemory } from "./texts.js";
 import { forget, gist, hasNoDraft, isPicture, keep, keepPictures, keptPictures, keptTexts, place } from "./drafts.js";
 import { write } from "./compose.js";
-import { ownServers } from "./elsewhere.js";
+import { carried, ownServers } from "./arrival.js";
 import { showLimit } from "./counter.js";
 import { prepareAttachments, restoreFile } from "./attachments.js";
 import { openFilled, prepareTools } from "./tools.js";
@@ -125,6 +125,6 @@ if (opener) {
     await fill(form, data);
     // A draft that was written at this server before stays below the new text.
     if (!whole && !message.value.startsWith(own)) fill(form, [["message", `${message.value}\n\n${own}`]]);
-    write();
+    if (!carried.scrollY) write();
   });
 }

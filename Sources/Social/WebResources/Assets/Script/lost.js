@@ -6,13 +6,17 @@ const lost = document.getElementById("lost");
 const offline = document.getElementById("offline");
 let nextLook = 0;
 let misses = 0;
+let firstMiss = 0;
 
 // Notes whether a server has responded, and schedules the next check.
 export const note = (isThere) => {
   if (lost && !offline) lost.hidden = isThere;
+  if (!misses) firstMiss = Date.now();
+  // The reader sees the notice for a moment before the page moves on.
+  if (isThere ? !document.hidden : Date.now() > firstMiss + 1000) document.dispatchEvent(new Event(isThere ? "answered" : "gone"));
   misses = isThere ? 0 : misses + 1;
   clearTimeout(nextLook);
-  nextLook = setTimeout(look, isThere && !offline ? 20000 : delay(Math.min(misses, 2) + 1));
+  nextLook = setTimeout(look, isThere && !offline ? 20000 : misses === 1 ? 1500 : delay(Math.min(misses, 2) + 1));
 };
 
 // Checks whether a server responds under this name. If none does, the page links to the other servers.

@@ -1,4 +1,5 @@
 import { all, make, parse, problem } from "./texts.js";
+import { postpone, underWay } from "./actions.js";
 import { look } from "./lost.js";
 import { askPage, goTo } from "./renew.js";
 
@@ -30,9 +31,12 @@ document.addEventListener("submit", async (event) => {
   const isSet = button.ariaPressed;
   if (isSet) button.ariaPressed = String(isSet !== "true");
   let renewed = null;
+  underWay.set(address, body.get("set"));
   try {
     const reply = await askPage(address, { method: "POST", body });
     const page = parse(await reply.text());
+    if ([502, 504].includes(reply.status)) throw new Error("the proxy has no server");
+    underWay.delete(address);
     if (!reply.ok) {
       button.ariaPressed = isSet;
       (post || told).append(make("p", { className: "sending notice", role: "alert" }, problem(page)));
@@ -59,7 +63,9 @@ document.addEventListener("submit", async (event) => {
       renewed?.append(...button.querySelectorAll(".unseen"));
     }
   } catch {
+    if (!underWay.has(address)) return;
     button.ariaPressed = isSet;
+    postpone(address, button);
     look();
     return;
   }

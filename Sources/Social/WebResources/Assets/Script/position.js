@@ -1,4 +1,5 @@
 import { all, make, memory, say, tabMemory } from "./texts.js";
+import { carried } from "./arrival.js";
 import { load } from "./renew.js";
 import { itemsOf, listOf, loadAtEnds, showList, steadily } from "./paging.js";
 
@@ -94,6 +95,7 @@ const renewMarks = async () => {
 };
 
 const wantedPosition = () => {
+  if (carried.position) return carried.position;
   const wantsNewest = tabMemory.get("newest");
   tabMemory.set("newest", null);
   if (wantsNewest) return null;

@@ -11,6 +11,13 @@ import { goTo, load, renew } from "./renew.js";
 
 const typed = (form) => textBoxes(form).map(({ value }) => value);
 
+// Sending continues even if the page is reloaded, or moves to another server.
+const noteSending = (form) => {
+  tabMemory.set("sending", gist(form));
+  tabMemory.set("sending to", form.elements.readers?.value);
+};
+document.addEventListener("gone", () => all(".post-form[aria-busy]").forEach(noteSending));
+
 // Waits until a server responds again, or the user continues at another one: see elsewhere.js. The user may keep
 // writing meanwhile. `reason` is the heading of the server's refusal, if there is one.
 const wait = async (form, time, reason) => {
@@ -21,9 +28,7 @@ const wait = async (form, time, reason) => {
   // Screen readers would read the same text again.
   if (!line.textContent.startsWith(text)) line.textContent = text;
   for (let isThere = false, rest = time; !isThere && form.ariaBusy; rest = delay(2)) {
-    // Sending continues even if the page is reloaded.
-    tabMemory.set("sending", gist(form));
-    tabMemory.set("sending to", form.elements.readers?.value);
+    noteSending(form);
     await pause(rest);
     isThere = await look();
     const onward = document.querySelector("#lost .onward");

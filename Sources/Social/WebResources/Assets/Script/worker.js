@@ -44,6 +44,10 @@ const clear = async () => {
 };
 self.addEventListener("message", (event) => {
   if (event.data === "signed out") event.waitUntil(clear());
+  if (!event.ports[0]) return;
+  // A page asks which of these servers is alive: see elsewhere.js.
+  const answers = event.data.map((origin, index) => fetch(`${origin}/livez`, { mode: "no-cors", cache: "no-store", signal: AbortSignal.timeout(3000) }).then(() => index));
+  event.waitUntil(Promise.any(answers).then((index) => event.ports[0].postMessage(index), () => {}));
 });
 
 // A window that shows another page stays as it is, because somebody may be writing there.
