@@ -18,6 +18,7 @@ import failover
 import first_clients
 import idle
 import large
+import live
 import machine
 import microblog
 import mix
@@ -126,6 +127,7 @@ MODES: dict[str, tuple[Parse, Run]] = {
     "tuplespace": (tuplespace.parse, tuplespace.run),
     "first-clients": (first_clients.parse, first_clients.run),
     "microblog": (microblog.parse, microblog.run),
+    "live": (live.parse, live.run),
     "mix": (mix.parse, mix.run),
     "large": (large.parse, large.run),
     "pages": (pages.parse, pages.run),

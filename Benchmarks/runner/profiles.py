@@ -91,7 +91,7 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     side = timelines.Side(options, processes, work / "busy", options.starling, say)
     side.pin()
     mix.settled(side.cluster)
-    for what in (timelines.HOME, timelines.CHANGED, timelines.POST):
+    for what in (timelines.HOME, timelines.POST):
         say(f"sampling: {what}")
         file = work / f"{what.replace(' ', '-')}.perf"
         profiles[what] = sample(

@@ -30,13 +30,11 @@ DESCRIPTION = """Has 64 clients ask the leader of three servers for the page, a 
 of the Mastodon API, and post there, among 100,000 posts of 500 users. With --before a second program is asked the same in turn.
 With --nginx, so is nginx, which only sends the bytes of that home timeline, and only confirms the posts. Takes four minutes."""
 PAGE, PUBLIC, HOME, POST = "page", "public timeline", "home timeline", "post"
-# Servers keep the last answer for as long as nothing changes, but not for whoever names a consistency.
-CHANGED = "home timeline after a change"
-MEMBER, MEMBER_CHANGED = "member's Home", "member's Home after a change"
+MEMBER = "member's Home"
 BEFORE, AFTER, NGINX = "before", "after", "nginx"
 TIMELINE, STATUSES = "/api/v1/timelines/home", "/api/v1/statuses"
 
-ASKED = (PAGE, MEMBER, MEMBER_CHANGED, PUBLIC, HOME, CHANGED, POST)
+ASKED = (PAGE, MEMBER, PUBLIC, HOME, POST)
 
 Rates = dict[str, dict[str, list[float]]]  # by what is asked for and program
 
@@ -116,11 +114,10 @@ def rate(url: str, token: str, what: str, options: argparse.Namespace, processes
     """Answers a second."""
     path, environment = {
         PAGE: ("/", {"METHOD": "GET"}),
-        MEMBER: ("/home", {"METHOD": "GET", "COOKIE": cookie}),
-        MEMBER_CHANGED: ("/home", {"METHOD": "GET", "COOKIE": cookie, "FRESH": "yes"}),
+        # FRESH and the consistency keep releases up to 0.3.0 from repeating a cached response.
+        MEMBER: ("/home", {"METHOD": "GET", "COOKIE": cookie, "FRESH": "yes"}),
         PUBLIC: ("/api/v1/timelines/public", {"METHOD": "GET"}),
-        HOME: (TIMELINE, {"METHOD": "GET", "TOKEN": token}),
-        CHANGED: (f"{TIMELINE}?consistency=local", {"METHOD": "GET", "TOKEN": token}),
+        HOME: (f"{TIMELINE}?consistency=local", {"METHOD": "GET", "TOKEN": token}),
         POST: (STATUSES, {"BODY": json.dumps({"status": MESSAGE}), "TOKEN": token}),
     }[what]
     return wrk.run(processes, url + path, SCRIPT, options.connections, options.seconds, core=max(REST), **environment)[0]
@@ -140,7 +137,7 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     asked: dict[str, Side | Nginx] = {**sides}
     if options.nginx:
         asked[NGINX] = Nginx(processes, work, sides[AFTER].home())
-    rates: Rates = {what: {name: [] for name in asked if name != NGINX or what in (HOME, CHANGED, POST)} for what in ASKED}
+    rates: Rates = {what: {name: [] for name in asked if name != NGINX or what in (HOME, POST)} for what in ASKED}
     # Posts come last: the more there are, the longer some answers take.
     for what, measured in rates.items():
         for repeat in range(options.repeats):

@@ -36,8 +36,6 @@ package struct Viewer: Sendable {
     var renewedCookie: String?
     /// The form that the viewer sent, for the page that says why it was refused.
     var sent: SentForm?
-    /// The index's revision before the user and their preferences were read.
-    var revision: UInt64 = 0
 
     /// Somebody who is not signed in, on a site with accounts.
     package static func visitor(_ say: Language) -> Viewer { Viewer(hasAccounts: true, say: say) }

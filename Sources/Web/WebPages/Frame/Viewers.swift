@@ -31,7 +31,7 @@ package final class Viewers: Sendable {
     }
 
     package func viewer(_ context: RequestContext) async throws -> Viewer {
-        let (say, revision) = (context.language, blogView.revision)
+        let say = context.language
         let hasAccounts = try await accounts.hasAccounts()
         guard hasAccounts || webSessions.isDemo else { return Viewer(hasAccounts: false, say: say) }
         guard let user = try await webSessions.user(context) else {
@@ -53,7 +53,7 @@ package final class Viewers: Sendable {
             approvesFollowers: preferences.approvesFollowers, preferences: preferences, say: say,
             notice: try await flash.notice(context, for: user)
                 ?? (user.lacksSecondFactor ? FlashMessage(say(BlogError.staffNeedFactor)) : nil),
-            renewedCookie: await webSessions.renewedCookie(of: user, context), revision: revision)
+            renewedCookie: await webSessions.renewedCookie(of: user, context))
     }
 
     /// Adds a page for signed-in people.
