@@ -13,10 +13,11 @@ export const note = (isThere) => {
   if (lost && !offline) lost.hidden = isThere;
   if (!misses) firstMiss = Date.now();
   // The reader sees the notice for a moment before the page moves on.
-  if (isThere ? !document.hidden : Date.now() > firstMiss + 1000) document.dispatchEvent(new Event(isThere ? "answered" : "gone"));
+  const isFresh = !isThere && Date.now() < firstMiss + 1000;
+  if (!isFresh && !document.hidden) document.dispatchEvent(new Event(isThere ? "answered" : "gone"));
   misses = isThere ? 0 : misses + 1;
   clearTimeout(nextLook);
-  nextLook = setTimeout(look, isThere && !offline ? 20000 : misses === 1 ? 1500 : delay(Math.min(misses, 2) + 1));
+  nextLook = setTimeout(look, isThere && !offline ? 20000 : isFresh ? 1200 : delay(Math.min(misses, 2) + 1));
 };
 
 // Checks whether a server responds under this name. If none does, the page links to the other servers.
