@@ -19,6 +19,7 @@ let base = folder(
         system("CSodium", pkgConfig: "libsodium", apt: "libsodium-dev"),
         system("CStarlingOpenSSL", pkgConfig: "libcrypto", apt: "libssl-dev"),
         system("CStarlingYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
+        system("CStarlingDeflate", pkgConfig: "libdeflate", apt: "libdeflate-dev"),
         system("CStarlingExpat", pkgConfig: "expat", apt: "libexpat1-dev"),
         cModule("CStarlingSockets", links: "uv", "ssl", "crypto"),
         cModule("CChecksum"),
@@ -47,7 +48,7 @@ let base = folder(
         module("Semaphores"),
         module("Sodium", imports: "CSodium"),
         module("ZeroMQ", imports: "CZeroMQ", "StarlingThreads", "WebBasics"),
-        module("Zlib", imports: "CZlib"),
+        module("Zlib", imports: "CStarlingDeflate", "CZlib"),
         module("Base64Coding"),
         module("HexCoding"),
         module(

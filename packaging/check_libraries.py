@@ -27,6 +27,7 @@ TESTS = {
     "libsodium": "SodiumTests",
     "libyaml-0": "YAMLNodesTests",
     "libz": "ZlibTests",
+    "libdeflate": "ZlibTests",
     "libsqlite3": "StorageTests TupleFilesTests MicroblogTests.Search",
     "libmd4c": "RichTextTests",
     "libre2": "TupleSpaceTests.RegexTests",

@@ -39,6 +39,12 @@ struct ZlibTests {
         }
     }
 
+    @Test("survives gzip although it cannot be made smaller", arguments: [false, true])
+    func noise(isForMany: Bool) {
+        let bytes = (0..<70_000).map { _ in UInt8.random(in: 0...255) }
+        #expect(unpacked(gzipped(bytes, isForMany: isForMany), .gzip) == bytes)
+    }
+
     @Test("may consist of several gzip members, followed by padding")
     func parts() {
         let packed = gzipped([1, 2]) + gzipped([]) + gzipped([3]) + [0, 0, 0]
