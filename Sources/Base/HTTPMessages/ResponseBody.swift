@@ -18,6 +18,8 @@ package struct ResponseBody: Sendable {
     package let content: Content
     /// Nil if the length is unknown until the body ends.
     package let contentLength: Int?
+    /// The same content as gzip, if the thread that made it has compressed it.
+    package var packed: [UInt8]?
 
     package init(bytes: [UInt8]) { (content, contentLength) = (.bytes(bytes), bytes.count) }
 

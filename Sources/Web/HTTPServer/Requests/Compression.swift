@@ -42,10 +42,22 @@ enum Compression {
         return isPackable(response)
     }
 
+    /// Compresses a body in advance. The response keeps its plain form, because handlers may still read or replace it.
+    static func prepare(_ response: inout Response, for context: RequestContext) {
+        guard context.options.isCompressed, case .bytes(let bytes) = response.body.content, isDue(response),
+            context.takesPacked
+        else { return }
+        response.body.packed = gzipped(bytes)
+    }
+
     static func packed(_ response: Response) async throws -> Response {
         var packed = response
         packed.headers[.contentEncoding] = "gzip"
-        packed.body = ResponseBody(bytes: gzipped(try await bytes(of: response.body)))
+        if let prepared = response.body.packed {
+            packed.body = ResponseBody(bytes: prepared)
+        } else {
+            packed.body = ResponseBody(bytes: gzipped(try await bytes(of: response.body)))
+        }
         return packed
     }
 
@@ -72,6 +84,11 @@ enum Compression {
 
         func write(_ part: [UInt8]) { bytes.withLock { $0 += part } }
     }
+}
+
+extension RouteOptions {
+    /// Whether the route's responses may be compressed.
+    var isCompressed: Bool { otherSites == .all || !isForPrograms }
 }
 
 extension RequestContext {

@@ -102,7 +102,7 @@ package final class GatewayResponder: Sendable {
                 positions.value(atLeast: request.headers[.starlingPosition]).description
         }
         if let sharing { response.headers.append(contentsOf: sharing) }
-        if match.options.otherSites == .all || !isForPrograms { response = try await packed(response, context) }
+        if match.options.isCompressed { response = try await packed(response, context) }
         if origin.demandsTLS { response.headers[.strictTransportSecurity] = "max-age=31536000" }
         response.headers[.contentTypeOptions] = "nosniff"
         response.headers[.requestID] = id
@@ -187,7 +187,9 @@ package final class GatewayResponder: Sendable {
         guard context.takesPacked, Compression.isDue(response) else { return response }
         // The short response to a write must not wait for readers.
         let isUrgent = context.request.method != .get && response.body.contentLength ?? 0 <= 16 << 10
-        guard let readThreads, !isUrgent else { return try await Compression.packed(response) }
+        guard let readThreads, !isUrgent, response.body.packed == nil else {
+            return try await Compression.packed(response)
+        }
         return try await readThreads.runAdmitted(for: context.payer) { [response] in
             try await Compression.packed(response)
         }

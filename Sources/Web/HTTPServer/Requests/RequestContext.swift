@@ -61,6 +61,16 @@ package struct RequestContext: Sendable {
         return try await readThreads.run(for: payer) { [context] in try await body(context) }
     }
 
+    /// Makes a whole response `amongReaders`, and compresses it there. A second turn for that would wake two more threads.
+    package func respondAmongReaders(_ body: (RequestContext) async throws -> Response) async throws -> Response {
+        guard readThreads != nil else { return try await body(self) }
+        return try await amongReaders { context in
+            var response = try await body(context)
+            Compression.prepare(&response, for: context)
+            return response
+        }
+    }
+
     /// Does the work of an open stream on the readers' threads. All streams of a caller share one turn there, apart from the caller's pages.
     package func amongStreams<Answer>(_ body: () async throws -> Answer) async rethrows -> Answer {
         guard let readThreads else { return try await body() }

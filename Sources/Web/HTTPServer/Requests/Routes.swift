@@ -94,7 +94,7 @@ package struct Routes: Sendable {
     ) {
         var handler = handler
         if threads ?? (method == .get ? .readers : .shared) == .readers {
-            handler = { [handler] context in try await context.amongReaders(handler) }
+            handler = { [handler] context in try await context.respondAmongReaders(handler) }
         }
         add(
             Route(

@@ -66,7 +66,7 @@ struct APIRoutes {
     mutating func onCached(_ pattern: String, _ answer: @escaping Answer) {
         on(.get, pattern, by: .shared) { [cache] call in
             guard call.user == nil, call.context.application == nil else {
-                return try await call.context.amongReaders { _ in try await answer(call) }
+                return try await call.context.respondAmongReaders { _ in try await answer(call) }
             }
             return try await cache.response(forVisitor: call, answer)
         }

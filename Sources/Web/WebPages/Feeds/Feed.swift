@@ -158,7 +158,7 @@ final class FeedRoutes: Sendable {
     func feed(
         _ timeline: Timeline, _ kind: FeedKind, _ context: RequestContext, _ tab: PersonTab = .posts
     ) async throws -> Response {
-        try await context.amongReaders { try await makeFeed(timeline, kind, $0, tab) }
+        try await context.respondAmongReaders { try await makeFeed(timeline, kind, $0, tab) }
     }
 
     private func makeFeed(

@@ -120,7 +120,7 @@ final class TimelinePages: Sendable {
         if let revision, let page = pageCache.answer(at: address, revision: revision) {
             return page.response(to: context)
         }
-        return try await context.amongReaders { context in
+        return try await context.respondAmongReaders { context in
             // After a change, many requests arrive at once. The first one makes the page for all.
             if let revision, let page = pageCache.answer(at: address, revision: revision) {
                 return page.response(to: context)
