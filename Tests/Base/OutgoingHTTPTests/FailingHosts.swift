@@ -92,6 +92,8 @@ final class FailingHosts: Sendable {
 
     /// Starts a request, runs `body` when the request has reached the stage, and then cancels it.
     func hold(at stall: Stall, _ body: () async throws -> Void = {}) async throws {
+        // Some stages show only by their lookup, which a known host would skip.
+        own.hosts.withLock { $0.removeAll { _ in true } }
         let request = Task { try await start(stall) }
         try await eventually("a request reaches the stage \(stall)") {
             signals.reached.withLock { $0.remove(stall.rawValue) != nil }
