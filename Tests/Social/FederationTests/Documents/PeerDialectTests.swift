@@ -24,7 +24,8 @@ struct PeerDialectTests {
     func warnings() throws {
         let marked = [
             "<em>Film</em> ending": "Film ending", "one<br>two": "one\ntwo", "one<br/>two": "one\ntwo",
-            "see <a href='https://b.example/'>this</a>": "see this", "<strong>A</strong> &amp; <rant>": "A & <rant>",
+            "see <a href='https://b.example/'>this</a>": "see this (https://b.example/)",
+            "<strong>A</strong> &amp; <rant>": "A & <rant>",
             "&lt;em&gt;A&lt;/em&gt;": "<em>A</em>", "<\u{2060}p>A<\u{2060}/p>": "<p>A</p>",
         ]
         for (summary, text) in marked { #expect(try note(#""summary":"\#(summary)""#).warning == text) }
