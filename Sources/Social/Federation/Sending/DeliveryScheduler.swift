@@ -361,6 +361,7 @@ package struct DeliveryScheduler: Sendable {
             if outcome.isAcceptance, host.late.isCrowded { host.answer(at: now) }
             host.late.settle(entry, isAccepted: outcome.isAcceptance, entries)
             host.lateAttempt = nil
+            hasSent = true
             ledger.remove(entry.id, at: host.record.host)
         case .moved: host.lateAttempt?.needsRefresh = true
         case .pause, .late: host.late.fail(entry, outcome, at: now, ledger.isPartlyDelivered(to: host.record.host))
