@@ -46,6 +46,12 @@ struct TransferTests {
         #expect(connection.transfer == nil)
     }
 
+    @Test("a short body is no upload", arguments: [499, 500])
+    func shortBody(length: Int) {
+        connection.send("POST / HTTP/1.1\r\nContent-Length: \(length)\r\n\r\na")
+        #expect((connection.transfer != nil) == (length == 500))
+    }
+
     @Test("a download counts until the client's machine has it")
     func download() {
         (connection.room, connection.acknowledges) = (0, false)

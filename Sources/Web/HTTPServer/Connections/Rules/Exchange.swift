@@ -29,6 +29,8 @@ struct Exchange {
     var isReceiving = true
     /// The bytes of the body that the handler has not read.
     var body: [UInt8] = []
+    /// Whether the announced length is below `Transfer.leastBytes`.
+    var hasShortBody = false
     /// The size of the body so far.
     var bodyBytes = 0
     var bodyFailure: ConnectionError?

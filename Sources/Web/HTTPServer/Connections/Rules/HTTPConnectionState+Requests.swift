@@ -93,6 +93,9 @@ extension HTTPConnectionState {
         // A client of HTTP/1.0 would take `100 Continue` for the response.
         next.awaitsContinue =
             head.hasBody && !next.isHTTP10 && request.headerFields[.expect]?.lowercased() == "100-continue"
+        if head.hasBody, let length = request.headerFields[.contentLength].flatMap({ Int($0) }) {
+            next.hasShortBody = length < Transfer.leastBytes
+        }
         exchange = next
         return (request, browser?.id)
     }

@@ -2,6 +2,9 @@ import StarlingSockets
 
 /// The state of an upload or a download at one moment.
 struct Transfer: Equatable, Sendable {
+    /// The bytes that a client with `MinimumSpeed` moves in `stopStallSeconds`. Fewer are no progress, and a shorter body needs no extra time.
+    static let leastBytes = MinimumSpeed.bytes * GatewayLimits.stopStallSeconds / GatewayLimits.leastBytesSeconds
+
     /// The number of its request on the connection.
     var request: UInt64
     /// A count that grows with each byte that the client sends or acknowledges.
@@ -27,7 +30,7 @@ extension Exchange {
     fileprivate var isTransfer: Bool {
         switch answer {
         // A large upload counts until its response, because the conversion of a picture takes time, too.
-        case .awaited: bodyFailure == nil && (isReceiving || bodyBytes > GatewayLimits.bufferedBytes)
+        case .awaited: bodyFailure == nil && (isReceiving && !hasShortBody || bodyBytes > GatewayLimits.bufferedBytes)
         case .begun: true
         case .complete: false
         }

@@ -6,8 +6,6 @@ struct TransferWatch<ID: Hashable> {
         var stallsAt: ConnectionTime
     }
 
-    /// Fewer bytes are no progress. This is `MinimumSpeed` for the time of `stopStallSeconds`.
-    private let step = UInt64(MinimumSpeed.bytes * GatewayLimits.stopStallSeconds / GatewayLimits.leastBytesSeconds)
     private let end: ConnectionTime
     /// Nil before the first look.
     private var watched: [ID: Watched]?
@@ -25,7 +23,7 @@ struct TransferWatch<ID: Hashable> {
                 next[id] = Watched(transfer: transfer, stallsAt: now + .seconds(GatewayLimits.stopStallSeconds))
                 continue
             }
-            if !transfer.waitsForClient || transfer.moved >= known.transfer.moved + step {
+            if !transfer.waitsForClient || transfer.moved >= known.transfer.moved + UInt64(Transfer.leastBytes) {
                 known = Watched(transfer: transfer, stallsAt: now + .seconds(GatewayLimits.stopPauseSeconds))
             }
             if now < known.stallsAt { waits = true }
