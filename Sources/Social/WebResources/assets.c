@@ -64,6 +64,12 @@ static const unsigned char lost_js[] = {
 static const unsigned char paging_js[] = {
 #embed "Assets/Script/paging.js"
 };
+static const unsigned char marker_js[] = {
+#embed "Assets/Script/marker.js"
+};
+static const unsigned char unread_js[] = {
+#embed "Assets/Script/unread.js"
+};
 static const unsigned char position_js[] = {
 #embed "Assets/Script/position.js"
 };
@@ -222,6 +228,8 @@ const struct web_resource web_assets[] = {
     {"menus.js", menus_js, sizeof menus_js},
     {"lost.js", lost_js, sizeof lost_js},
     {"paging.js", paging_js, sizeof paging_js},
+    {"marker.js", marker_js, sizeof marker_js},
+    {"unread.js", unread_js, sizeof unread_js},
     {"position.js", position_js, sizeof position_js},
     {"frame.js", frame_js, sizeof frame_js},
     {"viewer.html", viewer_html, sizeof viewer_html},

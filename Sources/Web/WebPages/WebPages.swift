@@ -51,7 +51,7 @@ package struct WebPages {
             flash: parts.flash, peopleLists: parts.peopleLists)
         newcomerSteps.addRoutes(to: &routes)
         HomePages(
-            accounts: microblog.accounts, notifications: microblog.notifications,
+            accounts: microblog.accounts, clock: microblog.clock, notifications: microblog.notifications,
             webSessions: parts.webSessions, viewers: parts.viewers, formReaders: parts.postForms.readers,
             forms: parts.forms, newcomerSteps: newcomerSteps,
             timelineViews: parts.timelineViews

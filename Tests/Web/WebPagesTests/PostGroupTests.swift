@@ -22,20 +22,20 @@ struct PostGroupTests {
         groups.groups.map { $0.map(\.status.original.id.rawValue) }
     }
 
-    @Test("a reply is shown below its parent, at the position of the newer of the two")
+    @Test("a reply is shown below its parent only if that moves neither past another post")
     func answers() {
         let groups = PostGroups([
             status(9, answers: 5), status(8), status(7, answers: 5), status(5, answers: 2), status(1),
         ])
-        #expect(ids(groups) == [[5, 9], [8], [7], [1]])
+        #expect(ids(groups) == [[9], [8], [5, 7], [1]])
         #expect(Set(groups.missingParents) == [TupleID(2), TupleID(5)])
     }
 
-    @Test("a post that several people boosted is shown once, with their names")
+    @Test("a post that several people boosted stays at its position, with their names")
     func boosts() {
         let groups = PostGroups([status(5, boostedBy: "bob"), status(7), status(5, boostedBy: "eve"), status(5)])
-        #expect(ids(groups) == [[5], [7]])
-        #expect(groups.groups[0][0].boosters.map(\.name) == ["bob", "eve"])
+        #expect(ids(groups) == [[7], [5]])
+        #expect(groups.groups[1][0].boosters.map(\.name) == ["bob", "eve"])
     }
 
     @Test("after muting an author, the reader continues at the next post by somebody else")

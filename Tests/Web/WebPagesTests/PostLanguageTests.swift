@@ -31,7 +31,7 @@ struct PostLanguageTests {
             }
             #expect(try await post("花見 #hanami", "ja").status == 303)
             let page = try await alice.get("/@alice").body
-            #expect(page.contains("<div class=\"content\" lang=\"ja\">"))
+            #expect(page.contains("<div class=\"content\" lang=\"ja\""))
             let id = try #require(page.firstMatch(of: #/id="post-(\d+)"/#)?.1)
             let feed = try await alice.get("/@alice.atom").body
             #expect(feed.contains("<entry xml:lang=\"ja\">") && feed.contains("lang=&quot;ja&quot;&gt;花見"))
@@ -40,7 +40,7 @@ struct PostLanguageTests {
             #expect(refused.status == 422 && refused.body.contains("again</textarea>"), "\(refused)")
 
             _ = try await alice.send("/posts/\(id)/edit", [("message", "Hanami"), ("language", "de"), token])
-            #expect(try await alice.get("/@alice").body.contains("<div class=\"content\" lang=\"de\">"))
+            #expect(try await alice.get("/@alice").body.contains("<div class=\"content\" lang=\"de\""))
             #expect(
                 try await alice.get("/posts/\(id)/history").body.contains(
                     "<div class=\"message\" dir=\"auto\" lang=\"ja\">"))

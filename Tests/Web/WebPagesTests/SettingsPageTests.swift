@@ -143,7 +143,7 @@ struct SettingsPageTests {
             #expect(shown.contains("value=\"unlisted\" selected") && shown.contains("value=\"eo\" selected"))
             _ = try await bob.send(
                 "/posts", [("message", "Saluton"), ("key", "0123456789abcdef"), ("token", try await bob.token())])
-            #expect(try await bob.get("/@bob").body.contains("<div class=\"content\" lang=\"eo\">"))
+            #expect(try await bob.get("/@bob").body.contains("<div class=\"content\" lang=\"eo\""))
             // Earlier forms do not say who can read a post.
             #expect(try await !alice.get("/").body.contains("Saluton"))
             for page in ["/@bob/following", "/@bob/followers"] {

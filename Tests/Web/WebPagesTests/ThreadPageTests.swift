@@ -42,7 +42,7 @@ struct ThreadPageTests {
             #expect(folded.matches(of: #/id="post-(\d+)"/#).map { String($0.1) } == Array(earlier))
             let above = try #require(part(of: page, from: "</details>", to: "class=\"post main\""))
             #expect(above.matches(of: #/id="post-(\d+)"/#).map { String($0.1) } == [ids[place - 1]])
-            #expect(page.contains("\"by-\(ids[place])\" aria-current=\"true\">"))
+            #expect(page.contains(" of-\(ids[place])\" aria-current=\"true\">"))
             #expect(page.contains("href=\"/posts/\(ids[0])\">Start of the conversation</a>"))
             #expect(page.contains("href=\"/@alice/\(earlier[earlier.startIndex])\">Earlier posts</a>"))
 

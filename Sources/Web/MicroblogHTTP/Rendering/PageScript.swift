@@ -5,7 +5,8 @@ import HTTPServer
 package enum PageScript {
     /// The modules in their order. Each comes after those that it imports.
     package static let modules = [
-        "texts", "times", "menus", "retries", "arrival", "actions", "lost", "renew", "paging", "position", "live",
+        "texts", "times", "menus", "retries", "arrival", "actions", "lost", "renew", "paging", "marker", "unread",
+        "position", "live",
         "pictures", "drafts",
         "compose", "elsewhere",
         "marks", "gallery", "keys", "cluster", "copy", "once", "previews", "posts", "frame",

@@ -68,7 +68,7 @@ enum LiveList: Sendable {
         }
     }
 
-    /// Counts the posts that are newer than `newest` and visible to the reader.
+    /// Counts the posts that are newer than `newest` and visible to the reader. On Home, a boost of a recent post is not a new post.
     func countNewer(than newest: TupleID, for reader: Reader?, _ accounts: AccountService, _ timelines: TimelineService)
         async throws -> Int
     {
@@ -76,11 +76,11 @@ enum LiveList: Sendable {
             preferences.narrowsHome
         {
             let page = StatusPage(limit: StatusPage.limits.upperBound, sinceID: newest)
-            let statuses = try await timelines.statuses(.home, page, for: reader).statuses
+            let statuses = try await timelines.statuses(.homeInApps, page, for: reader).statuses
             return statuses.count { preferences.showsOnHome($0, to: reader.name) }
         }
         return switch self {
-        case .home: try await timelines.countNewer(than: newest, in: .home, for: reader)
+        case .home: try await timelines.countNewer(than: newest, in: .homeInApps, for: reader)
         case .people(let list): try await timelines.countNewer(than: newest, in: .list(list), for: reader)
         case .timeline(let timeline, let tab):
             try await timelines.countNewer(

@@ -1,8 +1,9 @@
 import Microblog
 import TupleSpace
 
-/// Groups the posts of a page. Each post appears once, however many people boosted it, and below the post that it
-/// replies to if the page has that, too.
+/// Groups the posts of a page. Each post appears once, where it first came into the list. A reply joins its parent only if nothing is between them.
+///
+/// If a later boost or reply moved a post, it could move past the place of a reader, who would then miss it.
 struct PostGroups {
     struct Entry {
         var status: Status
@@ -27,29 +28,29 @@ struct PostGroups {
     private var changes: [Int] = []
 
     init(_ statuses: [Status]) {
-        var entries = [TupleID: Entry](minimumCapacity: statuses.count)
-        var order: [TupleID] = []
-        for status in statuses {
+        var entries: [Entry] = []
+        entries.reserveCapacity(statuses.count)
+        var places = [TupleID: Int](minimumCapacity: statuses.count)
+        for status in statuses.reversed() {
             let entry = Entry(status)
-            let id = entry.id
-            if entries[id] == nil {
-                order.append(id)
-                entries[id] = entry
+            let place = places[entry.id] ?? entries.count
+            if place == entries.count {
+                places[entry.id] = place
+                entries.append(entry)
             }
-            if case .boost = status.content { entries[id]?.boosters.append(status.account) }
+            if case .boost = status.content { entries[place].boosters.insert(status.account, at: 0) }
         }
-        for id in order {
-            guard let newest = entries.removeValue(forKey: id) else { continue }
-            var group = [newest]
+        for place in entries.indices {
             // Boosted posts stay separate.
-            while let last = group.last, last.boosters.isEmpty, let parent = last.parent,
-                let above = entries[parent], above.boosters.isEmpty
+            if place > 0, entries[place].parent == entries[place - 1].id,
+                entries[place].boosters.isEmpty, entries[place - 1].boosters.isEmpty
             {
-                entries[parent] = nil
-                group.append(above)
+                groups[groups.count - 1].append(entries[place])
+            } else {
+                groups.append([entries[place]])
             }
-            groups.append(group.reversed())
         }
+        groups.reverse()
         changes = groups.indices.map { $0 + 1 }
         for index in groups.indices.dropLast().reversed() where author(of: index) == author(of: index + 1) {
             changes[index] = changes[index + 1]
@@ -65,7 +66,7 @@ struct PostGroups {
         return groups.indices.contains(next) ? groups[next][0].id.description : nil
     }
 
-    /// Parent posts that are not on the page.
+    /// Parent posts that do not stand above their replies.
     var missingParents: [TupleID] {
         groups.compactMap { $0[0].isParentGone ? nil : $0[0].parent }
     }

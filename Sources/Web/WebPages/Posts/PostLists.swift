@@ -21,7 +21,7 @@ final class PostLists: Sendable {
         _ statuses: [Status], back: String, _ viewer: Viewer, in filters: PostFilter.Place?
     ) async throws -> [HTML] {
         let groups = PostGroups(statuses)
-        let parents = try await excerptedParents(groups.missingParents, viewer, in: filters)
+        let parents = try await excerptedParents(groups.missingParents, known: statuses, viewer, in: filters)
         return groups.groups.enumerated().map { number, group in
             group.enumerated().map { index, entry in
                 var source = PostSource(entry.status, clock, viewer: viewer, in: filters)
@@ -47,11 +47,14 @@ final class PostLists: Sendable {
     }
 
     /// Those of the parent posts whose beginning is shown above their replies.
-    func excerptedParents(_ ids: [TupleID], _ viewer: Viewer, in filters: PostFilter.Place?) async throws -> [TupleID:
-        PostContent]
+    /// - Parameter known: posts that were already read for this viewer.
+    func excerptedParents(_ ids: [TupleID], known: [Status] = [], _ viewer: Viewer, in filters: PostFilter.Place?)
+        async throws -> [TupleID: PostContent]
     {
         guard !ids.isEmpty else { return [:] }
-        let parents = try await timelines.statuses(Array(Set(ids)), for: viewer.user?.reader)
+        var missing = Set(ids)
+        var parents = known.filter { missing.remove($0.id) != nil }
+        if !missing.isEmpty { parents += try await timelines.statuses(Array(missing), for: viewer.user?.reader) }
         var (quoted, mutes) = ([TupleID: PostContent](minimumCapacity: parents.count), [AccountName: Bool]())
         for parent in parents {
             // Replies do not quote a post if the reader has a filter for it, or mutes its author.

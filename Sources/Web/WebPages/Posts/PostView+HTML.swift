@@ -10,8 +10,14 @@ import Microblog
 extension PostView {
     package var html: HTML {
         let place: HTML = isMain ? "post main" : "post"
-        var html: HTML = "<article class=\"\(place)\" id=\"post-\(id)\" tabindex=\"-1\" aria-labelledby=\"by-\(id)\""
+        var html: HTML = "<article class=\"\(place)\" id=\"post-\(id)\" tabindex=\"-1\""
         html.reserveCapacity(4_096)
+        // Screen readers say this name when the post gets the focus. It must not give away a covered text.
+        if let cover = filtered ?? warning {
+            html += " aria-label=\"\(author.name): \(cover)\""
+        } else {
+            html += " aria-labelledby=\"by-\(id) of-\(id)\""
+        }
         if let boost { html += " data-boost=\"\(boost)\"" }
         if isOwn { html += " data-own" }
         html += isMain ? " aria-current=\"true\">\n" : ">\n"
@@ -25,7 +31,7 @@ extension PostView {
             " <a class=\"when\" href=\"\(path)\"><time datetime=\"\(iso)\" title=\"\(readable)\">\(relative)</time></a></div>"
         if isMain { html += " <time class=\"full\" datetime=\"\(iso)\">\(readable)</time>" }
         if let audience { html += " <span class=\"audience\">\(Self.icon(audienceIcon))\(audience)</span>" }
-        html += "</header>\n<div class=\"content\"\(language.map { " lang=\"\($0)\"" } ?? "")>"
+        html += "</header>\n<div class=\"content\"\(language.map { " lang=\"\($0)\"" } ?? "") id=\"of-\(id)\">"
         if let filtered { html += "<details class=\"warned\"><summary\(pageLanguage)>\(filtered)</summary>" }
         if let warning {
             html +=

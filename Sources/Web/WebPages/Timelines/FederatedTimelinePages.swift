@@ -27,10 +27,8 @@ final class FederatedTimelinePages: Sendable {
             var view = TimelineView(
                 frame: await frames.frame(say("All instances"), at: path, viewer, place: .everyone),
                 heading: say("Everyone"),
-                emptyText: say("Nobody has said anything yet. You could be the first."), newestURL: path,
-                posts: try await postLists.html(found.statuses, back: WayBack.address(context), viewer, in: .public),
-                newerURL: found.hasNewer ? found.newest.map { "\(path)?after=\($0)" } ?? path : nil,
-                olderURL: found.hasOlder ? found.oldest.map { "\(path)?before=\($0)" } : nil)
+                emptyText: say("Nobody has said anything yet. You could be the first."), path: path, page: found,
+                posts: try await postLists.html(found.statuses, back: WayBack.address(context), viewer, in: .public))
             view.scopes = Self.scopes(at: path, viewer)
             return .page(view, template: "timeline")
         }

@@ -8,6 +8,7 @@ import TupleSpace
 /// The home page, bookmarks and likes.
 final class HomePages: Sendable {
     private let accounts: AccountService
+    private let clock: BlogClock
     private let notifications: NotificationService
     private let webSessions: WebSessions
     private let viewers: Viewers
@@ -17,12 +18,13 @@ final class HomePages: Sendable {
     private let timelineViews: TimelineViews
 
     init(
-        accounts: AccountService, notifications: NotificationService,
+        accounts: AccountService, clock: BlogClock, notifications: NotificationService,
         webSessions: WebSessions, viewers: Viewers, formReaders: FormReaders, forms: Forms,
         newcomerSteps: NewcomerSteps,
         timelineViews: TimelineViews
     ) {
         self.accounts = accounts
+        self.clock = clock
         self.notifications = notifications
         self.webSessions = webSessions
         self.viewers = viewers
@@ -64,10 +66,11 @@ final class HomePages: Sendable {
             ? say("Nothing yet. Follow people and topics to see their posts here.")
             : say("Nothing yet. Look at older posts.")
         view.scopes = timelineViews.listTabs(of: user, at: "/home", say)
-        let marker = notifications.markers(of: user)[.home]?.lastRead
-        view.marker = (marker ?? .zero).description
+        let marker = notifications.markers(of: user)[.home]
+        view.marker = (marker?.lastRead ?? .zero).description
+        view.markerAge = marker.map { String(clock.now.since(clock.time(of: $0.tuple)).milliseconds) }
         if view.newerURL == nil {
-            if let marker, let oldest = view.oldest, marker.rawValue < oldest {
+            if let marker = marker?.lastRead, let oldest = view.oldest, marker.rawValue < oldest {
                 view.markerURL = TimelineView.address("/home", from: marker)
             }
             view.form = await formReaders.added(to: PostFormView(back: "/home", viewer: viewer), viewer)

@@ -170,11 +170,8 @@ final class TimelinePages: Sendable {
                 || accounts.account(named: name)?.standing == .suspended
         }
         var view = TimelineView(
-            frame: frame, heading: words.heading, emptyText: words.emptyText, newestURL: words.path,
-            posts: [], newerURL: page.hasNewer ? page.newest.map { "\(words.path)?after=\($0)" } ?? words.path : nil,
-            olderURL: page.hasOlder ? page.oldest.map { "\(words.path)?before=\($0)" } : nil)
+            frame: frame, heading: words.heading, emptyText: words.emptyText, path: words.path, page: page, posts: [])
         view.subheading = words.subheading
-        view.pageURL = TimelineView.address(words.path, from: page.newest)
         view.stream = page.isNewest ? LiveList.timeline(timeline, tab).address(from: page.newest) : nil
         view.feed =
             Feed.isPresent(for: timeline) && viewer.access != .closed
@@ -189,7 +186,7 @@ final class TimelinePages: Sendable {
             view.offersSetup = viewer.choosesName && page.isNewest && statuses.isEmpty
         case .user(let name):
             view.person = personViews.person(name, tab, back: back, viewer)
-            if page.isNewest, tab == .posts {
+            if page.isNewest, wanted.minID == nil, tab == .posts {
                 pinned = try await accounts.pinned(by: name, for: reader)
                 let ids = Set(pinned.map(\.id))
                 statuses.removeAll { ids.contains($0.id) }
@@ -247,28 +244,6 @@ final class TimelinePages: Sendable {
     private static func user(_ context: RequestContext) -> AccountName {
         let name = context.parameter("user")
         return name.contains("@") ? context.origin.localName(name) ?? AccountName(name).plain : AccountName(name)
-    }
-}
-
-struct TimelinePage {
-    var statuses: [Status]
-    var isNewest: Bool
-    var hasOlder: Bool
-    var hasNewer: Bool
-    var newest: TupleID?
-    var oldest: TupleID?
-
-    init(
-        _ selection: PostSelection, _ wanted: StatusPage, _ timelines: TimelineService, _ reader: Reader?
-    ) async throws {
-        let list = try await timelines.statuses(selection, wanted, for: reader)
-        let isBackwards = wanted.minID != nil
-        statuses = list.statuses
-        newest = list.newest
-        oldest = list.oldest
-        isNewest = !isBackwards && wanted.maxID == nil
-        // There are older posts: at least the one that the address names.
-        (hasOlder, hasNewer) = isBackwards ? (true, list.hasMore) : (list.hasMore, !isNewest)
     }
 }
 

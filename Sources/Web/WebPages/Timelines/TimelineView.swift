@@ -47,9 +47,11 @@ struct TimelineView: FramedView {
     var pageURL: String?
     /// The last entry of this page, if there are older ones.
     var oldest: UInt64?
-    /// The post at which the reader left Home, on any device.
+    /// The position at which the reader left Home, on any device.
     var marker: String?
-    /// The way to that post, if it is not on this page.
+    /// The milliseconds since the marker moved. A browser's clock may be wrong, so it could not compare a date.
+    var markerAge: String?
+    /// The way to the marker, if it is not on this page.
     var markerURL: String?
     var newerURL: String?
     var olderURL: String?
@@ -59,17 +61,16 @@ struct TimelineView: FramedView {
     var hasTopics = false
     var hasUsers = false
 
-    init(
-        frame: Frame, heading: String, emptyText: String, newestURL: String, posts: [HTML], newerURL: String?,
-        olderURL: String?
-    ) {
+    init(frame: Frame, heading: String, emptyText: String, path: String, page: TimelinePage, posts: [HTML]) {
         self.frame = frame
         self.heading = heading
         self.emptyText = emptyText
-        self.newestURL = newestURL
         self.posts = posts
-        self.newerURL = newerURL
-        self.olderURL = olderURL
+        newestURL = path
+        pageURL = Self.address(path, from: page.newest)
+        newerURL = page.isNewest ? nil : page.newest.map { "\(path)?after=\($0)" }
+        oldest = page.hasOlder ? page.oldest?.rawValue : nil
+        olderURL = oldest.map { "\(path)?before=\($0)" }
     }
 }
 

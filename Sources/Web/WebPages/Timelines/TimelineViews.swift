@@ -23,26 +23,15 @@ final class TimelineViews: Sendable {
         _ selection: PostSelection, _ heading: String, at path: String, _ place: Frame.Place?,
         _ context: RequestContext, _ viewer: Viewer
     ) async throws -> TimelineView {
-        var wanted = try context.statusPage()
-        var found = try await timelines.statuses(selection, wanted, for: viewer.user?.reader)
-        if wanted.minID != nil, !found.hasMore {
-            // There are no newer posts, so show the first page.
-            wanted = StatusPage(limit: wanted.limit)
-            found = try await timelines.statuses(selection, wanted, for: viewer.user?.reader)
-        }
-        let isNewest = wanted.maxID == nil && wanted.minID == nil
+        let found = try await TimelinePage(selection, try context.statusPage(), timelines, viewer.user?.reader)
         var statuses = found.statuses
         if case .home = selection { statuses.removeAll { !viewer.preferences.showsOnHome($0, to: viewer.user?.name) } }
         var view = TimelineView(
             frame: await frames.frame(heading, at: path, viewer, place: place), heading: heading, emptyText: "",
-            newestURL: path,
+            path: path, page: found,
             posts: try await postLists.html(
-                statuses, back: WayBack.address(context), viewer, in: selection.place),
-            newerURL: isNewest ? nil : found.newest.map { "\(path)?after=\($0)" } ?? path,
-            olderURL: found.hasMore || wanted.minID != nil ? found.oldest.map { "\(path)?before=\($0)" } : nil)
-        view.pageURL = TimelineView.address(path, from: found.newest)
-        view.oldest = found.hasMore ? found.oldest?.rawValue : nil
-        if isNewest, let live = LiveList(selection) { view.stream = live.address(from: found.newest) }
+                statuses, back: WayBack.address(context), viewer, in: selection.place))
+        if found.isNewest, let live = LiveList(selection) { view.stream = live.address(from: found.newest) }
         return view
     }
 
