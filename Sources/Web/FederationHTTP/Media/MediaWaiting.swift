@@ -72,10 +72,12 @@ extension RequestContext {
 
     /// This includes apps that run in a browser, because they have only six connections, too.
     var isFromBrowser: Bool {
-        request.headers[.userAgent]?.hasPrefix("Mozilla/") == true && request.headers.contains(.acceptLanguage)
+        request.headers[.userAgent]?.hasPrefix("Mozilla/") == true
+            && (request.headers.contains(.acceptLanguage) || request.headers.contains(.fetchMode))
     }
 }
 
 extension HTTPField.Name {
+    fileprivate static let fetchMode = HTTPField.Name("Sec-Fetch-Mode")!
     fileprivate static let prefer = HTTPField.Name("Prefer")!
 }

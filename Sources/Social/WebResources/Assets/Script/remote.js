@@ -25,12 +25,16 @@ const attempt = async (request) => {
   }
 };
 
+let pausing = 0;
 export const poll = async (request) => {
   const end = Date.now() + 25000;
   for (let time = 50; Date.now() < end; time = Math.min(1.4 * time, 2000)) {
     const reply = await attempt(request);
     if (reply && ![202, 429, 503].includes(reply.status)) return reply;
-    await pause(time);
+    // Many files ask less often each, so that a click does not queue behind their requests.
+    pausing += 1;
+    await pause(Math.max(time, Math.min(40 * pausing, 4000)));
+    pausing -= 1;
   }
   // Browsers end a worker whose event takes long. A page that still wants the file asks again.
   return Response.redirect(request.url);
