@@ -50,7 +50,7 @@ struct FederationSendingTests {
             #expect(site.outbox.hosts(for: deletion).isEmpty, "the minute is not over")
             deletion.action = .delete
             #expect(site.outbox.hosts(for: deletion) == ["b.example", "c.example", "d.example", "e.example"])
-            deletion.id = entries[0].id
+            (deletion.id, deletion.mentioned) = (entries[0].id, [])
             #expect(site.outbox.hosts(for: deletion).isEmpty, "servers that were unknown then")
         }
     }
