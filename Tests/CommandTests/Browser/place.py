@@ -92,6 +92,38 @@ def keep_old_posts(page, author):
     expect(note(page, 50)).to_have_count(1)
 
 
+def keep_dots_and_place(page, author):
+    read_until(page, 10)
+    for number in (801, 802, 803):
+        post(author, HERE, f"Note {number}.")
+    for _ in range(2):
+        page.goto(f"{HERE}/notifications")
+        page.goto(f"{HERE}/home")
+        expect(page.locator(".unread")).to_have_count(3)
+        expect(page.get_by_role("link", name=re.compile("^3 new"))).to_be_in_viewport()
+    expect(page.locator("article:focus")).to_be_in_viewport()
+    expect(page.locator("article:focus")).to_have_accessible_name(re.compile(r"bob Note \d+"))
+    page.get_by_role("link", name="Skip to the content").press("Enter")
+    expect(note(page, 10)).to_be_in_viewport()
+
+    page.get_by_role("link", name="New post", exact=True).click()
+    page.wait_for_url("**/compose*")
+    page.locator("#message").fill("Note 804.")
+    page.get_by_role("button", name="Post", exact=True).click()
+    expect(note(page, 804)).to_have_count(1)
+    expect(note(page, 10)).to_be_in_viewport()
+
+    # A wide window has the form above the posts.
+    page.set_viewport_size({"width": 1100, "height": 900})
+    page.reload()
+    page.keyboard.press("n")
+    page.locator("#message").fill("Note 805.")
+    page.keyboard.press("Control+Enter")
+    expect(page.locator(".told")).to_contain_text("Posted")
+    expect(note(page, 10)).to_be_in_viewport()
+    page.set_viewport_size(PHONE)
+
+
 def choose_how_to_read(page, author):
     post(author, HERE, "Note 902.", spoiler_text="Tea")
     post(author, HERE, "Note 903.", language="de")
@@ -133,6 +165,7 @@ with sync_playwright() as playwright:
     read_until(maria, 100)
     maria = wander(maria, chromium, bob)
     keep_old_posts(maria, bob)
+    keep_dots_and_place(maria, bob)
     choose_how_to_read(maria, bob)
     compress_safely(maria)
     chromium.close()

@@ -1,17 +1,21 @@
 import { all, make, memory, say } from "./texts.js";
 import { write } from "./compose.js";
 import { goTo } from "./renew.js";
-import { extend } from "./paging.js";
+import { edge, extend } from "./paging.js";
 
-// The focused post, or else the post that the page is about.
-const current = () => document.activeElement.closest("article.post") || document.querySelector("article.post.main");
+// The focused post, unless the reader has scrolled away from it, or else the post that the page is about.
+const current = () => {
+  const post = document.activeElement.closest("article.post");
+  const box = post?.getBoundingClientRect();
+  return box?.bottom > 0 && box.top < innerHeight ? post : document.querySelector("article.post.main");
+};
 const step = (way) => {
-  // Skip posts in a folded part of a thread.
-  const posts = all("article.post").filter((post) => !post.parentElement.closest("details:not([open])"));
+  // Skip muted posts, and those in a folded part of a thread.
+  const posts = all("article.post").filter((post) => !post.hidden && !post.parentElement.closest("details:not([open])"));
   const place = posts.indexOf(current());
   const more = place >= 0 && !posts[place + way] && document.querySelector(`.timeline:has(> [data-page]) > .pager [rel=${way > 0 ? "next" : "prev"}]`);
   if (more) return extend(more).then(() => current() === posts[place] && step(way), () => more.focus());
-  const inView = Math.max(0, posts.findIndex((post) => post.getBoundingClientRect().bottom > 80));
+  const inView = Math.max(0, posts.findIndex((post) => post.getBoundingClientRect().bottom > edge));
   goTo(posts[place < 0 ? inView : Math.min(posts.length - 1, Math.max(0, place + way))]);
 };
 const press = (selector) => {

@@ -2,7 +2,8 @@ import { all, make, say } from "./texts.js";
 import { delay } from "./retries.js";
 import { look, note } from "./lost.js";
 import { goTo, load, renew } from "./renew.js";
-import { offerReturn, position } from "./position.js";
+import { unreadAbove } from "./unread.js";
+import { showNewest } from "./position.js";
 
 // Listens to a server's events. A browser opens six connections to one server, so only a visible page holds one.
 // `address` is called for each connection, and no connection is made if it returns nothing. Returns a function that
@@ -68,9 +69,8 @@ const count = (place, number) => {
 };
 
 const open = async (address) => {
-  const added = renew(await load(address));
+  renew(await load(address));
   follow();
-  return added;
 };
 
 // The number of notifications when their page was last refreshed. If they stay unread, it is not refreshed for them
@@ -79,7 +79,20 @@ let shown = 0;
 // The address of the list of messages that was refreshed last.
 let renewed = "";
 
+// The number of new posts that are not loaded.
+let unloaded = 0;
 // A button shows the number of new posts, so that no post moves by itself.
+const offerNew = () => {
+  const link = document.querySelector(".fresh a");
+  if (!link) return;
+  const posts = unloaded + unreadAbove().length;
+  let text = link.closest(".thread") ? say("{1} new replies", posts) : say("{1} new posts", posts);
+  if (link.closest(".talks")) text = say("{1} new messages", posts);
+  if (posts && link.textContent !== text) link.textContent = text;
+  link.hidden = !posts;
+};
+document.addEventListener("unread", offerNew);
+
 const hear = ({ data }) => {
   const { posts, notifications, reports, messages = 0 } = JSON.parse(data);
   const link = document.querySelector(".fresh a");
@@ -88,10 +101,8 @@ const hear = ({ data }) => {
   // Do not announce the post that the user is sending as new.
   if (link && !document.querySelector(".post-form[aria-busy]")) {
     const talks = link.closest(".talks");
-    let text = link.closest(".thread") ? say("{1} new replies", posts) : say("{1} new posts", posts);
-    if (talks) text = say("{1} new messages", posts);
-    if (posts && link.textContent !== text) link.textContent = text;
-    link.hidden = !posts;
+    unloaded = posts;
+    offerNew();
     // Messages are shown at once, unless the user is typing. A user who waits for a reply has focused a message, or the
     // empty field.
     const isField = activeElement.id === "message";
@@ -121,11 +132,13 @@ const address = () => {
 };
 export const follow = listen(address, ["message"], hear);
 
-// A list that began with older posts tells of new ones once it has reached its top.
+// The server counts from the newest post that is loaded.
 let followed = address();
 document.addEventListener("extended", () => {
-  if (followed !== address()) follow();
+  if (followed === address()) return;
   followed = address();
+  unloaded = 0;
+  follow();
 });
 
 // A page in the background polls once a minute, to update its title.
@@ -147,11 +160,7 @@ document.addEventListener("click", async (event) => {
   if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
   event.preventDefault();
   try {
-    const former = position();
-    const [first] = await open(link.href);
-    offerReturn(former);
-    document.dispatchEvent(new Event("extended"));
-    goTo(first);
+    goTo(showNewest(await load(link.href)));
   } catch {
     location.assign(link.href);
   }

@@ -1,6 +1,6 @@
 import { all } from "./texts.js";
 import { tellTimes } from "./times.js";
-import { goTo, ids, load } from "./renew.js";
+import { dropRepeats, goTo, load, postsOf } from "./renew.js";
 
 // A list grows at both ends, so that the reader can scroll back. Each item knows the address of its page.
 export const listOf = (page = document) => page.querySelector(".timeline > .posts");
@@ -9,34 +9,42 @@ export const itemsOf = (page = document) => {
   for (const item of items) item.dataset.page ||= listOf(page).dataset.page || "";
   return items;
 };
-const pagerOf = (rel, page = document) => page.querySelector(`.timeline > .pager:has([rel=${rel}])`);
+export const pagerOf = (rel, page = document) => page.querySelector(`.timeline > .pager:has([rel=${rel}])`);
+export const tellExtended = () => document.dispatchEvent(new Event("extended"));
+
+// The bars of a phone cover so many pixels at both ends of the window.
+export const edge = 80;
+export const isInView = (post) => {
+  const box = post?.getBoundingClientRect();
+  return box?.bottom > edge && box.top < innerHeight - edge;
+};
 
 // Makes a change above the posts in view, and leaves those where they are.
 export const steadily = (change) => {
-  const item = itemsOf().find((one) => one.getBoundingClientRect().bottom > 0);
+  const item = itemsOf().find((one) => one.getBoundingClientRect().bottom > edge);
   const top = item?.getBoundingClientRect().top;
   change();
   if (item?.isConnected) scrollBy(0, item.getBoundingClientRect().top - top);
 };
 
-// The next page may repeat the parents of replies.
-const isUnknown = (item) => !ids(item) || all("article", item).some((post) => !document.getElementById(post.id));
-
+// The server's pages join without a gap or an overlap.
 const extendBy = (page, rel) => {
-  const [pager, items] = [pagerOf(rel), itemsOf(page)];
+  const [pager, items, inView] = [pagerOf(rel), itemsOf(page), postsOf().filter(isInView)];
   const next = [pagerOf(rel, page)].filter(Boolean);
-  // The newest page may reach into the list.
-  const known = rel === "prev" ? items.findIndex((item) => !isUnknown(item)) : -1;
-  const added = items.slice(0, known < 0 ? undefined : known).filter(isUnknown);
   steadily(() => {
-    // The newest page also has the form, and tells of new posts.
-    const top = rel === "prev" && !next[0] && !document.querySelector(".fresh") ? all(".timeline > :is(.post-form, .fresh)", page) : [];
-    pager.replaceWith(...top, ...next);
-    listOf()[rel === "prev" ? "prepend" : "append"](...added);
+    // The newest page also has the form, and tells of the posts after it.
+    const [stream, newer] = [document, page].map((one) => one.querySelector("[data-stream]"));
+    if (stream && newer) stream.dataset.stream = newer.dataset.stream;
+    pager.replaceWith(...newer && !stream ? all(".timeline > :is(.post-form, .fresh)", page) : [], ...next);
+    listOf()[rel === "prev" ? "prepend" : "append"](...items);
+    if (items[0]) document.querySelector(".timeline > .empty")?.remove();
+    dropRepeats(inView);
     tellTimes();
   });
-  document.dispatchEvent(new Event("extended"));
-  return added;
+  // All older posts are gone, so the reader goes on at the oldest of these.
+  if (rel === "prev" && itemsOf().length === items.length) goTo(postsOf().pop());
+  tellExtended();
+  return items.filter((item) => item.isConnected);
 };
 
 const extending = new WeakMap();

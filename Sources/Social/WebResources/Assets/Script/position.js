@@ -1,83 +1,96 @@
 import { all, make, memory, say, tabMemory } from "./texts.js";
-import { carried } from "./arrival.js";
-import { load } from "./renew.js";
-import { itemsOf, listOf, loadAtEnds, showList, steadily } from "./paging.js";
+import { carried, readerPath } from "./arrival.js";
+import { entryOf, load, postsOf, renew } from "./renew.js";
+import { edge, isInView, itemsOf, listOf, loadAtEnds, pagerOf, showList, steadily, tellExtended } from "./paging.js";
+import { keepReading, lastReading, navigated, pageFrom, sendMarker, startMarker } from "./marker.js";
+import { markUnread } from "./unread.js";
 
-// A timeline remembers the first post in view: for each history entry, in this browser, and for Home in the marker that
-// apps use, too.
-const member = document.querySelector(".you ul a")?.pathname;
-const positionKey = `position ${member} ${location.pathname}`;
-const startMarker = listOf()?.dataset.marker;
-const remembered = startMarker ? memory : tabMemory;
-const recalled = JSON.parse(remembered.get(positionKey) || "{}");
-// The history entry has a name, under which the tab stores its position.
+// A position is a point in the timeline's order, so it outlasts the post that stands there. Only reading stores it.
+// Each history entry also has a name, under which the tab stores what it showed.
 const visitKey = history.state?.visit || `position ${Math.random()}`;
-// The markers that this browser has seen or sent. Any other one comes from another device.
-let markers = recalled.markers || [];
-// Until the reader is back at their position, the page must not overwrite it.
-let isRestored = false;
+// Profiles begin with pinned posts, and the other two lists are in the order of the reader's marks.
+const isSorted = !document.querySelector(".profile") && !["/bookmarks", "/favourites"].includes(location.pathname);
+// When the reader chose what the window shows.
+let chosenAt = 0;
+// The position that was noted last; null while the page moves by itself.
+let settled = null;
+// The last position at which the reader read on this page.
+let readHere = null;
 
-// An item is sorted by its newest post, or by the boost that brought it.
-const entryOf = (item) => {
-  const post = all("article", item).at(-1);
-  return BigInt(post?.dataset.boost || post?.id.slice("post-".length) || 0);
-};
+const topOf = (post) => post?.getBoundingClientRect().top;
+const postAt = (entry) => postsOf().find((post) => String(entryOf(post)) === entry);
 
+// `anchor` is the first post in view, and `entry` the newest post of its group.
 export const position = () => {
-  // The header of a phone covers the top of the window.
-  const item = itemsOf().find((one) => one.querySelector("article") && one.getBoundingClientRect().bottom > 80);
-  if (!item) return null;
-  const { top } = item.getBoundingClientRect();
-  const isTop = top > 80 && !document.querySelector(".pager [rel=prev]");
-  return { post: item.querySelector("article").id, entry: String(entryOf(item)), page: item.dataset.page, top, isTop };
+  const post = postsOf().find((one) => one.getBoundingClientRect().bottom > edge);
+  if (!post) return null;
+  const entry = String(entryOf(all("article", post.parentElement).pop()));
+  const page = listOf().dataset.page && (isSorted ? pageFrom(entry) : post.parentElement.dataset.page || listOf().dataset.page);
+  const focus = document.activeElement.closest("body:not(.pointing) article")?.id;
+  const isTop = topOf(listOf()) > edge && !pagerOf("prev");
+  return { entry, anchor: String(entryOf(post)), top: topOf(post), page, isTop, focus, at: chosenAt };
 };
 
-const returnTo = async ({ post, entry, page, top = 80, isTop }) => {
-  const find = () => document.getElementById(post)?.closest("li") || itemsOf().find((item) => String(entryOf(item)) === entry);
-  if (!find()) await showList(page);
-  // The post may be deleted.
-  const item = find() || itemsOf().find((one) => entryOf(one) < BigInt(entry)) || itemsOf()[0];
-  const now = item?.getBoundingClientRect().top ?? top;
-  // A reader who had not scrolled stays at the top while the post is in view.
-  if (!isTop || now > innerHeight - 80 || document.querySelector(".pager [rel=prev]")) scrollBy(0, now - top);
+const settle = () => {
+  settled = position();
+  tabMemory.set(visitKey, settled && JSON.stringify(settled));
 };
 
-// Offers the way back after the list has jumped to its newest posts.
-export const offerReturn = (former) => {
-  if (!former?.page || document.getElementById(former.post)) return;
+const noteReading = () => {
+  chosenAt = Date.now();
+  settle();
+  readHere = settled;
+  if (settled) keepReading(settled);
+};
+
+const returnTo = async ({ entry, anchor, top, page, isTop, focus }) => {
+  settled = null;
+  const below = () => postsOf().find((post) => entryOf(post) <= BigInt(entry));
+  if (!postAt(anchor) && !(isSorted && below() && !pagerOf("prev"))) await showList(page);
+  const [posts, exact] = [postsOf(), postAt(anchor)];
+  const post = exact || below() || posts[0];
+  if (!post) return;
+  // A reader who had not scrolled stays at the top, unless others' posts have pushed the position away.
+  const added = posts.slice(0, posts.indexOf(post)).filter((one) => !one.matches("[data-own]")).length;
+  if (isTop && !focus && !pagerOf("prev") && (!added || isInView(post) && (added < 3 || !startMarker))) return;
+  scrollBy(0, topOf(post) - (exact && !(isTop && added) ? top : edge - 10));
+  if (document.activeElement.matches("input, textarea")) return;
+  // The focus has no ring until the reader uses a key.
+  document.body.classList.toggle("pointing", !focus);
+  (posts.find((one) => one.id === focus && isInView(one)) || post).focus({ preventScroll: true });
+};
+
+const offerReturn = (former) => {
   const link = make("a", { href: former.page }, say("Continue where you left off"));
   link.addEventListener("click", (event) => {
     event.preventDefault();
-    returnTo(former).catch(() => location.assign(link.href));
+    returnTo(former).then(tellExtended).then(noteReading, () => location.assign(link.href));
   });
   all(".resume").forEach((old) => old.remove());
   listOf().before(make("p", { className: "resume" }, link));
 };
 
-const sendMarker = (entry) => {
-  if (!startMarker || markers.at(-1) === entry) return;
-  markers = [...markers.slice(-4), entry];
-  const body = new URLSearchParams({ token: document.querySelector("[name=token]").value, post: entry });
-  // Nothing depends on the response: the next position is sent anyway.
-  fetch("/home/marker", { method: "POST", body, keepalive: true }).catch(() => {});
-};
-
-const savePosition = (isForAll) => {
-  const now = isRestored && position();
-  if (!now) return;
-  tabMemory.set(visitKey, JSON.stringify(now));
-  if (isForAll) sendMarker(now.entry);
-  const newest = [BigInt(recalled.newest || 0), ...itemsOf().map(entryOf)].reduce((one, other) => one > other ? one : other);
-  remembered.set(positionKey, JSON.stringify({ position: now, markers, newest: String(newest) }));
-};
-
-const markUnread = () => {
-  const seen = BigInt(recalled.newest || startMarker || 0);
-  for (const item of startMarker && seen ? itemsOf() : []) {
-    if (entryOf(item) <= seen || item.matches(".unread") || item.querySelector("[data-own]")) continue;
-    item.classList.add("unread");
-    item.append(make("span", { className: "unseen" }, say("New since your last visit")));
+// Shows the new posts of a freshly loaded page, and returns the first. A jump is not reading, and has a way back.
+export const showNewest = (page) => {
+  const former = readHere;
+  let [first] = renew(page);
+  if (listOf()?.dataset.page) {
+    scrollTo(0, 0);
+    if (isSorted) [first] = postsOf();
+    chosenAt = Date.now();
+    settle();
+    if (!former || isInView(postAt(former.anchor))) noteReading();
+    else offerReturn(former);
   }
+  tellExtended();
+  return first;
+};
+
+// Leads a reader who has posted back to where they read. Returns whether that is elsewhere.
+export const resumeReading = () => {
+  if (!readHere || readHere.isTop) return false;
+  returnTo(readHere).then(tellExtended, () => {}).then(settle);
+  return true;
 };
 
 // The page that the browser kept does not have the likes that the reader has made since.
@@ -94,59 +107,85 @@ const renewMarks = async () => {
   }
 };
 
-const wantedPosition = () => {
+const isBack = navigated?.type === "back_forward";
+
+const wantedPosition = (last) => {
   if (carried.position) return carried.position;
   const wantsNewest = tabMemory.get("newest");
   tabMemory.set("newest", null);
   if (wantsNewest) return null;
-  if (tabMemory.get(visitKey)) return JSON.parse(tabMemory.get(visitKey));
-  if (location.search || location.hash || document.querySelector(".profile, #problems")) return null;
-  if (!startMarker || markers.includes(startMarker)) return recalled.position?.isTop && !startMarker ? null : recalled.position;
-  return startMarker === "0" ? null : { entry: startMarker, page: `/home?before=${BigInt(startMarker) + 1n}`, isTop: true };
+  const shown = JSON.parse(tabMemory.get(visitKey));
+  // The page for a new post leads to that post, but the reader keeps their place.
+  const hasTarget = location.hash && !document.referrer.includes("/compose");
+  if (location.search || hasTarget || document.querySelector(".profile, #problems")) return shown;
+  if (shown && (isBack || !(last?.at > shown.at))) return shown;
+  return last?.isTop && !startMarker ? null : last;
+};
+
+const watchReading = () => {
+  // Posts that load above the window scroll it, too, but move nothing in it.
+  addEventListener("scroll", () => settled && !(Math.abs(topOf(postAt(settled.anchor)) - settled.top) < 4) && noteReading());
+  // The browser scrolls by itself after these.
+  for (const kind of ["focusin", "input", "resize"]) {
+    addEventListener(kind, ({ target, relatedTarget }) => {
+      if (!settled) return;
+      if (relatedTarget?.closest(".posts") && target.closest(".posts")) return noteReading();
+      if (target.closest?.(".posts") && isInView(target)) return;
+      settled = null;
+      requestAnimationFrame(settle);
+    });
+  }
+  document.addEventListener("click", (event) => {
+    const { target } = event;
+    if (target.closest(".posts a")) noteReading();
+    if (target.matches(".skip") && readHere && !readHere.isTop) {
+      event.preventDefault();
+      resumeReading();
+    }
+    // The tab of the present page, and the link above older posts, lead to the newest ones.
+    if (target.closest(".bar [aria-current], .pager a:not([rel])") && !event.ctrlKey && !event.metaKey) tabMemory.set("newest", "yes");
+  }, true);
 };
 
 const keepPosition = async () => {
   history.scrollRestoration = "manual";
   if (!history.state) history.replaceState({ visit: visitKey }, "");
-  const wanted = wantedPosition();
-  if (startMarker && !markers.includes(startMarker)) markers = [startMarker];
-  // Without the page, the former position stays until the reader scrolls.
-  isRestored = await (wanted ? returnTo(wanted) : Promise.resolve()).then(() => true, () => false);
-  markUnread();
-  if (member) loadAtEnds();
-  if (performance.getEntriesByType("navigation")[0]?.type === "back_forward") renewMarks().catch(() => {});
-  savePosition(false);
-  let [soon, later] = [0, 0];
-  addEventListener("scroll", () => {
-    isRestored = true;
-    soon ||= setTimeout(() => {
-      soon = 0;
-      savePosition(false);
-    }, 400);
-    clearTimeout(later);
-    later = setTimeout(savePosition, 2000, true);
+  if (carried.position?.at > (lastReading()?.at || 0)) keepReading(carried.position);
+  const last = lastReading();
+  // The server has missed this reading.
+  if (last && last.entry !== startMarker && !isBack) keepReading(last);
+  sendMarker();
+  const wanted = wantedPosition(last);
+  chosenAt = wanted?.at || Date.now();
+  watchReading();
+  if (wanted) await returnTo(wanted).catch(() => {
+    chosenAt = 0;
+    offerReturn(wanted);
   });
+  // Capturing comes first, so the other listeners find the dots.
+  document.addEventListener("extended", () => {
+    markUnread();
+    if (!settled) settle();
+  }, true);
+  tellExtended();
+  readHere = settled;
+  // The first look at Home is its first reading.
+  if (!last) noteReading();
+  sendMarker();
+  if (readerPath) loadAtEnds();
+  if (isBack) renewMarks().catch(() => {});
 };
 
-if (listOf()?.dataset.page) {
+if (startMarker || listOf()?.dataset.page) {
   keepPosition();
-  document.addEventListener("extended", markUnread);
-  document.addEventListener("visibilitychange", () => document.hidden && savePosition(true));
-  addEventListener("pagehide", () => savePosition(true));
   addEventListener("pageshow", ({ persisted }) => persisted && renewMarks().catch(() => {}));
-  document.addEventListener("click", ({ target }) => {
-    savePosition(false);
-    // The tab of the present page, and the link above older posts, lead to the newest ones.
-    if (!target.closest('.bar [aria-current], .pager a:not([rel])')) return;
-    isRestored = false;
-    tabMemory.set("newest", "yes");
-  }, true);
 }
 
 // Others may use the same browser.
 document.addEventListener("submit", ({ target }) => {
   if (target.getAttribute("action") !== "/logout") return;
-  isRestored = false;
+  settled = null;
+  sendMarker();
   for (const storage of [memory, tabMemory]) {
     for (const name of storage.names()) if (name.startsWith("position ")) storage.set(name, null);
   }

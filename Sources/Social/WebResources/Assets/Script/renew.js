@@ -15,7 +15,21 @@ export const load = async (address) => {
   return page;
 };
 
-export const ids = (item) => all("article", item).map((post) => post.id).join();
+export const postsOf = () => all(".timeline > .posts > li > article");
+// A timeline is sorted by the ids of its entries, which are posts and boosts.
+export const entryOf = (post) => BigInt(post.dataset.boost || post.id.match(/\d+/)?.[0] || 0);
+const ids = (item) => all("article", item).map(entryOf).join();
+
+// Two pages may have the same post. As within one page, it stays where it came first, unless its boost is among `kept`.
+export const dropRepeats = (kept = []) => {
+  const known = new Map();
+  for (const post of postsOf()) {
+    const upper = known.get(post.id);
+    const repeat = upper && (upper.dataset.boost && !kept.includes(upper) ? upper : post);
+    if (repeat !== post) known.set(post.id, post);
+    if (repeat) (repeat.matches(":only-of-type") ? repeat.parentElement : repeat).remove();
+  }
+};
 
 // Updates the list from a freshly loaded page. Existing items stay as they are, and so does the form in which the user
 // writes. Returns the new posts.
@@ -24,13 +38,13 @@ export const renew = (page) => {
   document.adoptNode(there);
   const added = all("article", there).filter((post) => !document.getElementById(post.id));
   const known = new Map(all(".posts > li", here).map((item) => [ids(item), item]));
-  // The items below the last one that both lists have.
-  let last = null;
+  // The loaded items from the end of the new page on.
+  const end = there.querySelector(".posts > :last-child article");
   const former = all(".posts > li", here);
+  const joint = former.findIndex((item) => end && all("article", item).map(entryOf).includes(entryOf(end)));
   for (const item of all(".posts > li", there)) {
     const same = ids(item) && known.get(ids(item));
     if (!same) continue;
-    last = former.slice(former.indexOf(same) + 1);
     // The number of replies may have changed.
     const [old, now] = [same, item].map((one) => all(".marks > a:first-child", one));
     old.forEach((link, place) => link.replaceChildren(...now[place].childNodes));
@@ -40,7 +54,7 @@ export const renew = (page) => {
   const list = there.querySelector(".posts[data-page]");
   if (list) {
     for (const item of list.children) item.dataset.page ||= list.dataset.page;
-    const older = last?.filter((item) => here.contains(item) && !all("article", item).every((post) => there.querySelector(`#${post.id}`))) ?? [];
+    const older = joint < 0 ? [] : former.slice(joint).filter((item) => here.contains(item));
     if (older[0] && list.nextElementSibling) {
       list.append(...older);
       list.nextElementSibling.replaceWith(...all(":scope > nav.pager", here));
@@ -50,6 +64,7 @@ export const renew = (page) => {
   const empty = there.querySelector(":scope > .post-form");
   if (form && empty) empty.replaceWith(form);
   here.replaceChildren(...there.childNodes);
+  if (list) dropRepeats();
   tellTimes();
   return added;
 };

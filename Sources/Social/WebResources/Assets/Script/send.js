@@ -7,7 +7,8 @@ import { prepare } from "./form.js";
 import { follow } from "./live.js";
 import { look } from "./lost.js";
 import { ask, delay, pause } from "./retries.js";
-import { goTo, load, renew } from "./renew.js";
+import { goTo, load } from "./renew.js";
+import { resumeReading, showNewest } from "./position.js";
 
 const typed = (form) => textBoxes(form).map(({ value }) => value);
 
@@ -104,7 +105,11 @@ const showPosted = async (form, address, written) => {
     return location.reload();
   }
   const empty = put(form, now.getElementById(form.id));
-  renew(now);
+  if (!later[0] && resumeReading()) {
+    document.querySelector(".told").replaceChildren(make("div", { className: "notice news" }, make("p", {}, say("Posted"))));
+    return follow();
+  }
+  showNewest(now);
   follow();
   const post = document.getElementById(hash.slice(1));
   // The list may not show this kind of post.
