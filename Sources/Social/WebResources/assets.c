@@ -64,6 +64,9 @@ static const unsigned char lost_js[] = {
 static const unsigned char paging_js[] = {
 #embed "Assets/Script/paging.js"
 };
+static const unsigned char strip_js[] = {
+#embed "Assets/Script/strip.js"
+};
 static const unsigned char marker_js[] = {
 #embed "Assets/Script/marker.js"
 };
@@ -228,6 +231,7 @@ const struct web_resource web_assets[] = {
     {"menus.js", menus_js, sizeof menus_js},
     {"lost.js", lost_js, sizeof lost_js},
     {"paging.js", paging_js, sizeof paging_js},
+    {"strip.js", strip_js, sizeof strip_js},
     {"marker.js", marker_js, sizeof marker_js},
     {"unread.js", unread_js, sizeof unread_js},
     {"position.js", position_js, sizeof position_js},

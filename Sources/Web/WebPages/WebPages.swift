@@ -47,8 +47,8 @@ package struct WebPages {
         ).addRoutes(to: &routes)
         let newcomerSteps = NewcomerSteps(
             accounts: microblog.accounts, clock: microblog.clock, mail: microblog.mail,
-            relationships: microblog.relationships, timelines: microblog.timelines, forms: parts.forms,
-            flash: parts.flash, peopleLists: parts.peopleLists)
+            relationships: microblog.relationships, secondFactors: microblog.sessions.secondFactors,
+            timelines: microblog.timelines, forms: parts.forms, flash: parts.flash, peopleLists: parts.peopleLists)
         newcomerSteps.addRoutes(to: &routes)
         HomePages(
             accounts: microblog.accounts, clock: microblog.clock, notifications: microblog.notifications,
@@ -188,9 +188,9 @@ package struct WebPages {
             flash: parts.flash, messageRecipients: parts.messageRecipients, remoteUsers: parts.remoteUsers
         ).addRoutes(to: &routes)
         LiveRoutes(
-            access: microblog.access, accounts: microblog.accounts, blogView: microblog.view,
-            moderation: microblog.moderation, sessions: microblog.sessions, timelines: microblog.timelines,
-            tuples: parts.tuples, viewers: parts.viewers, frames: parts.frames
+            access: microblog.access, accounts: microblog.accounts, announcements: microblog.announcements,
+            blogView: microblog.view, moderation: microblog.moderation, sessions: microblog.sessions,
+            timelines: microblog.timelines, tuples: parts.tuples, viewers: parts.viewers, frames: parts.frames
         ).addRoutes(to: &routes)
         OfflinePages(accounts: microblog.accounts, frames: parts.frames).addRoutes(to: &routes)
     }

@@ -58,7 +58,10 @@ struct FindingPeopleTests {
             let second = try await bob.get("/home").body
             #expect(!second.contains("/topics/tea/follow") && second.contains("A cup of"))
             let token = ("token", try await bob.token())
-            for (step, text) in [("picture", "name=\"avatar\""), ("follows", "/users/alice/follow")] {
+            let steps = [
+                ("picture", "name=\"avatar\""), ("follows", "/users/alice/follow"), ("recovery", "Add a passkey"),
+            ]
+            for (step, text) in steps {
                 #expect(try await bob.get("/home").body.contains(text))
                 let skipped = try await bob.send("/account/steps/\(step)/skip", [token])
                 #expect(skipped.headers["location"] == "/home")

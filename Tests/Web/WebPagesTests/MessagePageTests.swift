@@ -42,6 +42,7 @@ struct MessagePageTests {
             #expect(try await alice.get("/@bob").body.contains(#"href="/messages/new?to=bob""#))
             let form = try await alice.get("/messages/new?to=bob").body
             #expect(form.contains(#"name="to" value="bob""#) && !form.contains(#"name="topic""#))
+            #expect(form.contains(" autofocus "))
             let sent = try place(try await write("are you free tonight?", to: "bob", by: alice))
             #expect(try await [badge("mail", of: bob), badge("news", of: bob)] == ["1", "1"])
             let told = try await bob.get("/notifications").body
@@ -68,6 +69,24 @@ struct MessagePageTests {
             #expect(try await bob.send("/posts", plain + [("visibility", "public")]).status == 303)
             #expect(try await !carol.get("/@bob/with_replies").body.contains("id=\"post-"))
             #expect(try await carol.get(path).status == 404)
+        }
+    }
+
+    @Test("to one person continue the conversation with them, until they leave it")
+    func oneConversation() async throws {
+        try await withPeople { alice, bob, _ in
+            let first = try place(try await write("one", to: "bob", by: alice))
+            let group = try place(try await write("all", to: "bob carol", by: alice))
+            #expect(group.conversation != first.conversation)
+            #expect(try await alice.get("/messages/new?to=Bob").headers["location"] == "\(first.conversation)#message")
+            #expect(try await alice.get("/messages/new?to=carol").status == 200)
+            #expect(try place(try await write("two", to: "@bob", by: alice)).conversation == first.conversation)
+            let his = try place(try await write("three", to: "alice", by: bob)).conversation
+            #expect(try await alice.get(first.conversation).body.contains(">three</p>"))
+
+            _ = try await bob.send("\(his)/leave", [("token", try await bob.token())])
+            #expect(try place(try await write("four", to: "bob", by: alice)).conversation != first.conversation)
+            #expect(try await bob.get("/messages").body.contains("<bdi>four</bdi>"))
         }
     }
 

@@ -122,7 +122,6 @@ struct ResubmittedFormTests {
             let own = ("token", try await bob.token())
             #expect(try await bob.send("\(path)/unread", [own]).body.contains("<p>Marked as unread.</p>"))
             #expect(try await bob.send("/messages/read", [own]).body.contains("All conversations are marked as read."))
-            #expect(try await alice.get("/messages/new?to=bob").body.contains(" autofocus "))
         }
     }
 

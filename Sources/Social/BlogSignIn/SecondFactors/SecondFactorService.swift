@@ -27,6 +27,11 @@ package struct SecondFactorService: BlogService {
     /// Whether any account has a second factor.
     package var areInUse: Bool { index.read { !$0.settings.factors.protected.isEmpty } }
 
+    /// Whether the account has a second factor. The result may be stale, so no sign-in may rely on it.
+    package func areInUse(by name: AccountName) -> Bool {
+        index.read { $0.settings.factors.protected.contains(name.key) }
+    }
+
     package func factors(of name: AccountName) async throws -> SecondFactors {
         // Ask first: a restore that finishes between the two reads must not let the backup's factors through.
         let progress = try await restoreProgress(.linearizable)

@@ -45,6 +45,20 @@ extension TimelineService {
         index.conversation(with: post, of: user.name)
     }
 
+    /// The newest conversation on the user's list that is with this person alone, and its first post. Nil if that
+    /// person has left it, because they would not see the next message.
+    package func conversation(withOnly person: AccountName, of user: SignedInUser) -> (id: UInt64, first: TupleID)? {
+        var all = StatusPage(limit: 1)
+        all.limit = .max
+        guard let found = index.conversations(of: user.name, all).first(where: { $0.people == [person] }),
+            let first = index.conversation(found.id, of: user.name)?.posts.last
+        else { return nil }
+        let theirMark = index.conversation(with: found.last, of: person).map { id in
+            index.read { $0.conversations.conversationMark(id, of: person) }
+        }
+        return theirMark?.removedUpTo == .max ? nil : (found.id, first)
+    }
+
     /// A conversation with some of its posts. It may be one that the user has removed from the list.
     /// - Parameter last: returns the posts before this one; nil: the newest.
     package func conversation(

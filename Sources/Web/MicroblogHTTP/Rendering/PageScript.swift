@@ -6,7 +6,7 @@ package enum PageScript {
     /// The modules in their order. Each comes after those that it imports.
     package static let modules = [
         "texts", "times", "menus", "retries", "arrival", "actions", "lost", "renew", "paging", "marker", "unread",
-        "position", "live",
+        "position", "strip", "live",
         "pictures", "drafts",
         "compose", "elsewhere",
         "marks", "gallery", "keys", "cluster", "copy", "once", "previews", "posts", "frame",

@@ -13,6 +13,7 @@ import TupleSpace
 final class LiveRoutes: Sendable {
     private let access: AccessService
     private let accounts: AccountService
+    private let announcements: AnnouncementService
     private let blogView: BlogView
     private let moderation: ModerationService
     private let sessions: SessionService
@@ -22,11 +23,13 @@ final class LiveRoutes: Sendable {
     private let frames: Frames
 
     init(
-        access: AccessService, accounts: AccountService, blogView: BlogView, moderation: ModerationService,
-        sessions: SessionService, timelines: TimelineService, tuples: TupleRoutes, viewers: Viewers, frames: Frames
+        access: AccessService, accounts: AccountService, announcements: AnnouncementService, blogView: BlogView,
+        moderation: ModerationService, sessions: SessionService, timelines: TimelineService, tuples: TupleRoutes,
+        viewers: Viewers, frames: Frames
     ) {
         self.access = access
         self.accounts = accounts
+        self.announcements = announcements
         self.blogView = blogView
         self.moderation = moderation
         self.sessions = sessions
@@ -141,14 +144,16 @@ final class LiveRoutes: Sendable {
         case .notified(let told, _): told == name
         // The user read or cleared their notifications or messages, perhaps on another device.
         case .fact(.record(let record), _):
-            [.marker, .conversation, .vote, .filter].contains(record.kind) && record.by == name
+            [.marker, .conversation, .vote, .filter, .announcementRead].contains(record.kind) && record.by == name
         case .fact(.favourite(let by, _, _), _), .fact(.bookmark(let by, _), _): by == name
         case .fact(.cleared(let by, _), _), .fact(.dismissed(let by, _), _): by == name
-        case .changed, .previewed, .announcement, .fact: false
+        case .announcement: name != nil
+        case .changed, .previewed, .fact: false
         }
     }
 
-    /// Counts the posts that are newer than the newest on the page, the unread notifications and conversations, and for moderators the open reports.
+    /// Counts the posts that are newer than the newest on the page, the unread notifications, conversations and
+    /// announcements, and for moderators the open reports.
     private func news(_ list: LiveList?, after newest: TupleID, for user: SignedInUser?) async throws -> JSON {
         var news: [JSON.Member] = []
         if let list {
@@ -163,6 +168,8 @@ final class LiveRoutes: Sendable {
             // Most people have no unread messages, and every event has this member.
             let messages = timelines.unreadConversations(of: user)
             if messages > 0 { news.append(.init("messages", .count(messages))) }
+            let unread = announcements.counts(for: user.name).unread
+            if unread > 0 { news.append(.init("announcements", .count(unread))) }
         }
         return .object(news)
     }

@@ -40,8 +40,8 @@ final class MessagePages: Sendable {
 
     func addRoutes(to routes: inout Routes) {
         viewers.onPage(&routes, "/messages", needs: .user) { [self] in try await conversations($0, $1, $2) }
-        viewers.onPage(&routes, "/messages/new", needs: .user) { [self] context, viewer, _ in
-            try await newMessage(context, viewer)
+        viewers.onPage(&routes, "/messages/new", needs: .user) { [self] context, viewer, user in
+            try await newMessage(context, viewer, user)
         }
         // Notifications lead here, because a post does not tell its conversation.
         viewers.onPage(&routes, "/messages/post/:id", needs: .user) { [self] context, _, user in
@@ -185,8 +185,14 @@ final class MessagePages: Sendable {
 
     // MARK: - Writing
 
-    private func newMessage(_ context: RequestContext, _ viewer: Viewer) async throws -> Response {
+    private func newMessage(
+        _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser
+    ) async throws -> Response {
         let names = try context.query(allowing: "to")["to"] ?? ""
+        let handles = MessageRecipients.words(in: names).map { AccountName($0) }
+        if let known = messageRecipients.conversation(with: handles, of: user) {
+            return .redirect("/messages/\(known.id)#message")
+        }
         var form = messageForm(to: [], back: "/messages", viewer)
         form.recipients = .init(names: String(names.prefix(1_000)), isFixed: false)
         // From a profile, the recipient is known already.

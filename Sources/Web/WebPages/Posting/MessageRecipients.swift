@@ -31,6 +31,12 @@ final class MessageRecipients: Sendable {
         return try? await timelines.conversation(id, before: nil, upTo: 1, of: user).first
     }
 
+    /// The conversation that a new message to these people continues; nil unless they are one person.
+    func conversation(with handles: [AccountName], of user: SignedInUser) -> (id: UInt64, first: TupleID)? {
+        guard handles.count == 1, let person = accounts.account(handle: handles[0]) else { return nil }
+        return timelines.conversation(withOnly: person.name, of: user)
+    }
+
     /// The names in the field of recipients, without their `@`.
     static func words(in text: String) -> [String] {
         text.split { $0.isWhitespace || ",;，、；".contains($0) }.map { String($0.drop { $0 == "@" || $0 == "＠" }) }

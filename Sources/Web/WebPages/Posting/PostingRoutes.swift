@@ -236,7 +236,20 @@ final class PostingRoutes: Sendable {
     private func confirmedDraft(_ entered: EnteredPost, by user: SignedInUser) async throws -> Draft {
         var draft = try draft(entered, by: user)
         draft.expected = try await postForms.readers.confirmedAudience(of: draft, entered, by: user)
-        return draft
+        return await continuingConversation(draft, with: entered.recipients, by: user) ?? draft
+    }
+
+    /// A new message as a reply in the conversation with its recipient; nil if there is none with the same readers.
+    private func continuingConversation(
+        _ draft: Draft, with recipients: [AccountName], by user: SignedInUser
+    ) async -> Draft? {
+        guard draft.answers == nil, let known = messageRecipients.conversation(with: recipients, of: user),
+            let audience = try? await posts.audience(of: draft, as: user),
+            audience.people.count(where: { $0 != user.name }) == 1
+        else { return nil }
+        var reply = draft
+        reply.answers = known.first
+        return (try? await posts.audience(of: reply, as: user)) == audience ? reply : nil
     }
 
     private func post(_ entered: EnteredPost, _ viewer: Viewer) async throws -> (id: TupleID, visibility: Visibility) {

@@ -47,6 +47,7 @@ final class NewcomerSteps: Sendable {
     private let clock: BlogClock
     private let mail: MailService
     private let relationships: RelationshipService
+    private let secondFactors: SecondFactorService
     private let timelines: TimelineService
     private let forms: Forms
     private let flash: FlashCookies
@@ -54,12 +55,14 @@ final class NewcomerSteps: Sendable {
 
     init(
         accounts: AccountService, clock: BlogClock, mail: MailService, relationships: RelationshipService,
-        timelines: TimelineService, forms: Forms, flash: FlashCookies, peopleLists: PeopleLists
+        secondFactors: SecondFactorService, timelines: TimelineService, forms: Forms, flash: FlashCookies,
+        peopleLists: PeopleLists
     ) {
         self.accounts = accounts
         self.clock = clock
         self.mail = mail
         self.relationships = relationships
+        self.secondFactors = secondFactors
         self.timelines = timelines
         self.forms = forms
         self.flash = flash
@@ -121,16 +124,7 @@ final class NewcomerSteps: Sendable {
         let (say, skipped) = (viewer.say, viewer.preferences.skippedSteps)
         guard viewer.hasAccounts, clock.time(of: user.account.id) + Self.newcomerPeriod > clock.now
         else { return nil }
-        let lacksAddress = mail.isOn ? await !hasAddress(user) : false
-        if lacksAddress, !skipped.contains(.recovery) {
-            return .init(
-                id: NewcomerStep.recovery.rawValue, heading: say("Keep your way back in"),
-                text: say("With an e-mail address or a passkey, a forgotten password does not lock you out."),
-                links: [
-                    .init(name: say("Add an e-mail address"), url: SettingsPage.email.rawValue),
-                    .init(name: say("Add a passkey"), url: SettingsPage.security.rawValue),
-                ])
-        }
+        if !skipped.contains(.recovery), let step = await recoveryStep(of: user, say) { return step }
         // Notifications matter once somebody follows people.
         guard !skipped.contains(.notifications), accounts.counts(of: user.name).following > 0 else {
             return nil
@@ -139,6 +133,20 @@ final class NewcomerSteps: Sendable {
             id: NewcomerStep.notifications.rawValue, heading: say("Hear when somebody answers"),
             text: say("This device can notify you of mentions and messages."),
             links: [.init(name: say("Set up notifications"), url: SettingsPage.devices.rawValue + "#push")])
+    }
+
+    private func recoveryStep(of user: SignedInUser, _ say: Language) async -> NewcomerView.Step? {
+        let isDone = mail.isOn ? await hasAddress(user) : secondFactors.areInUse(by: user.name)
+        guard !isDone else { return nil }
+        var step = NewcomerView.Step(
+            id: NewcomerStep.recovery.rawValue, heading: say("Keep your way back in"),
+            text: say("With a passkey, a forgotten password does not lock you out."),
+            links: [.init(name: say("Add a passkey"), url: SettingsPage.security.rawValue)])
+        if mail.isOn {
+            step.text = say("With an e-mail address or a passkey, a forgotten password does not lock you out.")
+            step.links.insert(.init(name: say("Add an e-mail address"), url: SettingsPage.email.rawValue), at: 0)
+        }
+        return step
     }
 
     /// True if that cannot be read, because Home must work without a majority.
