@@ -59,6 +59,11 @@ struct BrowserTests {
         try await run("place.py", servers: 1, flags: ["--no-request-limits"]) { _ in [] }
     }
 
+    @Test("a phone shows one title, posts after the first follow, and a strip for new posts and announcements")
+    func frame() async throws {
+        try await run("frame.py", servers: 1, flags: ["--no-request-limits"]) { _ in [] }
+    }
+
     @Test("a like does not wait for a slow instance's pictures, which appear later, with and without JavaScript")
     func slowInstance() async throws {
         let port = Ports.base()

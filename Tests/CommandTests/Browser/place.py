@@ -28,6 +28,8 @@ def join(page, invitation):
     page.get_by_role("button", name="Create account").click()
     page.get_by_role("button", name="Follow everybody here").click()
     expect(note(page, 1)).to_be_visible()
+    expect(page.get_by_role("link", name="Add a passkey")).to_be_visible()
+    page.get_by_role("button", name="Hide this").click()
     expect(page.get_by_role("link", name="Set up notifications")).to_be_visible()
     check_access(page, "the first Home")
 

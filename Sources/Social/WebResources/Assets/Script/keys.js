@@ -39,6 +39,7 @@ const keys = {
   o: [say("Open the conversation"), () => press(".when")],
   Enter: [say("Open the conversation"), () => press(".when")],
   x: [say("Show or hide the content behind a warning"), reveal],
+  ".": [say("Newest posts"), () => document.querySelector(".fresh a:not([hidden])")?.click()],
   "/": [say("Search"), startSearch],
   n: [say("New post"), () => write(true) || location.assign("/compose")],
   "Ctrl+Enter": [say("Post")],

@@ -1,9 +1,8 @@
-import { all, make, say } from "./texts.js";
+import { all, make } from "./texts.js";
 import { delay } from "./retries.js";
 import { look, note } from "./lost.js";
-import { goTo, load, renew } from "./renew.js";
-import { unreadAbove } from "./unread.js";
-import { showNewest } from "./position.js";
+import { load, renew } from "./renew.js";
+import { offerAnnouncements, offerNew } from "./strip.js";
 
 // Listens to a server's events. A browser opens six connections to one server, so only a visible page holds one.
 // `address` is called for each connection, and no connection is made if it returns nothing. Returns a function that
@@ -70,6 +69,7 @@ const count = (place, number) => {
 
 const open = async (address) => {
   renew(await load(address));
+  offerNew(0);
   follow();
 };
 
@@ -79,30 +79,15 @@ let shown = 0;
 // The address of the list of messages that was refreshed last.
 let renewed = "";
 
-// The number of new posts that are not loaded.
-let unloaded = 0;
-// A button shows the number of new posts, so that no post moves by itself.
-const offerNew = () => {
-  const link = document.querySelector(".fresh a");
-  if (!link) return;
-  const posts = unloaded + unreadAbove().length;
-  let text = link.closest(".thread") ? say("{1} new replies", posts) : say("{1} new posts", posts);
-  if (link.closest(".talks")) text = say("{1} new messages", posts);
-  if (posts && link.textContent !== text) link.textContent = text;
-  link.hidden = !posts;
-};
-document.addEventListener("unread", offerNew);
-
 const hear = ({ data }) => {
-  const { posts, notifications, reports, messages = 0 } = JSON.parse(data);
-  const link = document.querySelector(".fresh a");
+  const { posts, notifications, reports, announcements, messages = 0 } = JSON.parse(data);
+  const list = document.querySelector("[data-stream]");
   const { activeElement } = document;
   const isIdle = !document.hidden && !activeElement.closest(".timeline");
   // Do not announce the post that the user is sending as new.
-  if (link && !document.querySelector(".post-form[aria-busy]")) {
-    const talks = link.closest(".talks");
-    unloaded = posts;
-    offerNew();
+  if (list && !document.querySelector(".post-form[aria-busy]")) {
+    const talks = list.closest(".talks");
+    offerNew(posts);
     // Messages are shown at once, unless the user is typing. A user who waits for a reply has focused a message, or the
     // empty field.
     const isField = activeElement.id === "message";
@@ -115,6 +100,7 @@ const hear = ({ data }) => {
   if (!bell) return;
   count(bell, notifications);
   count(mail, messages);
+  offerAnnouncements(announcements);
   if (reports !== undefined) for (const place of all('.you summary, .you a[href="/moderation"]')) count(place, reports);
   document.title = notifications ? `(${short(notifications)}) ${title}` : title;
   // The page of notifications shows new ones at once, unless the user has scrolled down or focused something in the
@@ -137,7 +123,7 @@ let followed = address();
 document.addEventListener("extended", () => {
   if (followed === address()) return;
   followed = address();
-  unloaded = 0;
+  offerNew(0);
   follow();
 });
 
@@ -154,14 +140,3 @@ if (bell) {
     setTimeout(() => source.close(), 20000);
   }, 60000);
 }
-
-document.addEventListener("click", async (event) => {
-  const link = event.target.closest(".fresh a");
-  if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
-  event.preventDefault();
-  try {
-    goTo(showNewest(await load(link.href)));
-  } catch {
-    location.assign(link.href);
-  }
-});

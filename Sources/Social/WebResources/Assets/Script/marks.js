@@ -1,7 +1,8 @@
 import { all, make, parse, problem } from "./texts.js";
 import { postpone, underWay } from "./actions.js";
 import { look } from "./lost.js";
-import { askPage, goTo } from "./renew.js";
+import { askPage, fits, goTo, postsOf } from "./renew.js";
+import { showList, tellExtended } from "./paging.js";
 
 // Buttons on posts and people, and votes, update the page in place. The forms in this set got a response that does not
 // fit into the page, and are sent as if there were no script.
@@ -15,6 +16,20 @@ const leave = (post) => {
   const posts = all("article.post");
   for (const one of posts) one.hidden ||= by(one) === by(post);
   goTo(posts.slice(posts.indexOf(post)).find((one) => !one.hidden) || told.firstChild);
+};
+
+// Shows Home's posts after a newcomer has followed somebody. The suggestions stay in view above them.
+const showFollowed = (page, button) => {
+  const suggestions = button.closest("#follow");
+  if (!suggestions || !fits(page)) return;
+  showList(page);
+  document.querySelector("[data-stream]").replaceWith(page.querySelector("[data-stream]"));
+  if (postsOf()[0]) {
+    suggestions.classList.add("short");
+    button.scrollIntoView({ block: "nearest" });
+    suggestions.scrollIntoView();
+  }
+  tellExtended();
 };
 
 document.addEventListener("submit", async (event) => {
@@ -53,6 +68,7 @@ document.addEventListener("submit", async (event) => {
       const own = await askPage(post.querySelector(".when").href);
       renewed = parse(await own.text()).getElementById(post.id);
     }
+    showFollowed(page, button);
     // A person who is now followed is no longer among the suggestions. Take the button from their own page, so that the
     // follow can be undone.
     const person = !post && !renewed && said && button.closest("li")?.querySelector("a");

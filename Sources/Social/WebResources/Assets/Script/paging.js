@@ -35,7 +35,7 @@ const extendBy = (page, rel) => {
     // The newest page also has the form, and tells of the posts after it.
     const [stream, newer] = [document, page].map((one) => one.querySelector("[data-stream]"));
     if (stream && newer) stream.dataset.stream = newer.dataset.stream;
-    pager.replaceWith(...newer && !stream ? all(".timeline > :is(.post-form, .fresh)", page) : [], ...next);
+    pager.replaceWith(...newer && !stream ? all(".timeline > :is(.post-form, [data-stream])", page) : [], ...next);
     listOf()[rel === "prev" ? "prepend" : "append"](...items);
     if (items[0]) document.querySelector(".timeline > .empty")?.remove();
     dropRepeats(inView);
@@ -61,9 +61,8 @@ export const extend = (link) => {
   return extending.get(link);
 };
 
-// Replaces the list by the one at an address.
-export const showList = async (address) => {
-  const page = await load(address);
+// Replaces the list by that of another page.
+export const showList = (page) => {
   for (const old of all(".timeline > :is(.pager, .resume, .empty)")) old.remove();
   listOf().replaceChildren(...itemsOf(page));
   listOf().before(...all(".timeline > p.pager", page));

@@ -46,7 +46,7 @@ const noteReading = () => {
 const returnTo = async ({ entry, anchor, top, page, isTop, focus }) => {
   settled = null;
   const below = () => postsOf().find((post) => entryOf(post) <= BigInt(entry));
-  if (!postAt(anchor) && !(isSorted && below() && !pagerOf("prev"))) await showList(page);
+  if (!postAt(anchor) && !(isSorted && below() && !pagerOf("prev"))) showList(await load(page));
   const [posts, exact] = [postsOf(), postAt(anchor)];
   const post = exact || below() || posts[0];
   if (!post) return;

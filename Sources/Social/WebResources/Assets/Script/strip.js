@@ -1,1 +1,47 @@
-// The strip stays in view. It tells of newer posts, announcements and a lost server.
+import { say } from "./texts.js";
+import { goTo, load } from "./renew.js";
+import { listOf, pagerOf, steadily } from "./paging.js";
+import { startMarker } from "./marker.js";
+import { unreadAbove } from "./unread.js";
+import { showNewest } from "./position.js";
+
+// The strip stays in view. It tells of newer posts and announcements, and lost.js adds a lost server.
+const [freshLink, announced] = [".fresh a", "#announced"].map((selector) => document.querySelector(selector));
+
+export const offerAnnouncements = (number) => {
+  if (announced.hidden !== !number) steadily(() => { announced.hidden = !number; });
+};
+
+// The number of new posts that are not loaded. The server stops counting at `countLimit`.
+let unloaded = 0;
+const countLimit = 80;
+
+const freshText = () => {
+  const sum = unloaded + unreadAbove().length;
+  // Only Home knows which posts are unread.
+  if (!sum) return !startMarker && scrollY && listOf()?.dataset.page && pagerOf("prev") ? say("Newer posts") : "";
+  if (document.querySelector(".talks")) return say("{1} new messages", sum);
+  if (document.querySelector(".thread")) return say("{1} new replies", sum);
+  return say("{1} new posts", unloaded < countLimit ? sum : `${sum}+`);
+};
+
+// A button shows the number of new posts, so that no post moves by itself.
+export const offerNew = (number = unloaded) => {
+  unloaded = number;
+  const text = freshText();
+  // Screen readers would read the same text again.
+  if (freshLink.textContent !== text) freshLink.textContent = text;
+  freshLink.href = document.querySelector("[data-newest]")?.dataset.newest || location.pathname;
+  freshLink.hidden = !text;
+};
+for (const kind of ["unread", "extended"]) document.addEventListener(kind, () => offerNew());
+
+freshLink?.addEventListener("click", async (event) => {
+  if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+  event.preventDefault();
+  try {
+    goTo(showNewest(await load(freshLink.href)));
+  } catch {
+    location.assign(freshLink.href);
+  }
+});
