@@ -94,7 +94,8 @@ struct RowWriter: BlogService {
 
     // MARK: - Blocks
 
-    private var handle: AccountName {
+    /// This reads the index, so it must not run inside another read.
+    private func readHandle() -> AccountName {
         if case .name(let handle)? = imports.subjects.address(of: row) {
             AccountName(handle)
         } else {
@@ -104,6 +105,7 @@ struct RowWriter: BlogService {
 
     /// Blocks the first actor who arrives with the row's handle. Nobody can be told of this yet.
     private func blockHandle() async throws {
+        let handle = readHandle()
         guard !index.read({ $0.people.blocks(user.name, handle) }) else { return }
         let fact = Fact.block(by: user.name, handle)
         let steps: [Transaction.Step] = [
@@ -114,6 +116,7 @@ struct RowWriter: BlogService {
 
     /// Blocks an actor, in place of `blockHandle`, and tells their instance.
     private func block(_ name: AccountName) async throws {
+        let handle = readHandle()
         let early = Fact.block(by: user.name, handle)
         var transaction = BlogTransaction(for: user, federating: .nothing)
         if handle == name {
