@@ -201,6 +201,7 @@ struct BackgroundImportTests {
             try await instances.pass()
             #expect(site.blog.relationships.relationship(of: "bob", to: bea).hasAsked)
             #expect(try await queue.progress(of: "bob").failed == 0)
+            #expect(try await site.takeEntries().contains { $0.action == .block })
         }
     }
 

@@ -43,7 +43,7 @@ struct RowSubjects: BlogService {
             case (.post(let id)?, _): return areBookmarksWaiting && !bookmarked.contains(id.description)
             // The person must accept the follow first.
             case (.person(let name)?, .recommendation): return !index.read { $0.people.follows(user, name) }
-            case (nil, .block), (nil, .follow), (nil, .list):
+            case (nil, .follow), (nil, .list):
                 return !blocked.contains(row.subject) && address(of: row) != nil
             case (nil, _): return address(of: row) != nil
             default: return false

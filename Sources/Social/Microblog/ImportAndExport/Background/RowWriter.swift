@@ -33,9 +33,7 @@ struct RowWriter: BlogService {
                 return .added
             case (.person(let name), let kind) where kind != .bookmark:
                 return try await write(about: name, isLast: isLast)
-            case (_, .block):
-                try await blockHandle()
-                return .added
+            case (_, .block): return try await blockHandle()
             case (.silence, _): return .failed(Phrase("Entries whose instance could not be reached"))
             case (_, .bookmark): return .failed(Phrase("Bookmarks of posts that are not here"))
             default: return .failed(Phrase("People on other instances who were not found"))
@@ -104,14 +102,16 @@ struct RowWriter: BlogService {
     }
 
     /// Blocks the first actor who arrives with the row's handle. Nobody can be told of this yet.
-    private func blockHandle() async throws {
+    @discardableResult
+    private func blockHandle() async throws -> Outcome {
         let handle = readHandle()
-        guard !index.read({ $0.people.blocks(user.name, handle) }) else { return }
+        guard !index.read({ $0.people.blocks(user.name, handle) }) else { return .unchanged }
         let fact = Fact.block(by: user.name, handle)
         let steps: [Transaction.Step] = [
             .absent(space: fact.space, .init(fact.template)), .write(fact.fields, to: fact.space),
         ]
         try await database.commitUnlessChanged(BlogTransaction(as: user, steps, federating: .nothing))
+        return .added
     }
 
     /// Blocks an actor, in place of `blockHandle`, and tells their instance.
