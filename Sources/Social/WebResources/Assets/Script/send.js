@@ -105,12 +105,11 @@ const showPosted = async (form, address, written) => {
     return location.reload();
   }
   const empty = put(form, now.getElementById(form.id));
-  if (!later[0] && resumeReading()) {
-    document.querySelector(".told").replaceChildren(make("div", { className: "notice news" }, make("p", {}, say("Posted"))));
-    return follow();
-  }
   showNewest(now);
   follow();
+  if (!later[0] && resumeReading()) {
+    return document.querySelector(".told").replaceChildren(make("div", { className: "notice news" }, make("p", {}, say("Posted"))));
+  }
   const post = document.getElementById(hash.slice(1));
   // The list may not show this kind of post.
   if (!post) tell(empty, say("Posted"));
