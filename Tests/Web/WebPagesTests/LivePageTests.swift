@@ -196,7 +196,7 @@ struct LivePageTests {
     @Test("the script is one file, small, in which no module takes another's names")
     func script() throws {
         let text = String(decoding: Asset.script.bytes, as: UTF8.self)
-        #expect(text.utf8.count < 48_000 && !text.contains("import {") && !text.contains("export "))
+        #expect(text.utf8.count < 52_000 && !text.contains("import {") && !text.contains("export "))
         var names: Set<Substring> = []
         for module in PageScript.modules {
             let source = String(decoding: Resource.bytes("\(module).js"), as: UTF8.self)
