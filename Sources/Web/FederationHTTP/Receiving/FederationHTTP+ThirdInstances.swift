@@ -71,10 +71,12 @@ extension FederationHTTP {
         let start = microblog.clock.now.milliseconds
         let last = await check(request, step, at: site, asksThirdInstances: true).step
         let result = await finish(last, at: site)
-        if result == .success(202), case .apply(let activity) = last, case .edit(let note) = activity.kind,
-            let recheck = DeferredActivity(rechecking: note, now: start)
-        {
-            _ = await finder.postpone(recheck)
+        guard result == .success(202), case .apply(let activity) = last else { return result }
+        switch activity.kind {
+        // The edit of a post that is still unknown here arrives as that post.
+        case .edit(let note), .post(let note, _):
+            if let recheck = DeferredActivity(rechecking: note, now: start) { _ = await finder.postpone(recheck) }
+        default: break
         }
         return result
     }
