@@ -192,8 +192,8 @@ package struct DeliveryScheduler: Sendable {
             // An edit or deletion must not overtake the post. And if a deletion may still be undone, it is not certain yet what must be sent.
             let earlier = host.late.predecessor(of: entry, entries)
             let soon = now + recent.pause
-            // Only an activity in the queue can find out that an unreachable instance is back.
-            let pause = host.isSilent ? nil : end(ofPauseBefore: entry, host, at: now, recipients).map { min($0, soon) }
+            // If this empties the queue of an unreachable instance, `catchUp` lets the late activities try it.
+            let pause = end(ofPauseBefore: entry, host, at: now, recipients).map { min($0, soon) }
             guard let time = earlier == nil ? deletions.time(of: entry.object) ?? pause : now else { return entry }
             guard postpone(entry.id, of: &host, until: time) else {
                 let isFailing = host.late.records.contains { $0.failures > 0 }

@@ -56,6 +56,18 @@ struct DependentActivityTests {
         #expect(try #require(times[2]) + 2_000 <= #require(times[3]))
     }
 
+    @Test("wait for it even as the first activity after an outage")
+    func afterOutage() {
+        let entries = [TupleID(1), TupleID(2)].map {
+            OutboxEntry(.post, by: "ada", isByServer: true, id: $0, object: $0)
+        }
+        var host = HostRecord(host: "b.example")
+        (host.sent, host.failures, host.silentSince, host.nextTry) = (TupleID(1), 1, 1, 1)
+        let parent = LateRecord(host: "b.example", entry: TupleID(1), failures: 0, nextTry: 1)
+        var scheduler = DeliveryScheduler(entries, [host], [parent])
+        #expect(scheduler.begin(at: 1_000, Thread(length: 2)).map(\.entry.id) == [TupleID(1)])
+    }
+
     @Test(
         "include those that undo or repeat it",
         arguments: [
