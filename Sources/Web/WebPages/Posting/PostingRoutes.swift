@@ -249,6 +249,8 @@ final class PostingRoutes: Sendable {
         else { return nil }
         var reply = draft
         reply.answers = known.first
+        // The first message may be the user's own, and the text names the recipient anyway.
+        reply.addressesParent = false
         return (try? await posts.audience(of: reply, as: user)) == audience ? reply : nil
     }
 
