@@ -352,7 +352,7 @@ def read_on(bob):
     for number in range(35):
         post(app, THERE, f"Number {number} #numbers")
     bob.goto(f"{THERE}/tags/numbers")
-    bob.get_by_role("link", name="Older posts").click()
+    bob.evaluate("scrollTo(0, document.body.scrollHeight)")
     expect(bob.locator("article")).to_have_count(35)
     expect(bob.get_by_role("link", name="Older posts")).to_have_count(0)
     assert bob.url == f"{THERE}/tags/numbers", bob.url
