@@ -48,12 +48,9 @@ struct LinearCostTests {
         "<a ", "&a", "\n", "> ", ":a", "http://a(", "a.", "語",
     ]
 
-    /// The least processor time of three runs, or the first that is below `enough`.
-    private func cost(_ consume: (String) -> Int, _ pattern: String, bytes: Int, enough: Duration = .zero) -> Duration {
+    private func cost(_ consume: (String) -> Int, _ pattern: String, bytes: Int) -> Duration {
         let text = "x.y" + String(repeating: pattern, count: bytes / pattern.utf8.count)
-        var least = processorTime { _ = consume(text) }
-        for _ in 0..<2 where least >= enough { least = min(least, processorTime { _ = consume(text) }) }
-        return least
+        return processorTime { _ = consume(text) }
     }
 
     /// Quadratic work takes 16 times as long. Two milliseconds are allowed for noise.
@@ -61,8 +58,14 @@ struct LinearCostTests {
     func linear(_ name: String) throws {
         let consume = try #require(Self.consumers[name])
         for pattern in Self.patterns {
-            let limit = cost(consume, pattern, bytes: 4_000) * 9 + .milliseconds(2)
-            #expect(cost(consume, pattern, bytes: 16_000, enough: limit) < limit, "\(pattern.debugDescription)")
+            // The first run fills caches.
+            _ = cost(consume, pattern, bytes: 4_000)
+            // A shared processor changes its speed, so each of three samples measures both lengths together.
+            let isLinear: Bool = (0..<3).contains { _ in
+                let limit: Duration = cost(consume, pattern, bytes: 4_000) * 9 + .milliseconds(2)
+                return cost(consume, pattern, bytes: 16_000) < limit
+            }
+            #expect(isLinear, "\(pattern.debugDescription)")
         }
     }
 }
