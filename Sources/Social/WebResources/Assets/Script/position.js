@@ -53,6 +53,8 @@ const returnTo = async ({ entry, anchor, top, page, isTop, focus }) => {
   // A reader who had not scrolled stays at the top, unless others' posts have pushed the position away.
   const added = posts.slice(0, posts.indexOf(post)).filter((one) => !one.matches("[data-own]")).length;
   if (isTop && !focus && !pagerOf("prev") && (!added || isInView(post) && (added < 3 || !startMarker))) return;
+  // The browser would scroll to the address's fragment once the page has loaded.
+  if (location.hash) history.replaceState(history.state, "", location.pathname + location.search);
   scrollBy(0, topOf(post) - (exact && !(isTop && added) ? top : edge - 10));
   if (document.activeElement.matches("input, textarea")) return;
   // The focus has no ring until the reader uses a key.
