@@ -146,7 +146,7 @@ def come_by_phone(context, invitation, album):
 def talk(paula, anna, album):
     """A vote, a private message, and somebody who is muted by mistake."""
     anna.goto(f"{HERE}/@paula")
-    anna.get_by_label("More cake").check()
+    anna.get_by_role("radio", name="More cake").check()
     anna.get_by_role("button", name="Vote").click()
     expect(anna.get_by_text("your vote", exact=True)).to_be_visible()
     paula.goto(f"{HERE}/@anna")
