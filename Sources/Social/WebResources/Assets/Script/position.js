@@ -55,7 +55,7 @@ const returnTo = async ({ entry, anchor, top, page, isTop, focus }) => {
   if (isTop && !focus && !pagerOf("prev") && (!added || isInView(post) && (added < 3 || !startMarker))) return;
   // The browser would scroll to the address's fragment once the page has loaded.
   if (location.hash) history.replaceState(history.state, "", location.pathname + location.search);
-  scrollBy(0, topOf(post) - (exact && !(isTop && added) ? top : edge - 10));
+  scrollBy(0, topOf(post) - (exact && !(isTop && added) ? top : edge - 2));
   if (document.activeElement.matches("input, textarea")) return;
   // The focus has no ring until the reader uses a key.
   document.body.classList.toggle("pointing", !focus);
