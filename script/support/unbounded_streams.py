@@ -6,7 +6,7 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-MAKING = re.compile(r"\.makeStream\(|(?<!-> )(?<!: )\bAsync(Throwing)?Stream(<[^\n=]*?>)?(\(| \{)")
+MAKING = re.compile(r"\.makeStream\(|(?<!-> )(?<!: )(?<!<)\bAsync(Throwing)?Stream(<[^\n=]*?>)?(\(| \{)")
 # The arguments may continue on the next line.
 LIMITED = re.compile(r"[^\n]*?((?<=[(,])\n[^\n]*?)?bufferingPolicy: \.buffering")
 CHECKED = ("Sources/Social", "Sources/Web")
