@@ -62,8 +62,17 @@ def open_menu(page, message):
     page.locator("article", has_text=message).locator(".menu summary").click()
 
 
+def is_under_strip(page, node):
+    return page.locator(node["target"][0]).evaluate("""(control) => {
+        const covers = [...document.querySelectorAll(".strip a")].filter((link) => link.offsetHeight && link !== control);
+        return scrollY > 0 && covers.some((link) => control.getBoundingClientRect().top < link.getBoundingClientRect().bottom + 12);
+    }""")
+
+
 def check_access(page, *what, within="html"):
     found = Axe().run(page, within, {"runOnly": RULES, "resultTypes": ["violations"]}).response["violations"]
+    # To axe, a control that is scrolling under the strip is too small.
+    found = [one for one in found if one["id"] != "target-size" or not all(is_under_strip(page, node) for node in one["nodes"])]
     assert not found, (what, [(one["id"], one["nodes"][0]["html"], one["nodes"][0]["failureSummary"]) for one in found])
 
 
