@@ -75,13 +75,17 @@ def check_moments(page, post):
     check_access(page, "composer")
     page.goto(f"{THERE}/nowhere")
     check_access(page, "error")
-    # From the page for a new post they come back to where they were, at their post.
+    # From the page for a new post they come back to where they were. The tab leads to their post.
     page.goto(f"{THERE}/home")
     page.keyboard.press("Escape")
     page.evaluate("location.assign('/compose')")
     expect(page.locator("#message")).to_be_focused()
     say(page, "Here for a moment")
-    expect(page).to_have_url(re.compile(rf"{THERE}/home#post-\d+$"))
+    expect(page.locator(".told")).to_contain_text("Posted")
+    expect(page).to_have_url(re.compile(rf"{THERE}/home\b"))
+    page.wait_for_load_state()
+    with page.expect_event("load"):
+        page.get_by_role("link", name="Home", exact=True).click()
     expect(page.locator("article", has_text="Here for a moment")).to_be_visible()
     open_menu(page, "Here for a moment")
     # It covers parts of what stands below.
