@@ -56,7 +56,9 @@ extension TimelineService {
         let theirMark = index.conversation(with: found.last, of: person).map { id in
             index.read { $0.conversations.conversationMark(id, of: person) }
         }
-        return theirMark?.removedUpTo == .max ? nil : (found.id, first)
+        // Only leaving removes the posts that are still to come.
+        if let theirMark, theirMark.removedUpTo > found.last { return nil }
+        return (found.id, first)
     }
 
     /// A conversation with some of its posts. It may be one that the user has removed from the list.
