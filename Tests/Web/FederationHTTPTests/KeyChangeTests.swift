@@ -21,6 +21,8 @@ struct KeyChangeTests {
             var keys: [String: String] = [:]
             var isDown = false
             var appliesUpdates = true
+            /// The key that arrives just after the next refusal.
+            var lateKey: String?
             /// The type and the status of each request whose signature was checked.
             var log: [String] = []
         }
@@ -38,7 +40,10 @@ struct KeyChangeTests {
                 guard let key = state.keys[signer] else { return nil }
                 let isValid = signature.isValid(for: signed, by: key, host: host)
                 state.log.append("\(activity?["type"]?.string ?? "GET") \(isValid ? 202 : 401)")
-                guard isValid else { return .init(401) }
+                guard isValid else {
+                    state.keys[signer] = state.lateKey ?? key
+                    return .init(401)
+                }
                 if state.appliesUpdates, let new = activity?["object"]?["publicKey"]?["publicKeyPem"]?.string {
                     state.keys[signer] = new
                 }
@@ -156,6 +161,16 @@ struct KeyChangeTests {
             #expect(found["accounts"]?.elements.count == 1)
             world.instance.change { $0.appliesUpdates = true }
             try await world.finish()
+        }
+    }
+
+    @Test("breaks no lookup at an instance that takes it between two attempts")
+    func duringLookup() async throws {
+        try await withWorld(sweeps: false) { world in
+            let key = try await world.replaceKey()
+            world.instance.change { $0.lateKey = key }
+            let found = try await world.site.ask("GET", "/api/v2/search?resolve=true&q=@ben@b.example")
+            #expect(found["accounts"]?.elements.count == 1 && world.instance.state.log.contains("GET 401"))
         }
     }
 

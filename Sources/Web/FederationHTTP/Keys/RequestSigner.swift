@@ -61,6 +61,8 @@ struct RequestSigner: Sendable {
                 try await handovers.noteFormerKey(of: id, at: host, key: ring.id)
             }
         }
-        return reply
+        guard status(reply) == 401, !former.isEmpty else { return reply }
+        // The instance may have taken the current key between two of these requests.
+        return try await request(self)
     }
 }
