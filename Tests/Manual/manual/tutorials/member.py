@@ -7,8 +7,8 @@ from . import steps
 from .browser import Browser
 
 PASSWORD = "a horse on the battery"
-# An example of a name, an icon, and a link that needs a mail server.
-NOT_CHECKED = {"María Gómez", "…", "Add an e-mail address"}
+# An example of a name, an icon, a heading, and a link that needs a mail server.
+NOT_CHECKED = {"María Gómez", "…", "First steps", "Add an e-mail address"}
 GREETING = "Hello! I am new, and I row on Saturdays. #rowing"
 
 
@@ -18,6 +18,9 @@ def join(maria, _bob):
         maria.find(label)
     maria.press("Follow everybody here")
     maria.expect("Who rows tomorrow?")
+    maria.expect("First steps")
+    maria.find("Add a passkey")
+    maria.press("Hide this")
     maria.press("Set up notifications")
 
 
