@@ -161,7 +161,7 @@ final class InputFileTests {
 
     @Test("have the size limits that the manual lists")
     func limits() throws {
-        let page = try String(contentsOf: Repository.url("docs/administration/limits.md"), encoding: .utf8)
+        let page = try String(contentsOf: Repository.url("docs/administration/limits/files.md"), encoding: .utf8)
         for kind in InputKind.allCases {
             let limit = kind.bytes < 1 << 20 ? "\(kind.bytes >> 10) KiB" : "\(kind.bytes >> 20) MiB"
             let row = page.split(separator: "\n").first { $0.hasPrefix("| \(kind.rawValue)") }

@@ -8,7 +8,7 @@ import Testing
 @testable import TupleSpace
 import WebBasics
 
-/// docs/administration/limits.md has the limits that servers keep.
+/// The pages in docs/administration/limits have the limits that servers keep.
 @Suite("The manual's limits")
 struct ManualLimitTests {
     private static let kept: [String: Int] = [
@@ -145,7 +145,7 @@ struct ManualLimitTests {
         "pending requests from one address": GatewayLimits.waitingReads,
         "bytes of unread responses to one address": GatewayLimits.unreadBytes,
         "event streams, including WebSockets": GatewayLimits.streams,
-        "seconds for which [a stop](upgrade.md#what-a-stop-waits-for) waits for uploads and downloads": GatewayLimits
+        "seconds for which a stop waits for uploads and downloads": GatewayLimits
             .stopTransferSeconds,
         "seconds for which it waits for a transfer's first progress": GatewayLimits.stopStallSeconds,
         "seconds for which a transfer may pause after that": GatewayLimits.stopPauseSeconds,
@@ -165,13 +165,13 @@ struct ManualLimitTests {
         "mails in the queue": BlogLimits.waitingMails,
         "listed mails that were given up": BlogLimits.failedMails,
         "accounts that get a password link when their shared address is entered": BlogLimits.accountsPerReset,
-        "activities from one remote [instance](federation.md)": GatewayLimits.activities,
+        "activities from one remote instance": GatewayLimits.activities,
         "the same from an instance without follows in either direction": GatewayLimits.strangeActivities,
         "refused activities from one address": GatewayLimits.refusedActivities,
         "unknown remote users whom one person mentions": GatewayLimits.unknownMentions,
 
         "remote posts that expire": FederationLimits.posts,
-        "bytes of those posts, or a quarter of the [limit for posts](#disk) if that is less": FederationLimits
+        "bytes of those posts, or a quarter of the limit for posts if that is less": FederationLimits
             .postMemory,
         "days that they stay after their last reply or boost": days(FederationLimits.postMilliseconds),
         "remote accounts that at most liked or boosted something": FederationLimits.people,
@@ -224,18 +224,28 @@ struct ManualLimitTests {
             ? number : ["KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30][words[1]].map { number * $0 }
     }
 
+    /// The rows whose second cell is a number. A link in a row's name is replaced by its words.
+    private static func rows(of page: String) -> [(name: String, limit: Int)] {
+        page.split(separator: "\n").filter { $0.hasPrefix("| ") }.compactMap { line in
+            let cells = line.dropFirst(2).dropLast(2).components(separatedBy: " | ")
+            guard cells.count > 1, let limit = number(cells[1]) else { return nil }
+            return (cells[0].replacing(#/\[([^\]]+)\]\([^)]+\)/#) { $0.output.1 }, limit)
+        }
+    }
+
     @Test("match the program's limits, and none is missing")
     func limits() throws {
-        let page = try String(contentsOf: Repository.url("docs/administration/limits.md"), encoding: .utf8)
-        var told: [String: Int] = [:]
+        let folder = "docs/administration/limits"
+        let files = try FileManager.default.contentsOfDirectory(atPath: Repository.url(folder).path)
+        var missing = Set(Self.kept.keys)
         // `InputFileTests` looks at the limits of files.
-        for line in page.components(separatedBy: "\n## Files")[0].split(separator: "\n") where line.hasPrefix("| ") {
-            let cells = line.components(separatedBy: " | ")
-            guard cells.count > 1 else { continue }
-            told[String(cells[0].dropFirst(2))] = Self.number(cells[1].replacing(" |", with: ""))
+        for file in files where file.hasSuffix(".md") && file != "files.md" {
+            let page = try String(contentsOf: Repository.url("\(folder)/\(file)"), encoding: .utf8)
+            for row in Self.rows(of: page) {
+                #expect(row.limit == Self.kept[row.name], "\(file): \(row.name)")
+                missing.remove(row.name)
+            }
         }
-        for name in Set(Self.kept.keys).union(told.keys).sorted() {
-            #expect(told[name] == Self.kept[name], "\(name)")
-        }
+        #expect(missing.isEmpty, "\(missing.sorted())")
     }
 }

@@ -253,9 +253,9 @@ extension Notice {
             "the file of the snapshot at log index \(index) cannot be read or is damaged: a new snapshot will replace it"
         case .snapshotRefused(let index, let by, let reason):
             "\(name(by)) discarded the pieces it received of the snapshot at log index \(index): \(reason)"
-        case .costlyCommand(let caller): "\(caller). See docs/administration/limits.md"
+        case .costlyCommand(let caller): "\(caller). See docs/administration/limits/programs.md"
         case .lastWillsRefused(let count, let space):
-            "last wills could not write \(count) of their tuples, the first in the space \(space): the owner has lost the right or reached a limit. See docs/administration/limits.md"
+            "last wills could not write \(count) of their tuples, the first in the space \(space): the owner has lost the right or reached a limit. See docs/administration/limits/records.md"
         case .sessionsExpired(let count): "\(count) silent session\(count == 1 ? "" : "s") end"
         case .diverged(let id, let index): "the state of \(name(id)) differs at log index \(index)"
         case .configurationChanged(let index): "the members changed at log index \(index)"
@@ -299,7 +299,7 @@ extension Notice {
         case .asksForState(let id): "this server has its log, but no usable state: it asks \(name(id)) for a snapshot"
         case .costlyReader(let user):
             "the reads or subscriptions of \(user.isEmpty ? "callers with no token" : "user \(user.debugDescription)") are costly:"
-                + " they wait for others, or get busy. See docs/administration/limits.md"
+                + " they wait for others, or get busy. See docs/administration/limits/programs.md"
         case .nobodyHasState:
             "this server has its log, but no usable state, and hears no server that can send one. Start or upgrade the other servers."
                 + " If none has a sound state, use `starling operator salvage`: see docs/administration/troubleshooting.md"
