@@ -35,6 +35,7 @@ let base = folder(
         module("StarlingCollections"),
         module("WebBasics", imports: "ByteCoding"),
         module("ServerLogging", imports: "WebBasics"),
+        module("PluralNouns"),
         module("CommandArguments"),
         module("HTMLTemplates"),
         module("YAMLNodes", imports: "CStarlingYAML"),
@@ -221,8 +222,8 @@ let verification = folder(
     [
         module("ReferenceModel", imports: "ByteCoding", "TupleSpace"),
         module(
-            "Simulation", imports: "Blobs", "ByteCoding", "ClientProtocol", "Raft", "ReferenceModel", "Replica",
-            "StarlingCollections", "TupleFiles", "TupleSpace", "WriteAheadLog"),
+            "Simulation", imports: "Blobs", "ByteCoding", "ClientProtocol", "PluralNouns", "Raft", "ReferenceModel",
+            "Replica", "StarlingCollections", "TupleFiles", "TupleSpace", "WriteAheadLog"),
         module("Lab", imports: "ByteCoding", "Raft", "Replica", "Simulation", "TupleSpace"),
     ])
 

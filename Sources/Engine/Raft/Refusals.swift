@@ -44,3 +44,24 @@ public enum ChangeRefusal: Error, Equatable, Sendable {
     /// There would be more than `Configuration.maximumMembers`, or more than `maximumVoters`, including learners that will be promoted.
     case tooMany(Int, limit: Int)
 }
+
+/// Why a server refuses another one's request for a pre-vote, a vote or an append. Responses do not contain it.
+package enum PeerRefusal: Equatable, Sendable {
+    /// The request's term is too old for this server's term.
+    case term(Term)
+    case leads
+    /// This server has just heard a leader. Nil if it cannot rule that out, as after a start.
+    case hearsLeader(NodeID?)
+    /// This server knows another leader of the same term.
+    case follows(NodeID)
+    case damaged
+    /// Only a mutation refuses for this reason.
+    case notVoter
+    case storesVote
+    case voted(NodeID)
+    /// This server's log, which ends with this entry, is more up to date than the candidate's.
+    case newerLog(LogIndex, Term)
+    case noEntry(LogIndex, last: LogIndex)
+    /// The entry before the new ones has this term here, and another one in the leader's log.
+    case otherEntry(LogIndex, Term)
+}

@@ -125,6 +125,8 @@ public struct Replica: Sendable {
     }
 
     public var status: Status { raft.status }
+    /// For looking only. Do not keep the copy: the next append would then copy the log.
+    package var consensus: Node { raft }
     public var hasEntryOfCurrentTerm: Bool { raft.hasEntryOfCurrentTerm }
     public var isLeader: Bool { raft.role == .leader }
     public var leader: NodeID? { raft.leader }

@@ -100,13 +100,21 @@ extension Node {
     }
 
     mutating func answerPreVote(_ message: Message, _ request: VoteRequest, into effects: inout Effects) {
-        let granted = !leaderIsAlive && mayGiveVote && !isStoringVote && message.term > term && isUpToDate(request)
+        let granted = refusal(ofPreVote: request, for: message.term) == nil
         if granted { yield(to: message.from, request, into: &effects) }
         // Tell a server that was away about the present members.
         let response = VoteResponse(
             granted: granted, sentAt: request.sentAt,
             newerConfiguration: newerConfiguration(than: request.configurationIndex))
         send(.preVoteResponse(response), to: message.from, into: &effects)
+    }
+
+    func refusal(ofPreVote request: VoteRequest, for nextTerm: Term) -> PeerRefusal? {
+        if leaderIsAlive { return role == .leader ? .leads : .hearsLeader(leader) }
+        guard mayGiveVote else { return mayVote ? .notVoter : .damaged }
+        guard nextTerm > term else { return .term(term) }
+        guard isUpToDate(request) else { return .newerLog(log.last, log.lastTerm) }
+        return isStoringVote ? .storesVote : nil
     }
 
     /// Whether this server considers the leader alive. Then it does not help others to depose the leader (dissertation 4.2.3, 9.6). A leader
@@ -169,7 +177,7 @@ extension Node {
 
     mutating func answerVote(from candidate: NodeID, _ request: VoteRequest, into effects: inout Effects) {
         // The candidate need not be in this server's configuration, which may be outdated (dissertation 4.1).
-        let granted = isFreeToVote(for: candidate) && mayGiveVote && role != .leader && isUpToDate(request)
+        let granted = refusal(ofVote: request, for: candidate) == nil
         if granted {
             resetElectionDeadline()
             if hardState.vote != candidate {
@@ -179,6 +187,13 @@ extension Node {
         }
         send(
             .voteResponse(VoteResponse(granted: granted, sentAt: request.sentAt)), to: candidate, into: &effects)
+    }
+
+    func refusal(ofVote request: VoteRequest, for candidate: NodeID) -> PeerRefusal? {
+        guard role != .leader else { return .leads }
+        guard mayGiveVote else { return mayVote ? .notVoter : .damaged }
+        if let vote = hardState.vote, !isFreeToVote(for: candidate) { return .voted(vote) }
+        return isUpToDate(request) ? nil : .newerLog(log.last, log.lastTerm)
     }
 
     mutating func countVote(from voter: NodeID, granted: Bool, into effects: inout Effects) {

@@ -26,7 +26,7 @@ extension Node {
     }
 
     /// Whether the logs agree at this index. Committed entries, compacted or not, agree with every later leader's log (dissertation 3.6.3).
-    private func agrees(at index: LogIndex, _ term: Term) -> Bool {
+    func agrees(at index: LogIndex, _ term: Term) -> Bool {
         index <= commit || log.term(at: index) == term
     }
 

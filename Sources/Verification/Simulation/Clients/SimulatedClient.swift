@@ -166,6 +166,7 @@ package final class SimulatedClient {
                     + "\(operation.sequence ?? 0): \(operation.kind.words)"
             )
         }
+        cluster.recorder?.note(operation, of: number, to: cluster.servers[server])
         if let delay = cluster.network.clientDelay(server: server) {
             cluster.plan(.request(server: server, request), after: delay)
         }

@@ -5,10 +5,11 @@ import Replica
 extension SimulatedCluster {
     // MARK: - For scripts
 
-    /// - Parameter loss: what the disk loses. With `.nothing`, only the process dies, and not the machine.
+    /// - Parameter loss: which unsynced writes the disk loses. With `.nothing`, only the process dies, and not the machine.
     package func crash(_ server: Int, loss: SimulatedFileSystem.CrashLoss = .everything) {
-        trace.fault(now, "\(name(servers[server])) crashes, loses \(loss)")
+        trace.fault(now, "\(name(servers[server])) crashes, \(loss.words)")
         crash(servers[server], loss)
+        recorder?.look(at: self)
     }
 
     package func restart(_ server: Int) { start(servers[server]) }
@@ -29,8 +30,14 @@ extension SimulatedCluster {
 
     private func names(_ some: [Int]) -> String { "{" + some.map { name(servers[$0]) }.joined(separator: " ") + "}" }
 
-    package func block(from: Int, to: Int) { network.block(from: from, to: to) }
-    package func unblock(from: Int, to: Int) { network.unblock(from: from, to: to) }
+    package func block(from: Int, to: Int) {
+        network.block(from: from, to: to)
+        trace.fault(now, "nothing passes from \(servers[from].name) to \(servers[to].name)")
+    }
+    package func unblock(from: Int, to: Int) {
+        network.unblock(from: from, to: to)
+        trace.fault(now, "messages pass again from \(servers[from].name) to \(servers[to].name)")
+    }
     /// Sets the delay of a link in one direction.
     package func setDistance(from: Int, to: Int, milliseconds: UInt64) {
         network.distances[from * servers.count + to] = milliseconds * 1_000_000
@@ -42,9 +49,14 @@ extension SimulatedCluster {
     package func setWriteDelay(_ server: Int, milliseconds: ClosedRange<UInt64>) {
         servers[server].writeDelay = milliseconds.lowerBound * 1_000_000...milliseconds.upperBound * 1_000_000
     }
-    package func healNetwork() { network.heal() }
+    package func healNetwork() {
+        if !network.isWhole { trace.fault(now, "the network is whole") }
+        network.heal()
+        recorder?.look(at: self)
+    }
     package func setClockRate(_ server: Int, percent: UInt64) {
         servers[server].setClock(rate: percent * 1_024 / 100, at: now)
+        trace.fault(now, "the clock of \(servers[server].name) runs at \(percent) percent")
     }
     package func jumpWallClock(_ server: Int, milliseconds: Int64) { servers[server].wallOffset += milliseconds }
     package func stallDisk(_ server: Int, milliseconds: UInt64) {
@@ -144,7 +156,7 @@ extension SimulatedCluster {
         var victims = [server]
         if faultRandom.chance(percent: 25) { victims += servers.filter { _ in faultRandom.chance(percent: 50) } }
         for victim in victims where victim.process != nil {
-            trace.fault(now, "\(name(victim)) crashes, loses \(loss)")
+            trace.fault(now, "\(name(victim)) crashes, \(loss.words)")
             crash(victim, loss)
             planRestart(victim)
         }
@@ -193,8 +205,7 @@ extension SimulatedCluster {
             let links = faultRandom.within(1...4)
             for _ in 0..<links {
                 guard let from = faultRandom.pick(all), let to = faultRandom.pick(all) else { return }
-                network.block(from: from, to: to)
-                trace.fault(now, "nothing passes from \(from) to \(to)")
+                block(from: from, to: to)
             }
         case 3:
             // One server is connected to only one other.
@@ -232,7 +243,7 @@ extension SimulatedCluster {
         separate(side, from: servers.indices.filter { !side.contains($0) })
         if faults.contains(.clockJumps) {
             for number in side { servers[number].setClock(rate: clockRates.lowerBound, at: now) }
-            trace.fault(now, "the clocks of \(side) are slow")
+            trace.fault(now, "the clocks of \(names(side)) are slow")
         }
         plan(.end(.partition(crashes: nil)), after: faultRandom.within(300_000_000...1_500_000_000))
     }

@@ -42,6 +42,7 @@ extension SimulatedCluster {
     private func hand(_ input: ServerProcess.Inbound, to process: ServerProcess) {
         switch input {
         case .peer(let sender, let bytes):
+            recordArrival(of: bytes, at: process)
             do {
                 try process.replica.receive(bytes, from: sender)
             } catch {
@@ -170,7 +171,7 @@ extension SimulatedCluster {
         case .crash(_, let loss):
             trace.fault(
                 now,
-                "\(name(server)) crashes after \(performance.next) of \(performance.steps.count) effects, loses \(loss)"
+                "\(name(server)) crashes before action \(performance.next + 1) of \(performance.steps.count), \(loss.words)"
             )
             crash(server, loss)
             planRestart(server)

@@ -29,7 +29,7 @@ extension SimulatedCluster {
         trace.fault(now, "bits rot on the disk of \(name(server)): \(rotten.joined(separator: ", "))")
         // Rot is found when a server starts, or when it sends the snapshot.
         guard faultRandom.chance(percent: 70), server.process != nil else { return }
-        trace.fault(now, "\(name(server)) crashes, loses nothing else")
+        trace.fault(now, "\(name(server)) crashes, and its disk loses nothing else")
         crash(server, .nothing)
         planRestart(server)
     }

@@ -1,73 +1,98 @@
 import ByteCoding
+import PluralNouns
 import Raft
-import Replica
 import TupleSpace
 
 extension Entry {
-    /// What the entry does, in a few words.
-    var words: String {
+    /// The entry with a description, and a label that fits into a cell of a log.
+    var recorded: RunRecording.Entry {
+        let (words, label) = wordsAndLabel
+        return .init(index: index.rawValue, term: term.rawValue, words: words, label: label)
+    }
+
+    private var wordsAndLabel: (String, String) {
         switch kind {
-        case .noop: "the leader’s empty entry"
-        case .configuration: "new members"
-        case .command: String(Entry.words(ofCommands: payload, withHousekeeping: false).prefix(120))
+        case .noop: return ("the leader’s empty entry", "empty")
+        case .configuration:
+            guard let members = Configuration(self).map(RunRecording.Members.init) else { return ("unreadable", "") }
+            return (members.words, members.oldVoters.isEmpty ? "config" : "joint")
+        case .command:
+            let operations = Self.operations(in: payload, withHousekeeping: false)
+            let label = operations.compactMap { $0?.label }.first ?? ""
+            return (String(Self.words(of: operations).prefix(120)), String(label.prefix(12)))
         }
     }
 
     /// The commands in an entry's payload. docs/formats/tuples.md describes it.
-    /// - Parameter withHousekeeping: whether to name the commands that the leader adds by itself.
-    package static func words(ofCommands payload: [UInt8], withHousekeeping: Bool = true) -> String {
-        let all: [String] = payload.withUnsafeBytes { raw in
-            var (reader, all) = (ByteReader(raw), [String]())
+    package static func words(ofCommands payload: [UInt8]) -> String {
+        words(of: operations(in: payload, withHousekeeping: true))
+    }
+
+    private static func words(of operations: [TupleSpace.Operation?]) -> String {
+        let all = operations.map { $0?.words ?? "an unreadable command" }
+        return all.isEmpty ? "the leader’s housekeeping" : all.joined(separator: "; ")
+    }
+
+    /// Ends with nil if a command is unreadable.
+    /// - Parameter withHousekeeping: whether to include the commands that the leader adds by itself.
+    private static func operations(in payload: [UInt8], withHousekeeping: Bool) -> [TupleSpace.Operation?] {
+        payload.withUnsafeBytes { raw in
+            var (reader, all) = (ByteReader(raw), [TupleSpace.Operation?]())
             do {
                 _ = (try reader.readByte(), try reader.readUInt64(), try reader.readUInt64())
                 while !reader.isAtEnd {
                     let length = try reader.readUInt32()
                     var command = ByteReader(try reader.readRaw(Int(length)))
                     guard try CommandHeader(from: &command).session.rawValue != 0 || withHousekeeping else { continue }
-                    all.append(try TupleSpace.Operation(from: &command).words)
+                    all.append(try TupleSpace.Operation(from: &command))
                 }
-            } catch { all.append("an unreadable command") }
+            } catch { all.append(nil) }
             return all
         }
-        return all.isEmpty ? "the leader’s housekeeping" : all.joined(separator: "; ")
     }
 }
 
-extension PeerMessage {
-    /// The message as its sender might say it; nil for heartbeats, and for what is not part of Raft.
-    var plainWords: String? {
+extension TupleSpace.Operation {
+    fileprivate var label: String? {
         switch self {
-        case .raft(let message): message.body.plainWords(in: message.term)
-        case .forward: "Please append my clients’ commands"
-        case .snapshotPiece(let chunk): "Here is my snapshot up to entry \(chunk.index)"
-        case .snapshotProgress(let index, _, true): "I have the snapshot up to entry \(index)"
+        case .write(_, let tuple), .writeLeased(_, let tuple, _): String(tuple.words.dropFirst().dropLast())
+        case .take, .takeByID, .takeAll: "take"
+        case .openSession: "session"
         default: nil
         }
     }
 }
 
-extension Message.Body {
-    fileprivate func plainWords(in term: Term) -> String? {
+extension RunRecording.Members {
+    init(_ configuration: Configuration) {
+        func names(_ ids: [NodeID]) -> [String] { ids.compactMap { configuration[$0]?.name }.sorted() }
+        self.init(
+            voters: names(configuration.voters), oldVoters: names(configuration.outgoingVoters),
+            learners: names(configuration.members.filter { $0.role == .learner }.map(\.id)))
+    }
+
+    package var words: String {
+        let sets = [
+            ("old voter", oldVoters), (oldVoters.isEmpty ? "voter" : "new voter", voters), ("learner", learners),
+        ]
+        let parts = sets.filter { !$0.1.isEmpty }.map { "\(Plural.form(for: $0.1.count, $0.0)) \($0.1.inWords)" }
+        guard !parts.isEmpty else { return "no configuration yet" }
+        return (oldVoters.isEmpty ? "configuration: " : "joint configuration: ") + parts.joined(separator: "; ")
+    }
+}
+
+extension SimulatedFileSystem.CrashLoss {
+    /// The end of a sentence that begins with "a crashes".
+    var words: String {
         switch self {
-        case .preVoteRequest(let request):
-            return "Would you vote for me? My log ends with entry \(request.lastIndex) of term \(request.lastTerm)"
-        case .preVoteResponse(let response):
-            return response.granted ? "I would vote for you" : "I would not vote for you"
-        case .voteRequest: return "Vote for me in term \(term)"
-        case .voteResponse(let response):
-            return "You \(response.granted ? "have" : "do not get") my vote in term \(term)"
-        case .appendRequest(let request):
-            guard let first = request.entries.first, let last = request.entries.last else { return nil }
-            let entries = first.index == last.index ? "entry \(first.index)" : "entries \(first.index) to \(last.index)"
-            return "Append \(entries), if your entry \(request.previousIndex) is of term \(request.previousTerm)"
-        case .appendResponse(let response):
-            switch response.result {
-            case .accepted(let match): return "My disk has your log up to entry \(match)"
-            case .rejected(let previous, _, _): return "I do not have your entry \(previous)"
-            case .alive: return nil
-            }
-        case .readIndexRequest, .readIndexResponse: return nil
-        case .timeoutNow: return "Stand for election now"
+        case .everything: "and loses only what it has not synced to its disk"
+        case .some: "and may lose what it has not synced to its disk"
+        case .nothing: "and keeps all that it has written to its disk"
         }
     }
+}
+
+extension [String] {
+    /// "a", "a and b" or "a, b and c".
+    var inWords: String { count < 2 ? joined() : dropLast().joined(separator: ", ") + " and " + self[count - 1] }
 }

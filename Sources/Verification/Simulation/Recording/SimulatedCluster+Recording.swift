@@ -16,13 +16,33 @@ extension SimulatedCluster {
     /// Ends the run for an invariant that only a script can check.
     package func report(_ invariant: String, _ details: String) { checker.report(invariant, details) }
 
+    /// Lets the viewer open at the next step.
+    package func beginStory() {
+        recorder?.look(at: self)
+        recorder?.beginStory()
+    }
+
     /// - Parameter delay: nil if the message is lost.
     func record(_ message: ReplicaEffects.PeerBytes, from server: SimulatedServer, to: Int, delay: UInt64?) {
         guard let recorder, let decoded = try? message.bytes.withUnsafeBytes({ try PeerMessage(decoding: $0) }) else {
             return
         }
-        recorder.note(
-            decoded, from: server.number, to: to, arrival: servers[to].process == nil ? nil : delay.map { now + $0 })
+        let fate: MessageSteps.Fate =
+            if network.isBlocked(from: server.number, to: to) {
+                .lost("the network is cut there")
+            } else if !isUp(to) {
+                .lost("\(servers[to].name) is down")
+            } else {
+                delay.map { .arrives(at: now + $0) } ?? .lost("the message is lost")
+            }
+        recorder.messages.note(decoded, from: server, to: servers[to], fate, now: now)
+    }
+
+    /// Call this just before the process handles the message.
+    func recordArrival(of bytes: [UInt8], at process: ServerProcess) {
+        guard let recorder, case .raft(let message)? = try? bytes.withUnsafeBytes({ try PeerMessage(decoding: $0) })
+        else { return }
+        recorder.messages.noteArrival(of: message, at: process.replica.consensus, in: self)
     }
 
     /// Replaces the ids of servers by their names.

@@ -1,3 +1,4 @@
+import PluralNouns
 import Raft
 import Replica
 import TupleSpace
@@ -20,7 +21,7 @@ extension TupleSpace.Operation {
         case .openSession: "open a session"
         case .acknowledge: "acknowledge"
         case .endSession: "end the session"
-        case .expireSessions(let sessions): "expire \(sessions.count) sessions"
+        case .expireSessions(let sessions): "expire \(sessions.count, "session")"
         case .raiseLevel(let level): "raise the feature level to \(level)"
         case .write(let space, let tuple): "write \(tuple.words) to \(space)"
         case .writeLeased(let space, let tuple, let lease): "write \(tuple.words) to \(space) for \(lease) ms"
@@ -35,7 +36,7 @@ extension TupleSpace.Operation {
         case .reserve(let space, let template, let timeout, let reservation):
             "reserve \(template.words) from \(space) for \(reservation) ms\(timeout.words)"
         case .reservation(let id, let action): "\(action) reservation \(id)"
-        case .leave(let tuples): "leave \(tuples.count) failure tuples"
+        case .leave(let tuples): "leave \(tuples.count, "failure tuple")"
         case .setPolicy(let space, let policy): "\(policy == nil ? "remove" : "set") the policy of \(space)"
         case .setToken(let token): "set a token of \(token.user)"
         case .removeToken: "remove a token"
@@ -61,8 +62,8 @@ extension Query {
         case .spaces: "list spaces"
         case .policy(let space): "ask for the policy of \(space)"
         case .tokens: "list tokens"
-        case .disk(let users): "ask for the disk of \(users.count) users"
-        case .memory(let users): "ask for the memory of \(users.count) users"
+        case .disk(let users): "ask for the disk of \(users.count, "user")"
+        case .memory(let users): "ask for the memory of \(users.count, "user")"
         case .hidden(let space, _, _), .nextToAppear(let space, _), .heldBySessions(let space, _):
             "list what is hidden of \(space)"
         case .job(let request): "\(request.verb.rawValue) in queue \(request.queue)"
@@ -103,15 +104,15 @@ extension Reply {
         case .noMatch: "no match"
         case .count(let count): "counted \(count)"
         case .statement(let alternative, _): "done by alternative \(alternative + 1)"
-        case .tuples(let tuples, _): "\(tuples.count) tuples"
+        case .tuples(let tuples, _): "\(tuples.count, "tuple")"
         case .noneSoFar(let id): "none so far, up to \(id)"
         case .reserved(let id, let stored, _): "reserved \(stored.tuple.words) as \(id)"
-        case .spaces(let spaces, _): "\(spaces.count) spaces"
+        case .spaces(let spaces, _): "\(spaces.count, "space")"
         case .policy(let policy): policy == nil ? "no policy" : "a policy"
-        case .tokens(let tokens, _): "\(tokens.count) tokens"
-        case .hidden(let tuples, _): "\(tuples.count) hidden tuples"
+        case .tokens(let tokens, _): "\(tokens.count, "token")"
+        case .hidden(let tuples, _): "\(tuples.count, "hidden tuple")"
         case .job(let fields): fields.status?.rawValue ?? "no status"
-        case .counts(let counts): "counts of \(counts.groups.count) groups"
+        case .counts(let counts): "counts of \(counts.groups.count, "group")"
         case .memory(let report): "\(report.total) of \(report.limit) bytes of memory"
         case .failed(let failure): "\(failure.code): \(failure.message)"
         }
@@ -125,9 +126,9 @@ extension Tuple {
 extension Value {
     fileprivate var words: String {
         switch self {
-        case .string(let text): text.utf8.count > 200 ? "<a text of \(text.utf8.count) bytes>" : text
+        case .string(let text): text.utf8.count > 200 ? "<a text of \(text.utf8.count, "byte")>" : text
         case .int(let number): "\(number)"
-        case .bytes(let bytes): "<\(bytes.count) bytes>"
+        case .bytes(let bytes): "<\(bytes.count, "byte")>"
         default: "\(self)"
         }
     }
@@ -204,9 +205,9 @@ extension PeerMessage {
         case .status, .clock, .memory, .disk, .strain, .obstacle: nil
         case .stateRequest(let index): "asks for the state of \(index) or later"
         case .linkTest(let message): "link test: \(message.content)"
-        case .forward(let commands): "\(commands.count) commands for the leader"
-        case .refused(let keys): "\(keys.count) commands not taken"
-        case .keepAlive(let sessions): "\(sessions.count) sessions live"
+        case .forward(let commands): "\(commands.count, "command") for the leader"
+        case .refused(let keys): "\(keys.count, "command") not taken"
+        case .keepAlive(let sessions): "\(sessions.count, "session lives", "sessions live")"
         case .snapshotPiece(let chunk):
             "snapshot \(chunk.index), bytes \(chunk.offset) to \(chunk.offset + UInt64(chunk.bytes.count)) of \(chunk.total)"
         case .snapshotProgress(let index, let next, let complete):
