@@ -145,7 +145,7 @@ extension PostView {
 
     private func appendButtons(to html: inout HTML) {
         // Add the author's name for screen readers to each label. Otherwise, a list of thirty "Like" buttons tells their users nothing.
-        let whose: HTML = "<span class=\"unseen\"> – \(Self.name(author.name))</span>"
+        let whose: HTML = "<span class=\"unseen\"> – \(author.name)</span>"
         func label(_ icon: String, _ text: String, _ count: Int) -> HTML {
             let number: HTML = count > 0 ? " <span class=\"count\">\(say.number(count))</span>" : ""
             return "\(Self.icon(icon))<span class=\"label\">\(text)</span>\(number)\(whose)"
@@ -176,31 +176,33 @@ extension PostView {
 
     /// Actions that are rarely needed.
     private func appendMenu(to html: inout HTML) {
+        var beginsGroup = false
         func item(_ start: HTML, _ path: HTML, _ attributes: HTML, _ text: String, _ end: HTML) {
+            html += beginsGroup ? "<li class=\"apart\">" : "<li>"
+            beginsGroup = false
             html += start
             html += path
             html += attributes
             html += HTML(text: text)
             html += end
         }
-        func link(_ path: HTML, _ text: String) { item("<li><a href=\"", path, "\">", text, "</a></li>") }
+        func link(_ path: HTML, _ text: String) { item("<a href=\"", path, "\">", text, "</a></li>") }
         func press(_ path: HTML, _ text: String, _ value: String? = nil) {
             let state: HTML = value.map { "\" name=\"set\" value=\"\($0)\">" } ?? "\">"
-            item("<li><button formaction=\"", path, state, text, "</button></li>")
+            item("<button formaction=\"", path, state, text, "</button></li>")
         }
-        let line: HTML = "<li class=\"apart\" aria-hidden=\"true\"></li>"
         // The first group passes the post on, and the second tells more about it.
         if mayQuote { link("/compose?quote=\(id)", say("Quote")) }
         press("/posts/\(id)/link", say("Copy link"))
         if isPublic, original == nil { link("/posts/\(id)/embedding", say("Embed")) }
-        html += line
+        beginsGroup = true
         link(HTML(text: path), say("Open the conversation"))
         link("\(path)/favourites", say("Likes and boosts"))
         if let quotesLink { link(HTML(text: quotesLink.path), quotesLink.text) }
         if edited != nil { link("/posts/\(id)/history", say("Earlier versions")) }
         if let linkToOriginal { html += "<li>\(linkToOriginal)</li>" }
         // The last group changes the post, or the reader's relation to it and its author.
-        html += line
+        beginsGroup = true
         for mark in more { press("/posts/\(id)/\(mark.action)", mark.label, mark.value) }
         if isOwn {
             link("/posts/\(id)/edit", say("Edit"))
