@@ -13,7 +13,7 @@ struct TextCacheTests {
         init(bytes: Int) { texts = TextCache(bytes: bytes) }
 
         func text(_ id: UInt64, _ source: String, at origin: String = "here") -> String {
-            let text = texts.text(about: TupleID(id), at: origin, of: source) {
+            let text = texts.text(about: TupleID(id), at: HashedOrigin(origin), of: source) {
                 made += 1
                 return Array("\(source) at \(origin)".utf8)
             }
@@ -53,7 +53,7 @@ struct TextCacheTests {
         func text(_ name: String, _ revision: UInt64, _ new: String) -> String {
             var account = Account(id: TupleID(7), name: "ann")
             account.profile.displayName = name
-            let text = texts.text(of: account, at: "here", revision: revision) { Array(new.utf8) }
+            let text = texts.text(of: account, at: HashedOrigin("here"), revision: revision) { Array(new.utf8) }
             return String(decoding: text, as: UTF8.self)
         }
         #expect(text("Ann", 5, "a") == "a" && text("Ann", 5, "b") == "a")

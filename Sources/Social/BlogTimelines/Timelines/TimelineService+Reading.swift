@@ -297,7 +297,7 @@ extension TimelineService {
             limited.compactMap { $0 }, matching: LimitedPost.template, in: BlogSpaces.limited,
             as: .user(BlogSpaces.server)
         ).makeIterator()
-        let posts = limited.map { tuple -> Post? in
+        var posts = limited.map { tuple -> Post? in
             let space = tuple == nil ? BlogSpaces.posts : BlogSpaces.limited
             let found = tuple == nil ? openOnes.next() : limitedOnes.next()
             return found?.flatMap { Post($0, in: space) }
@@ -305,17 +305,18 @@ extension TimelineService {
         // A text may be newer than the index, and from after a block or the end of the reader's session.
         try await database.catchUpWithFoundTuples()
         let session = RequestScope.current.flatMap { $0.hasWritten ? nil : $0.session }
-        let (readable, hasMoved, isSignedOut) = index.read { state -> ([Post?], Bool, Bool) in
+        let (hasMoved, isSignedOut) = index.read { state -> (Bool, Bool) in
             let access = state.access(for: reader)
             let hasMoved = ids.indices.contains {
                 posts[$0] == nil && state.limited.tuple(of: ids[$0]) != limited[$0]
             }
             let isSignedOut = session.map { state.accounts.session(for: $0) == nil } ?? false
-            return (posts.map { post in post.flatMap { access.allows(fetched: $0) ? $0 : nil } }, hasMoved, isSignedOut)
+            for place in posts.indices where posts[place].map(access.allows(fetched:)) == false { posts[place] = nil }
+            return (hasMoved, isSignedOut)
         }
         if isSignedOut { throw BlogError.signedOut }
         // An edit can give a post another tuple, and the post must not seem deleted meanwhile.
-        return hasMoved && attempts > 1 ? try await self.posts(ids, for: reader, attempts: attempts - 1) : readable
+        return hasMoved && attempts > 1 ? try await self.posts(ids, for: reader, attempts: attempts - 1) : posts
     }
 }
 

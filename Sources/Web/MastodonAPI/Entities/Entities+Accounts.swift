@@ -28,7 +28,7 @@ extension Entities {
     }
 
     private func members(of account: Account) -> [UInt8] {
-        sources.cache.wholeAccounts.text(of: account, at: origin, revision: sources.view.revision) {
+        sources.cache.wholeAccounts.text(of: account, at: hashedOrigin, revision: sources.view.revision) {
             whole(account).writtenMembers
         }
     }
@@ -41,7 +41,7 @@ extension Entities {
             preferences: sources.accounts.preferences(of: account.name),
             descriptions: sources.pictures.descriptions(ofProfile: account), isSigned: sources.access.isClosed,
             emoji: sources.pictures.emoji(of: account))
-        let written = sources.cache.accounts.text(about: account.id, at: origin, of: source) {
+        let written = sources.cache.accounts.text(about: account.id, at: hashedOrigin, of: source) {
             lasting(source).writtenMembers
         }
         var entity = JSON.object([

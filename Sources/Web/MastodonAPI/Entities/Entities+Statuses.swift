@@ -14,20 +14,32 @@ extension Entities {
     func quotedStatus(_ status: Status) -> JSON { self.status(status, isQuoted: true) }
 
     private func status(_ status: Status, isQuoted: Bool) -> JSON {
+        let account = JSON.Member("account", account(status.account))
+        if let written = members(ofPlain: status) { return .object([.init(written: written), account]) }
         let (id, author, post) = status.original
-        var source = EntityCache.PostSource(
-            id: status.id, post: id, author: author.name, content: post.common, isAnswer: post.parent != nil)
-        if status.isBoostForFollowers { source.content.visibility = .private }
-        if id == status.id, post.isPlain { source.view = .init(post) }
-        let written = sources.cache.posts.text(about: status.id, at: origin, in: source.view, of: source) {
-            let parts =
-                [common(source), Self.interactionPolicy(post.details)]
-                + (source.view.map { [writtenMarks($0), Self.plain] } ?? [])
-            return Self.members(of: parts)
+        var content = post.common
+        if status.isBoostForFollowers { content.visibility = .private }
+        let source = EntityCache.PostSource(
+            id: status.id, post: id, author: author.name, content: .post(content), isAnswer: post.parent != nil)
+        let written = sources.cache.posts.text(about: status.id, at: hashedOrigin, of: source) {
+            Self.members(of: [common(content, source), Self.interactionPolicy(post.details)])
         }
-        let entity = JSON.object([.init(written: written), .init("account", account(status.account))])
-        guard source.view == nil else { return entity }
-        return entity.adding(marks(.init(post))).adding(special(status, isQuoted: isQuoted))
+        return JSON.object([.init(written: written), account])
+            .adding(marks(.init(post))).adding(special(status, isQuoted: isQuoted))
+    }
+
+    /// All members but the account; nil for a boost, and for a post that is not `isPlain`.
+    private func members(ofPlain status: Status) -> [UInt8]? {
+        guard case .post(let post) = status.content, post.isPlain else { return nil }
+        let source = EntityCache.PostSource(
+            id: status.id, post: status.id, author: status.account.name, content: status.content,
+            isAnswer: post.parent != nil, isWhole: true)
+        return sources.cache.posts.text(about: status.id, at: hashedOrigin, in: post.variant, of: source) {
+            Self.members(of: [
+                common(post.common, source), Self.interactionPolicy(post.details), writtenMarks(.init(post)),
+                Self.plain,
+            ])
+        }
     }
 
     /// The members of several objects as one text. Joining the objects first would copy each member.
@@ -47,8 +59,7 @@ extension Entities {
     /// The part of a post's entity that is the same for everybody who can read the post.
     ///
     /// It has no `scheduled_at`, because some clients fail if a post has one.
-    private func common(_ status: EntityCache.PostSource) -> JSON {
-        let post = status.content
+    private func common(_ post: PostContent, _ status: EntityCache.PostSource) -> JSON {
         let body = post.body
         let details = post.details
         return [
@@ -202,6 +213,13 @@ extension Entities {
 }
 
 extension PostContent {
+    /// Tells apart the usual ways in which readers see a plain post, so that they do not evict each other's text. It is never 0.
+    fileprivate var variant: UInt8 {
+        [isFavourite, isBoosted, isBookmarked, isMuted, mayQuote, mayReply, isParentGone].reduce(1) {
+            $0 << 1 | ($1 ? 1 : 0)
+        }
+    }
+
     /// Whether this is a post without pictures, a poll, a quote and filters that match it.
     fileprivate var isPlain: Bool {
         details.images.isEmpty && poll == nil && quote == nil && filters.isEmpty

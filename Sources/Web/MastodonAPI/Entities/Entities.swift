@@ -11,9 +11,20 @@ struct Entities: Sendable {
     /// The user who reads the entities, or nil if nobody is signed in.
     var reader: Reader?
     /// See `SignedInUser.knowsBlur`.
-    var knowsBlur = true
+    var knowsBlur: Bool
     /// The `Accept-Language` header of the request.
-    var languages = ""
+    var languages: String
+    let hashedOrigin: HashedOrigin
+
+    init(sources: EntitySources, origin: String, reader: Reader? = nil, knowsBlur: Bool = true, languages: String = "")
+    {
+        self.sources = sources
+        self.origin = origin
+        self.reader = reader
+        self.knowsBlur = knowsBlur
+        self.languages = languages
+        hashedOrigin = HashedOrigin(origin)
+    }
 
     /// The preferences of a user. As in Mastodon, there is always a language.
     func preferences(of name: AccountName) -> Preferences {

@@ -22,18 +22,18 @@ final class EntityCache: Sendable {
         var emoji: [CustomEmoji] = []
     }
 
-    /// Everything in a post's entity that is the same for everybody who can read the post.
+    /// Everything on which the cached part of a post's entity depends.
     struct PostSource: Equatable, Sendable {
         /// The id of the post, or of somebody's boost of it.
         var id: TupleID
         var post: TupleID
         /// The author's name.
         var author: AccountName
-        /// The content without the parts that depend on the reader. See `PostContent.common`.
-        var content: PostContent
+        /// The content as its reader got it if `isWhole`, and otherwise `PostContent.common`. It stays in its box, because a copy is costly.
+        var content: Status.Content
         var isAnswer = false
-        /// Nil if the text does not have the members that depend on this.
-        var view: PostView?
+        /// Whether the text also has the members that depend on the reader.
+        var isWhole = false
     }
 
     /// The reader's view of a post. Few readers have liked, boosted or bookmarked a post, so it is the same for nearly
@@ -84,7 +84,9 @@ final class EntityCache: Sendable {
 final class AccountTexts: Sendable {
     private struct CacheKey: Hashable {
         var account: TupleID
-        var origin: String
+        var origin: HashedOrigin
+
+        func hash(into hasher: inout Hasher) { hasher.combine(account.rawValue ^ origin.hash) }
     }
 
     private struct Texts {
@@ -99,7 +101,7 @@ final class AccountTexts: Sendable {
     /// - Parameters:
     ///   - account: may be older than the revision, so a text for another version of the account is not used.
     ///   - revision: the index's revision before anything that `make` needs is read.
-    func text(of account: Account, at origin: String, revision: UInt64, _ make: () -> [UInt8]) -> [UInt8] {
+    func text(of account: Account, at origin: HashedOrigin, revision: UInt64, _ make: () -> [UInt8]) -> [UInt8] {
         let key = CacheKey(account: account.id, origin: origin)
         let known = texts.withLock { $0.revision == revision ? $0.texts.value(for: key) : nil }
         if let known, known.account == account { return known.text }
@@ -110,7 +112,7 @@ final class AccountTexts: Sendable {
                 texts.texts.removeAll()
             }
             guard revision == texts.revision else { return }
-            texts.texts.set((account, text), for: key, bytes: text.count + origin.utf8.count)
+            texts.texts.set((account, text), for: key, bytes: text.count)
         }
         return text
     }
