@@ -126,7 +126,7 @@ let social = folder(
             "FileSystems", "IndexRuntime", "RecordCoding", "RichText", "Sodium", "StarlingCollections", "Storage",
             "Timeouts", "TupleSpace", exclude: "README.md"),
         module(
-            "BlogStore", imports: "BlogIndexing", "BlogModel", "ByteCoding", "Federation", "Localization",
+            "BlogStore", imports: "BlogIndexing", "BlogModel", "BlogText", "ByteCoding", "Federation", "Localization",
             "RecordCoding", "RichText", "Sodium", "TupleSpace", exclude: "README.md"),
         module(
             "BlogJobs", imports: "BlogIndexing", "BlogModel", "BlogStore", "FileSystems", "InputFiles",
@@ -153,14 +153,17 @@ let social = folder(
             "RecordCoding", "RichText", "Sodium", "StarlingThreads", "Timeouts", "TupleJSON", "TupleSpace",
             exclude: "README.md"),
         module(
+            "BlogGroups", imports: "BlogIndexing", "BlogModel", "BlogStore", "BlogText", "Localization", "RecordCoding",
+            "TupleSpace"),
+        module(
             "BlogOperations", imports: "Blobs", "BlogActions", "BlogIndexing", "BlogJobs", "BlogModel", "BlogSignIn",
             "BlogStore", "BlogText", "BlogTimelines", "ByteCoding", "Federation", "InputFiles", "Localization",
             "RecordCoding", "SMTP", "Sodium", "Timeouts", "TupleSpace", exclude: "README.md"),
         module(
-            "Microblog", imports: "Blobs", "BlogActions", "BlogFederation", "BlogIndexing", "BlogJobs", "BlogMedia",
-            "BlogModel", "BlogOperations", "BlogSignIn", "BlogStore", "BlogText", "BlogTimelines", "Federation",
-            "IndexRuntime", "InputFiles", "Localization", "Pictures", "RecordCoding", "RichText", "Semaphores",
-            "StarlingCollections", "Timeouts", "TupleSpace", "WebResources", exclude: "README.md"),
+            "Microblog", imports: "Blobs", "BlogActions", "BlogFederation", "BlogGroups", "BlogIndexing", "BlogJobs",
+            "BlogMedia", "BlogModel", "BlogOperations", "BlogSignIn", "BlogStore", "BlogText", "BlogTimelines",
+            "Federation", "IndexRuntime", "InputFiles", "Localization", "Pictures", "RecordCoding", "RichText",
+            "Semaphores", "StarlingCollections", "Timeouts", "TupleSpace", "WebResources", exclude: "README.md"),
         module(
             "AccountArchives", imports: "Blobs", "Federation", "InputFiles", "Localization", "Microblog", "Pictures",
             "RichText", "StarlingThreads", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),

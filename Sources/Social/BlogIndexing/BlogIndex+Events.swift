@@ -33,7 +33,7 @@ extension BlogIndex.State {
             return PreviewCard(fields).flatMap { change($0, id, isPresent: isPresent) }
         case BlogSpaces.accounts: change(account: event.tuple, isPresent: isPresent)
         case BlogSpaces.sessions: accounts.change(session: event.tuple, isPresent: isPresent)
-        case BlogSpaces.topics: postIndexer.changeRights(by: id, fields.compactMap(\.text), isPresent: isPresent)
+        case BlogSpaces.topics: postIndexer.changeRights(by: id, fields, isPresent: isPresent)
         case BlogSpaces.settings:
             if let announcement = Announcement(event.tuple) {
                 announcements.change(announcement, isPresent: isPresent)

@@ -14,7 +14,7 @@ extension BlogIndex {
         /// Belongs to `people`. Its place here is a part of the format.
         private let personTables = PersonTables()
         package let topics = TopicTable()
-        /// The hashtags of posts that are not public. Only their authors' profiles list them.
+        /// The hashtags of posts that are not public. Only their authors' profiles list them. A group's posts are also here, under its topic.
         let hashtagsOutsideTimelines = TopicTable()
         package let topicRights = TopicAccess()
         package let posts = PostTable()
@@ -94,6 +94,7 @@ extension BlogIndex.State {
     package var emoji: EmojiLookup { EmojiLookup(state: self) }
     package var federatedPosts: FederatedPosts { FederatedPosts(state: self) }
     package var follows: Follows { Follows(state: self) }
+    package var groups: Groups { Groups(state: self) }
     package var hashtags: Hashtags { Hashtags(state: self) }
     package var homeTimeline: HomeTimeline { HomeTimeline(state: self) }
     package var listTimelines: ListTimelines { ListTimelines(state: self) }

@@ -69,6 +69,7 @@ package enum Records {
         FirstStep.layout.shape,
         SpamRules.layout.shape,
         RefusedPost.layout.shape,
+        GroupProfile.layout.shape, GroupCreation.layout.shape,
         SiteOrigin.layout.shape,
         UndoneAction.layout.shape,
         FoundBackups.layout.shape,
@@ -126,7 +127,7 @@ package enum Records {
 
     package static let all: [RecordShape] = [
         layouts, TopicRight.shapes, FactKind.allCases.map(\.shape), PersonalRecord.Kind.allCases.map(\.shape),
-        ClaimKind.allCases.map(\.shape),
+        ClaimKind.allCases.map(\.shape), GroupMark.allCases.map(\.shape),
     ].flatMap { $0 }
 
     private static let bySpace = Dictionary(grouping: all, by: \.space)

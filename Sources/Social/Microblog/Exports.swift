@@ -3,6 +3,7 @@
 
 @_exported import BlogActions
 @_exported import BlogFederation
+@_exported import BlogGroups
 @_exported import BlogJobs
 @_exported import BlogMedia
 @_exported import BlogModel

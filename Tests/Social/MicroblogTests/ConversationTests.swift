@@ -166,9 +166,11 @@ struct ConversationTests {
         post.limited = LimitedPost(tuple: post.id, visibility: .direct, audience: ["ann"])
         state.postIndexer.add(post)
         #expect(state.conversations.unreadState(for: "ann").unread == 1)
-        state.postIndexer.changeRights(by: 1, [TopicRight.isPrivate, "board"], isPresent: true)
+        state.postIndexer.changeRights(
+            by: 1, TopicRight.fields(TopicRight.isPrivate, topic: "board", user: nil), isPresent: true)
         #expect(state.conversations.unreadState(for: "ann").unread == 0)
-        state.postIndexer.changeRights(by: 2, [TopicRight.reader, "board", "ann"], isPresent: true)
+        state.postIndexer.changeRights(
+            by: 2, TopicRight.fields(TopicRight.reader, topic: "board", user: "ann"), isPresent: true)
         #expect(state.conversations.unreadState(for: "ann").unread == 1)
         state.factIndexer.change(.block(by: "bob", "ann"), 3, isPresent: true)
         #expect(state.conversations.unreadState(for: "ann").unread == 0)

@@ -14,7 +14,8 @@ extension PostScreen {
         }
         let (hashtags, key) = (PostDetails().hashtags(in: post.message), Spelling.key(post.topic))
         guard key == Post.noTopic || key == hashtags.first.map(Spelling.key) else { return nil }
-        let names = PrivateTopicNames(keys: machine.topicKeys(grantedTo: post.user).filter(isPrivate))
+        let names = PrivateTopicNames(
+            keys: machine.topicKeys(grantedTo: post.user).filter { !GroupID.isReserved($0) && isPrivate($0) })
         var signs = AudienceSigns(by: post.user, .public)
         signs.namedTopics = names.keys(in: post.message, PostDetails(), hashtags: hashtags).map {
             .init($0, isPrivate: true)
@@ -34,10 +35,50 @@ extension PostScreen {
             return Failure(.notAllowed, error.problem { $0 }.description)
         }
     }
+
+    static let groupRefusal = Failure(
+        .notAllowed,
+        "The post names a group, but more people would read its tuple. Post it on the pages, with an app or through /api/v1/statuses."
+    )
+
+    /// Whether a post has a topic that is reserved for groups, or names another group of its author with `!`.
+    static func namesGroup(_ posts: [Post], in machine: StateMachine, isOwn: (Post) -> Bool) -> Bool {
+        if posts.contains(where: { !GroupID(topic: $0.topic).isHashtag }) { return true }
+        return Dictionary(grouping: posts, by: \.user).contains { author, posts in
+            guard posts.first.map(isOwn) == true else { return false }
+            let names = machine.groupNames(knownTo: author)
+            return posts.contains { post in
+                (GroupWords.all(in: post.message) + GroupWords.all(in: post.topic)).contains { word in
+                    let meant = names.groups(named: word).union(names.groups(resembling: word))
+                    return !meant.isEmpty && !meant.contains(GroupID(topic: post.topic))
+                }
+            }
+        }
+    }
 }
 
 extension StateMachine {
-    /// The topics in which a user is a reader or a poster.
+    fileprivate func groupNames(knownTo user: AccountName) -> GroupNames {
+        let ids = topicKeys(grantedTo: user).map(GroupID.init(topic:)).filter {
+            !$0.isHashtag || has(TopicRight.limits(TopicRight.isPrivate, of: $0.topic), in: BlogSpaces.topics)
+        }
+        return GroupNames((ids + [.everybody]).map { ($0, GroupNames.all(of: $0, profile(of: $0))) })
+    }
+
+    private func profile(of id: GroupID) -> GroupProfile? {
+        var page = Page(limit: 1)
+        while true {
+            switch answer(
+                .readAll(space: BlogSpaces.topics, template: GroupProfile.template(of: id), page: page), as: .server)
+            {
+            case .tuples(let found, _): return found.first.flatMap { GroupProfile($0.tuple.fields) }
+            case .noneSoFar(let last): page.after = last
+            default: return nil
+            }
+        }
+    }
+
+    /// The topics in which a user is a reader or a poster, or was a member.
     fileprivate func topicKeys(grantedTo user: AccountName) -> [String] {
         var (keys, page) = (Set<String>(), Page(limit: 1_000))
         let template = TopicRight.grants(to: user)
@@ -56,6 +97,12 @@ extension StateMachine {
 }
 
 extension WrittenPost {
+    /// The post, if it may be meant for a group.
+    func postForGroup(readingText: Bool) -> Post? {
+        guard case .post(let post) = self else { return nil }
+        return GroupWords.mayBe(in: post.topic) || readingText && GroupWords.mayBe(in: post.message) ? post : nil
+    }
+
     /// The post, if its text may name a topic.
     var postWithHashtags: Post? {
         guard case .post(let post) = self, PrivateTopicNames.hasSign(post.message) else { return nil }

@@ -43,12 +43,15 @@ package final class PostScreen: Sendable {
         let isOperator = header.caller == Credential.operator.text
         var tagged = isOperator ? [] : posts.compactMap(\.postWithHashtags)
         if !tagged.isEmpty, !machine.has(Self.privateTopics, in: BlogSpaces.topics) { tagged = [] }
-        let needsChecks = !tagged.isEmpty || !isOperator && posts.contains { !$0.isSurelyWithinLimits }
+        let forGroups = posts.compactMap { $0.postForGroup(readingText: !isOperator) }
+        let needsChecks =
+            !tagged.isEmpty || !forGroups.isEmpty || !isOperator && posts.contains { !$0.isSurelyWithinLimits }
         guard filter != nil || needsChecks, machine.isSetUp else { return nil }
         // The policies have not been checked yet, so a post may be in somebody else's name.
         func isOwn(_ post: Post) -> Bool { machine.sender(of: operation, under: header) == post.user }
         do throws(Failure) {
             if !isOperator { try checkLimits(of: posts, in: machine) }
+            if Self.namesGroup(forGroups, in: machine, isOwn: isOwn) { return Self.groupRefusal }
             for post in tagged {
                 if let refusal = Self.refusal(ofTopicOf: post, in: machine), isOwn(post) { return refusal }
             }

@@ -24,7 +24,7 @@ extension PostService {
         draft.visibility = .private
         var signs = try await collectSigns(of: &draft, as: user).signs
         // Outsiders must not learn from a form that its topic is private. They cannot post there.
-        if let topic = signs.chosenTopic, !topic.mayPost,
+        if let topic = signs.chosenTopic, !topic.mayPost, !GroupID.isReserved(topic.name),
             !index.read({ $0.topicRules.isVisible(TopicTable.key(topic.name), to: user.name) })
         {
             signs.chosenTopic?.isPrivate = false
@@ -102,6 +102,7 @@ extension PostService {
             throw BlogError.otherReaders
         }
         if destination.audience.isMembersOnly { try database.require(.membersOnlyPosts) }
+        if GroupID.isReserved(destination.topic) { try database.require(.groups) }
         draft.topic = destination.topic
         draft.visibility = destination.audience.visibility
         draft.details.isMembersOnly = destination.audience.isMembersOnly
@@ -116,11 +117,33 @@ extension PostService {
         if let answered = draft.answers { parent = try await self.answered(answered, by: user) }
         let quoted = try await checkQuote(in: &draft, as: user)
         let words = Self.ownText(draft.message, draft.details, quoting: draft.quoted?.post)
-        return (signs(of: draft, words, answering: parent, quoting: quoted, by: user), parent, words)
+        let context = [draft.topic, parent?.topic, quoted?.original.post.topic].compactMap { $0 }
+        let groups = try await groups(namedIn: &draft, words, context: context, by: user)
+        return (signs(of: draft, words, in: groups, answering: parent, quoting: quoted, by: user), parent, words)
+    }
+
+    /// The groups that a draft names with `!`. If its topic is such a name, the group replaces it.
+    private func groups(namedIn draft: inout Draft, _ text: String, context: [String], by user: SignedInUser)
+        async throws -> [GroupID]
+    {
+        guard !draft.isTopicFinal else { return [] }
+        // The author may have just joined at another server.
+        let isOutside = context.contains { topic in
+            GroupID.isReserved(topic) && !index.read { $0.groups.isMember(user.name, of: GroupID(topic: topic)) }
+        }
+        let chosen = draft.topic.flatMap { GroupID.isReserved($0) ? nil : GroupWords.all(in: $0).first }
+        let words = NamedGroups.words(in: text, draft.details) + [chosen].compactMap { $0 }
+        if isOutside || !words.isEmpty { try await database.catchUp(.linearizable) }
+        guard !words.isEmpty else { return [] }
+        let found = try NamedGroups(of: user.name, in: index).resolve(
+            words, context: context + draft.originals.compactMap(\.privateTopic))
+        if chosen != nil, case let group?? = found.last { draft.topic = group.topic }
+        return found.compactMap { $0 }
     }
 
     private func signs(
-        of draft: Draft, _ words: String, answering parent: Post?, quoting quoted: Status?, by user: SignedInUser
+        of draft: Draft, _ words: String, in groups: [GroupID], answering parent: Post?, quoting quoted: Status?,
+        by user: SignedInUser
     ) -> AudienceSigns {
         var signs = AudienceSigns(by: user.name, draft.visibility)
         signs.isMembersOnly = draft.details.isMembersOnly
@@ -132,6 +155,7 @@ extension PostService {
         if readsTopics { signs.namedTopics = privateTopics(in: words, draft.details, hashtags, of: user) }
         index.read { state in
             func topic(_ name: String) -> AudienceSigns.Topic { state.topic(name, for: user) }
+            signs.namedTopics += groups.map { topic($0.topic) }
             signs.isSiteClosed = state.members.access == .closed
             signs.federates = state.federation.isOn
             signs.chosenTopic = draft.topic.map(topic)
@@ -163,6 +187,7 @@ extension PostService {
         added.mentioned = named.filter { !former.contains($0) }
         added.namedTopics = privateTopics(in: message, details, details.hashtags(in: message), of: user)
             .filter { !formerTopics.contains($0) }
+        added.namedTopics += try groups(addedTo: post, old, by: message, details, as: user)
         added.isImported = post.isBackfilled
         added.federates = index.read(\.federation.isOn)
         let audience = index.read { state in
@@ -176,6 +201,22 @@ extension PostService {
                 people: kept)
         }
         return try explaining { () throws(AudienceRefusal) in try audience.edited(added) }
+    }
+
+    /// The groups that an edit names for the first time.
+    /// - Throws: `notAllowed` if the author may no longer post in the post's group. An edit would still reach its members.
+    private func groups(
+        addedTo post: Post, _ old: PostDetails, by message: String, _ details: PostDetails, as user: SignedInUser
+    )
+        throws(BlogError) -> [AudienceSigns.Topic]
+    {
+        let own = index.read { $0.topic(post.topic, for: user) }
+        if own.isPrivate, !own.mayPost { throw AudienceRefusal.mayNotPost(own.name).problem { $0 } }
+        let former = Set(NamedGroups.words(in: post.message, old))
+        let words = NamedGroups.words(in: details.ownText(of: message), details).filter { !former.contains($0) }
+        guard !words.isEmpty else { return [] }
+        let groups = try NamedGroups(of: user.name, in: index).resolve(words, context: [post.topic]).compactMap { $0 }
+        return index.read { state in groups.map { state.topic($0.topic, for: user) } }
     }
 
     /// The private topics that a text or its warning names. For outsiders, such a name is an ordinary word: they must not learn that the topic exists.
@@ -212,15 +253,25 @@ extension PostService {
 
 extension BlogIndex.State {
     fileprivate func topic(_ spelling: String, for user: SignedInUser) -> AudienceSigns.Topic {
-        guard !topicRights.isEmpty else { return .init(PostRules.plain(topic: spelling)) }
+        let plain = PostRules.plain(topic: spelling)
+        if case let id = GroupID(topic: plain), !id.isHashtag {
+            // For outsiders, a private group looks like one that does not exist.
+            var topic = AudienceSigns.Topic(id.topic, isPrivate: true, mayPost: false)
+            guard let group = groups[id], group.mayRead(user.name) else { return topic }
+            (topic.mayPost, topic.readers, topic.isOpenGroup) = (group.mayPost(user), group.members, group.isOpen)
+            return topic
+        }
+        guard !topicRights.isEmpty else { return .init(plain) }
         // Topic names ignore case, because phones capitalize words. `News` has the same access rights as `news`.
-        let name = topicRules.ownName(ofTopic: spelling)
-        let rights = topicRights[TopicTable.key(name)] ?? TopicRights()
-        return .init(name, isPrivate: rights.isPrivate, mayPost: rights.mayPost(user), readers: rights.readers)
+        var topic = AudienceSigns.Topic(topicRules.ownName(ofTopic: spelling))
+        guard let rights = topicRights[TopicTable.key(topic.name)] else { return topic }
+        (topic.isPrivate, topic.mayPost, topic.readers) = (rights.isPrivate, rights.mayPost(user), rights.members)
+        return topic
     }
 
     /// Nil unless the topic is private.
     fileprivate func privateName(ofTopic spelling: String) -> String? {
-        topicRules.isPrivate(topic: TopicTable.key(spelling)) ? topicRules.ownName(ofTopic: spelling) : nil
+        GroupID.isReserved(spelling) || topicRules.isPrivate(topic: TopicTable.key(spelling))
+            ? topicRules.ownName(ofTopic: spelling) : nil
     }
 }

@@ -56,6 +56,12 @@ extension PostService {
             guard certain.isEmpty, database.offers(.storedAudiences) else { return try await send(copy) }
             // A mark without limits lets the same draft pass next time.
             try await keep(RedraftMark(of: draft, for: Audience(.public), by: user.name), as: user)
+            guard !GroupID.isReserved(doubt) else {
+                throw BlogError(
+                    .invalid,
+                    "If this replaces your post in a group, add the group’s !name. If it is for other readers, send it again."
+                )
+            }
             throw BlogError(
                 .invalid,
                 "If this replaces your post in the private topic #\(doubt), add that hashtag. If it is for other readers, send it again."

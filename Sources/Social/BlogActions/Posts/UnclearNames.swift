@@ -18,7 +18,7 @@ enum UnclearNames {
                 let key = TopicTable.key(String(word))
                 // Outsiders must not learn that the topic exists.
                 guard let rights = index.read({ $0.topicRights[key] }),
-                    rights.mayPost(user) || rights.readers.contains(user.name)
+                    rights.mayPost(user) || rights.isKnown(to: user.name)
                 else { continue }
                 if rights.isPrivate, key != TopicTable.key(post.topic) { throw refusal("#\(word)") }
             default: continue

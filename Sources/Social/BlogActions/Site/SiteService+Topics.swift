@@ -10,6 +10,9 @@ extension SiteService {
     /// The topic's name in the spelling under which its rights are stored, or cleaned up if it has none.
     private func ownName(ofTopic topic: String) async throws -> String {
         let plain = PostRules.plain(topic: topic)
+        guard GroupID(topic: plain).isHashtag else {
+            throw BlogError(.invalid, "This name is reserved for groups. Manage a group on its own page.")
+        }
         // A topic whose rights were stored as `#board` keeps them.
         for name in plain == topic ? [plain] : [topic, plain] {
             if let name = try await nameWithRights(TopicTable.key(name)) { return name }
@@ -33,8 +36,9 @@ extension SiteService {
     package func rights(of topic: String, for reader: AccountName?) -> TopicRights? {
         index.read { state in
             let key = TopicTable.key(state.topicRules.readName(ofTopic: topic))
-            guard let rights = state.topicRights[key], rights.isRestricted || rights.isPrivate else { return nil }
-            return state.topicRules.isVisible(key, to: reader) ? rights : nil
+            guard let rights = state.topicRights[key], rights.id.isHashtag, rights.isRestricted || rights.isPrivate
+            else { return nil }
+            return state.topicRules.isVisible(key, to: reader) ? rights.rights : nil
         }
     }
 
@@ -61,10 +65,11 @@ extension SiteService {
 
     /// All topics with limited access, in ascending order.
     package func topicsForSome() async throws -> [String] {
-        let any = TopicRight.limits()
-        let found = try await server.readAll(any, from: BlogSpaces.topics, page: Page(limit: Limits.pageTuples)).tuples
-        let names = Dictionary(grouping: found.compactMap(TopicRight.topic), by: TopicTable.key)
-        return names.compactMap { Spelling.written($0.value) }.sorted()
+        let rows = try await server.readAllPages(TopicRight.limits(), from: BlogSpaces.topics)
+            .compactMap { TopicRight.Row($0.tuple.fields.compactMap(\.text)) }
+        return Dictionary(grouping: rows) { GroupID(topic: $0.topic) }
+            .filter { id, rows in id.isHashtag && !rows.contains { $0.tag == GroupMark.deleted.rawValue } }
+            .compactMap { Spelling.written($0.value.map(\.topic)) }.sorted()
     }
 
     /// Sets all rights of a topic. It writes only the differences, and restrictions first.
@@ -97,6 +102,7 @@ extension SiteService {
         for name in readers.symmetricDifference(old.readers).sorted() {
             set(.reader(name, readers.contains(name)), !readers.contains(name))
         }
+        try await checkGroup(topic, allows: closing + opening)
         var steps = (closing + opening).map { Self.steps(topic, $0, by: user.name) }
         repeat {
             // Each transaction has a limited number of steps, and one of them checks the user's account.
@@ -123,8 +129,25 @@ extension SiteService {
             }
         case .restricted, .isPrivate: break
         }
+        try await checkGroup(topic, allows: changes)
         let steps = changes.flatMap { Self.steps(topic, $0, by: who) }
         try await database.commit(BlogTransaction(steps))
+    }
+
+    /// A private topic is a group, whose promises also hold against these commands.
+    private func checkGroup(_ topic: String, allows changes: [TopicChange]) async throws {
+        let group = try await database.topicState(GroupID(topic: topic))
+        for change in changes {
+            switch change {
+            case .isPrivate(false) where group.profile != nil: throw BlogError.staysPrivate
+            case .reader(_, true) where group.isDeleted, .poster(_, true) where group.isDeleted,
+                .restricted(false) where group.isDeleted:
+                throw BlogError(.invalid, "This topic belonged to a group that was deleted. Choose another name.")
+            case .reader(let name, true) where group[.left].contains(name):
+                throw BlogError(.invalid, "@\(name) has left this group. Ask them back on the group’s page.")
+            default: continue
+            }
+        }
     }
 
     /// Refuses to give rights to a name without an account, because whoever takes that name later would get them.
@@ -138,7 +161,6 @@ extension SiteService {
 
     private static let stepsOfChange = 7
 
-    /// Each right is stored under up to three spellings: see `Spelling`.
     private static func steps(_ topic: String, _ change: TopicChange, by who: AccountName) -> [Transaction.Step] {
         let (kind, name, isSet): (String, AccountName?, Bool) =
             switch change {
@@ -147,11 +169,11 @@ extension SiteService {
             case .poster(let name, let isSet): (TopicRight.poster, name, isSet)
             case .reader(let name, let isSet): (TopicRight.reader, name, isSet)
             }
-        var steps: [Transaction.Step] = []
-        for spelling in Spelling.all(ofTopic: topic) {
-            let fields = TopicRight.fields(kind, topic: spelling, user: name)
-            steps.append(.takeIfAny(space: BlogSpaces.topics, .init(exactly: fields)))
-            if isSet { steps.append(.write(fields, to: BlogSpaces.topics)) }
+        var steps = GroupSteps.set(kind, in: topic, name, isSet)
+        if kind == TopicRight.reader, !isSet {
+            steps.append(
+                .takeIfAny(
+                    space: BlogSpaces.topics, .init(exactly: GroupMark.owner.fields(GroupID(topic: topic), name))))
         }
         let words = [kind, topic, name?.text].compactMap { $0 }.joined(separator: " ")
         return steps + [.auditEntry("topic", who, topic, words + (isSet ? "" : " no more"))]

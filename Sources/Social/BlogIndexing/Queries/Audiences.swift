@@ -56,7 +56,7 @@ package struct Audiences {
         }
         let topic = state.limited[post]?.topic ?? state.topics.key(of: header.topic)
         if let rights = state.topicRights[topic], rights.isPrivate {
-            readers = readers?.intersection(rights.readers) ?? Set(rights.readers)
+            readers = (readers ?? Set(rights.members.names)).filter(rights.isMember)
         }
         return .only((readers ?? []).union([author]))
     }

@@ -57,7 +57,7 @@ package struct FederatedPosts {
         guard state.topicRules.isPrivate(topic: topic) else { return true }
         // An imported post has an old id, but its tuple is from the time of the import.
         let written = limited.map { $0.isBackfilled ? $0.tuple : post } ?? post
-        return state.topicRights.privateSince(topic).map { written < $0 } ?? true
+        return state.topicRights[topic]?.privateSince.map { written < $0 } ?? true
     }
 
     /// Whether other instances learn of a new post.

@@ -14,7 +14,7 @@ import TupleSpace
 ///    booster sees one that lacks the author's consent.
 /// 5. Authors read their own posts.
 /// 6. The posts of suspended people are hidden.
-/// 7. A private topic shows its posts only to its readers.
+/// 7. A private topic or group shows its posts only to its readers.
 /// 8. The post's visibility decides: see `allowsLimited`.
 ///
 /// A value holds the data that is the same for all posts, so make one for a whole list. It is valid only within one
@@ -45,7 +45,7 @@ package struct ReadAccess {
         person = reader.name.flatMap { state.people.number(of: $0) }
         isMember = reader.name.map { !$0.isRemote } ?? false
         seesAllRemotePosts = reader != nil
-        for key in state.topicRights.keys where !state.topicRules.isVisible(key, to: reader.name) {
+        for key in state.topicRights.privateHashtags where !state.topicRules.isVisible(key, to: reader.name) {
             if let topic = state.topics.number(ofKey: key) { closedTopics.insert(topic) }
         }
     }
@@ -94,16 +94,19 @@ package struct ReadAccess {
 
     /// Decides about a post outside the public timeline: a remote, unlisted, members-only, followers-only or direct one.
     private func allowsLimited(_ id: TupleID, by author: PersonID) -> Bool {
-        // A shortcut, because most posts on a home timeline may be remote.
-        if isMember, state.topicRights.isEmpty, state.limited.visibility(of: id)?.isClosed == false { return true }
-        guard let post = state.limited[id], state.topicRules.isVisible(post.topic, to: reader.name),
-            isMember || !post.details.isMembersOnly
-        else { return false }
+        guard let post = state.limited.limits(of: id), isMember || !post.isMembersOnly else { return false }
+        // Most posts on a home timeline may be remote, and need no look at their topic.
+        let mayBeInGroup = post.isMembersOnly && post.visibility != .public
+        if mayBeInGroup || !state.topicRights.privateHashtags.isEmpty {
+            guard let topic = state.limited.topic(of: id), state.topicRules.isVisible(topic, to: reader.name) else {
+                return false
+            }
+        }
         guard post.visibility.isClosed else {
             return seesAllRemotePosts || state.federation.posts[id] == nil || state.threads.isInLocalThread(id)
         }
         guard let reader else { return false }
-        return post.audience.contains(reader.name) || post.visibility == .private && follows(author)
+        return state.limited.audience(of: id).contains(reader.name) || post.visibility == .private && follows(author)
     }
 
     private func isBlocked(_ other: PersonID) -> Bool {

@@ -103,7 +103,12 @@ package struct StatusBuilder {
         }
         view.mentioned = state.mentions.accounts(in: post, view.details)
         view.isInPrivateTopic =
-            !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: TopicTable.key(post.topic))
+            post.hasGroupTopic
+            || !state.topicRights.privateHashtags.isEmpty
+                && state.topicRules.isPrivate(topic: TopicTable.key(post.topic))
+        if view.isInPrivateTopic, post.visibility != .direct {
+            view.group = state.groups.label(ofTopic: post.topic, for: reader.name)
+        }
         if view.visibility.isClosed {
             view.namedReaders = post.limited?.audience ?? []
         } else if view.isInPrivateTopic || post.isMembersOnly {

@@ -117,8 +117,9 @@ package struct TopicLists {
         summary.peopleToday = people.count
         // Posts in private topics may name this one, too.
         var rest = StatusPage.lookedAt
-        for number in state.topicRights.keys.filter({ !state.topicRules.isVisible($0, to: reader.name) }).compactMap(
-            state.topics.number(ofKey:))
+        for number in state.topicRights.privateHashtags.filter({ !state.topicRules.isVisible($0, to: reader.name) })
+            .compactMap(
+                state.topics.number(ofKey:))
         {
             state.topics.topic(numbered: number).posts.forEach(newestFirst: true) { id in
                 if state.posts[id]?.topic == number, topic.posts.contains(id) { summary.posts -= 1 }
@@ -127,7 +128,7 @@ package struct TopicLists {
             }
         }
         guard reader != nil, let listed = membersPosts(under: topic.key) else { return summary }
-        for key in state.topicRights.keys where !state.topicRules.isVisible(key, to: reader.name) {
+        for key in state.topicRights.privateHashtags where !state.topicRules.isVisible(key, to: reader.name) {
             membersPosts(under: key)?.forEach(newestFirst: true) { id in
                 if listed.contains(id), state.limited[id]?.topic == key { summary.posts -= 1 }
                 rest -= 1

@@ -36,16 +36,29 @@ package struct TopicRules {
     package func stepsToAsk(
         whether user: SignedInUser, mayPostTo topic: String
     ) throws(Failure) -> [Transaction.Step] {
+        if GroupID.isReserved(topic) { return try stepsToAsk(whether: user, mayPostIn: GroupID(topic: topic)) }
         // Policies look up the folded name, too, so every program that gives rights writes them under this name.
         let key = CaseFolding.fold(topic)
         guard state.topicRights[TopicTable.key(topic)]?.isRestricted ?? false else {
             return [.absent(space: BlogSpaces.topics, .init(TopicRight.limits(TopicRight.restricted, of: key)))]
         }
-        guard user.role != .admin else { return [] }
-        guard state.topicRights[TopicTable.key(topic)]?.posters.contains(user.name) ?? false else {
+        guard state.topicRights[TopicTable.key(topic)]?.mayPost(user) ?? false else {
             throw Failure(.notAllowed, "only some may post in \(topic)")
         }
+        guard user.role != .admin else { return [] }
         return [.read(space: BlogSpaces.topics, .init(TopicRight.grants(TopicRight.poster, in: key, to: user.name)))]
+    }
+
+    private func stepsToAsk(whether user: SignedInUser, mayPostIn id: GroupID) throws(Failure) -> [Transaction.Step] {
+        guard let group = state.groups[id], group.mayPost(user) else {
+            throw Failure(.notAllowed, "only some may post in this group")
+        }
+        // Owners get as many steps as others, because a retry reads the stored results by position.
+        let obstacles = [
+            GroupMark.left.fields(id, user.name), GroupMark.removed.fields(id, user.name), GroupMark.deleted.fields(id),
+            (group.isOwner(user.account) ? GroupMark.deleted : .onlyOwnersPost).fields(id),
+        ]
+        return obstacles.map { .absent(space: BlogSpaces.topics, .init(exactly: $0)) }
     }
 
     /// Whether the user may post there only as an admin, and not as one of the topic's posters.
@@ -56,7 +69,6 @@ package struct TopicRules {
 
     /// Whether the reader may know that the topic exists.
     package func isVisible(_ key: String, to reader: AccountName?) -> Bool {
-        guard let rights = state.topicRights[key], rights.isPrivate else { return true }
-        return reader.map(rights.readers.contains) ?? false
+        state.topicRights[key]?.mayRead(reader) ?? (!GroupID.isReserved(key) || key == GroupID.everybody.topic)
     }
 }

@@ -79,6 +79,9 @@ struct PostIndexer {
         for word in words where post.visibility != .public {
             state.hashtagsOutsideTimelines.insert(id, underWord: word)
         }
+        if post.hasGroupTopic, post.visibility != .public {
+            state.hashtagsOutsideTimelines.insert(id, underWord: post.topic)
+        }
         if post.isMembersOnly, post.visibility == .public { state.members.insert(id, under: [post.topic] + words) }
         if isRemote, post.visibility == .public { state.federation.timeline.insert(id, under: words) }
         for name in references.handles where !post.isBackfilled && !isRemote {
@@ -171,7 +174,7 @@ struct PostIndexer {
     }
 
     /// - Parameter id: the id of the tuple that states the right.
-    func changeRights(by id: TupleID, _ fields: [String], isPresent: Bool) {
+    func changeRights(by id: TupleID, _ fields: [Value], isPresent: Bool) {
         guard let (key, wasPrivate) = state.topicRights.change(fields, id, isPresent: isPresent) else { return }
         if state.topicRules.isPrivate(topic: key) != wasPrivate, !state.isReopening {
             count(postsUnder: key, asClosed: !wasPrivate)
@@ -182,7 +185,14 @@ struct PostIndexer {
     /// Updates the number of closed posts of each author after a topic has become private, or public again.
     private func count(postsUnder key: String, asClosed isClosed: Bool) {
         let number = state.topics.number(ofKey: key)
-        var found = state.limited.open(inTopic: key)
+        // A group has a list of its posts, which spares a search of all limited ones.
+        var found = GroupID.isReserved(key) ? [] : state.limited.open(inTopic: key)
+        if GroupID.isReserved(key) {
+            state.hashtagsOutsideTimelines[key]?.posts.forEach(newestFirst: true) { post in
+                if state.limited.visibility(of: post)?.isClosed == false { found.append(post) }
+                return true
+            }
+        }
         state.topics[key]?.posts.forEach(newestFirst: true) { post in
             if state.posts[post]?.topic == number, state.limited.tuple(of: post) == nil { found.append(post) }
             return true

@@ -6,7 +6,7 @@ package struct Audience: Hashable, Sendable {
     package let visibility: Visibility
     /// Whether only signed-in local users may read the post.
     package let isMembersOnly: Bool
-    /// The topic whose readers alone may read the post.
+    /// The topic whose readers alone may read the post. Every group has one, even an open group.
     package let privateTopic: String?
     /// The people who may read a followers-only or direct post by name, sorted. Empty for other posts.
     package let people: [AccountName]
@@ -19,6 +19,8 @@ package struct Audience: Hashable, Sendable {
         self.privateTopic = privateTopic
         self.people = visibility.isClosed ? Set(people).sorted() : []
     }
+
+    package var group: GroupID? { privateTopic.map(GroupID.init(topic:)) }
 
     /// The same audience with other named people.
     package func naming(_ people: [AccountName]) -> Audience {
@@ -36,6 +38,7 @@ package struct Audience: Hashable, Sendable {
     /// The text that an app posts again. It names the private topic, so that the copy stays there.
     package func sourceForApps(_ text: String, _ details: PostDetails) -> String {
         guard let privateTopic else { return text }
+        if let group, !group.isHashtag { return GroupLabel(id: group).naming(in: text) }
         let names = PrivateTopicNames(keys: [Spelling.key(privateTopic)])
         // The end of a text can be within a block of code, and most apps send Markdown back as plain text.
         return [text, "\(text)\n\n#\(privateTopic)"].first { source in

@@ -13,6 +13,19 @@ package enum AudienceRefusal: Error, Equatable, Sendable {
     /// - Parameter handle: the name by which people know an account.
     package func problem(handle: (AccountName) -> AccountName) -> BlogError {
         switch self {
+        // The author may be an outsider, so these texts neither name the group nor tell whether it exists.
+        case .twoTopics(let one, let other) where GroupID.isReserved(one) || GroupID.isReserved(other):
+            BlogError(.invalid, "A post can be in only one group. Remove the name of the other one.")
+        case .mayNotPost(let topic) where GroupID.isReserved(topic):
+            BlogError(
+                .notAllowed,
+                "You cannot post in this group: you are not in it, or only its owners post. Send a private message instead."
+            )
+        case .editMoves(let topic) where GroupID.isReserved(topic):
+            BlogError(
+                .invalid, "An edit cannot move a post into a group. Remove the group’s name, or write a new post.")
+        case .outsider(let name, let topic) where GroupID.isReserved(topic):
+            BlogError(.invalid, "This message refers to a private group. Leave out the group, or @\(handle(name)).")
         case .twoTopics(let one, let other):
             BlogError(.invalid, "A post can be in only one private topic. Remove #\(one) or #\(other).")
         case .mayNotPost(let topic):

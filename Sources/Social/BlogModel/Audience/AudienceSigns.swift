@@ -6,14 +6,18 @@ package struct AudienceSigns: Sendable {
         package var name: String
         package var isPrivate: Bool
         package var mayPost: Bool
-        package var readers: [AccountName]
+        package var readers: TopicPeople
+        /// Whether this is a group that all members of the site may read.
+        package var isOpenGroup = false
 
         package init(_ name: String, isPrivate: Bool = false, mayPost: Bool = true, readers: [AccountName] = []) {
             self.name = name
             self.isPrivate = isPrivate
             self.mayPost = mayPost
-            self.readers = readers
+            self.readers = TopicPeople(readers)
         }
+
+        var isReserved: Bool { GroupID.isReserved(name) }
     }
 
     /// A post that the new one replies to or quotes.

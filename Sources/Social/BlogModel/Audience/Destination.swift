@@ -7,16 +7,18 @@ package struct Destination: Equatable, Sendable {
     /// Decides who reads a post. Where the signs conflict, the narrower one wins. If neither is narrower, or the post
     /// would miss somebody whom it addresses, it is refused.
     package init(_ signs: AudienceSigns) throws(AudienceRefusal) {
-        let topic = try signs.privateTopic() ?? signs.openTopic
+        var topic = try signs.privateTopic() ?? signs.openTopic
         let visibility = signs.narrowestVisibility
         let isMembersOnly = signs.isForMembers(visibility)
         if isMembersOnly, !signs.isImported { try signs.refuseRemotePeople() }
         let people = try signs.people(visibility)
-        if visibility == .direct, topic.isPrivate, topic.mayPost,
+        if visibility == .direct, topic.isPrivate, !topic.isOpenGroup, topic.mayPost || topic.isReserved,
             let outsider = people.first(where: { $0 != signs.author && !topic.readers.contains($0) })
         {
             throw .outsider(outsider, topic: topic.name)
         }
+        // A message belongs to its people, and stays theirs when they leave the group.
+        if visibility == .direct, topic.isReserved { topic = signs.defaultTopic }
         self.topic = topic.name
         audience = Audience(
             visibility, isMembersOnly: isMembersOnly, privateTopic: topic.isPrivate ? topic.name : nil,
@@ -43,11 +45,14 @@ extension AudienceSigns {
         var topics = originalTopics + namedTopics
         for case let topic? in [parent?.topic, quoted?.topic] where topic.isPrivate { topics.append(topic) }
         // Outsiders can choose any topic, and no refusal may tell them that it is private. The write fails for them.
-        if let chosenTopic, chosenTopic.isPrivate, chosenTopic.mayPost || chosenTopic.readers.contains(author) {
+        if let chosenTopic, chosenTopic.isPrivate,
+            chosenTopic.mayPost || chosenTopic.isReserved || chosenTopic.readers.contains(author)
+        {
             topics.append(chosenTopic)
         }
         guard let topic = topics.first else { return nil }
         if let other = topics.first(where: { $0.name != topic.name }) { throw .twoTopics(topic.name, other.name) }
+        if topic.isReserved, narrowestVisibility == .direct { return topic }
         guard topic.mayPost else { throw .mayNotPost(topic.name) }
         return chosenTopic?.mayPost == false ? chosenTopic : topic
     }
@@ -60,7 +65,16 @@ extension AudienceSigns {
         return parent.topic
     }
 
+    private var isForGroup: Bool {
+        chosenTopic?.isReserved == true || parent?.topic.isReserved == true || quoted?.topic.isReserved == true
+            || namedTopics.contains(where: \.isReserved) || originalTopics.contains(where: \.isReserved)
+    }
+
     fileprivate var narrowestVisibility: Visibility {
+        // A group's post is for the whole group, and on no public list. Apps know it as followers-only, and reply in the same way.
+        let staysClosed =
+            self.visibility == .direct || self.visibility == .private && parent?.visibility.isClosed == true
+        let visibility = isForGroup && !staysClosed ? .unlisted : self.visibility
         // Everybody who can read a quote should be able to read the quoted post.
         let own = quoted?.visibility == .private ? visibility.narrowed(to: .private) : visibility
         return originals.reduce(own) { $0.narrowed(to: $1.visibility) }
@@ -68,7 +82,7 @@ extension AudienceSigns {
 
     /// The posts of a closed site are for members, so that opening the site later does not publish them.
     fileprivate func isForMembers(_ visibility: Visibility) -> Bool {
-        isMembersOnly || parent?.isMembersOnly == true || quoted?.isMembersOnly == true
+        isMembersOnly || isForGroup || parent?.isMembersOnly == true || quoted?.isMembersOnly == true
             || originals.contains(where: \.isMembersOnly) || isSiteClosed && !visibility.isClosed
     }
 

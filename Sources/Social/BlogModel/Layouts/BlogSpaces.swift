@@ -19,7 +19,7 @@ package enum BlogSpaces {
     package static let credentials = "credentials"
     /// See `SessionRecord` and `AuthorizationCode`.
     package static let sessions = "sessions"
-    /// See `TopicRight`.
+    /// See `TopicRight`, `GroupMark` and `GroupProfile`.
     package static let topics = "topics"
     /// The site's settings, and the state of work that servers do for the whole cluster.
     package static let settings = "settings"

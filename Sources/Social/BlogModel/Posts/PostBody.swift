@@ -98,7 +98,9 @@ extension PostContent {
     package var body: FormattedText { details.body(of: ownText) }
 
     /// The topic, unless the author chose none.
-    package var namedTopic: String? { topic.isEmpty || topic == Post.noTopic ? nil : topic }
+    package var namedTopic: String? {
+        topic.isEmpty || topic == Post.noTopic || GroupID.isReserved(topic) ? nil : topic
+    }
 
     /// The topic as a hashtag; nil if the author neither wrote nor chose it.
     var chosenTopic: String? { inheritsTopic ? nil : namedTopic }

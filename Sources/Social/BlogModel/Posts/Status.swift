@@ -100,7 +100,9 @@ package struct PostContent: Equatable, Sendable {
     package var awaitsApproval = false
     /// Whether this is a reply with the topic of its parent.
     package var inheritsTopic = false
+    /// True in open groups, too.
     package var isInPrivateTopic = false
+    @Boxed package var group: GroupLabel?
     /// See `Audience.people`.
     package var namedReaders: [AccountName] = []
     /// The visibility that apps are told in place of the real one.
@@ -181,7 +183,9 @@ package struct PostContent: Equatable, Sendable {
 
     /// The text that an app posts again. A reply gets its private topic from its parent.
     package var sourceForApps: String {
-        inheritsTopic && parent != nil ? ownText : audience.sourceForApps(ownText, details)
+        if inheritsTopic, parent != nil { return ownText }
+        if let group, !group.id.isHashtag { return group.naming(in: ownText) }
+        return audience.sourceForApps(ownText, details)
     }
 
     /// The author's text, without what the message has for clients that do not support pictures, polls or quotes.

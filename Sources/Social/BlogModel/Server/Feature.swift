@@ -14,7 +14,7 @@ package enum Feature: Sendable {
         rightsInLatestState, sealedPushTokens, secretVersions
     case backgroundImports, collectionMarks, kindsInLatestState, replacedRules, sentIDs
     case boostApprovals, chargedWrites, droppingHiddenTuples, storedAudiences
-    case logIndexInLatestState
+    case groups, logIndexInLatestState
 
     package var level: UInt32 {
         switch self {
@@ -31,7 +31,7 @@ package enum Feature: Sendable {
             10
         case .backgroundImports, .collectionMarks, .kindsInLatestState, .replacedRules, .sentIDs: 11
         case .boostApprovals, .chargedWrites, .droppingHiddenTuples, .storedAudiences: 11
-        case .logIndexInLatestState: 11
+        case .groups, .logIndexInLatestState: 11
         }
     }
 

@@ -9,18 +9,15 @@ package enum TopicRight {
     package static let reader = "reader"
 
     static let shapes =
-        [restricted, isPrivate].map {
-            RecordShape(
-                [.tag($0), .column("topic")], in: BlogSpaces.topics, limits: .servers(.small, .onePer("topic")),
-                onAccountDeletion: .unaffected,
-                afterRestore: .addedFromLatestState)
-        }
-        + [poster, reader].map {
-            RecordShape(
-                [.tag($0), .column("topic"), .column("user")], in: BlogSpaces.topics,
-                limits: .servers(.small, .onePer("topic and account")),
-                onAccountDeletion: .remove(whereNamedIn: ["user"]), afterRestore: .ifInLatestState)
-        }
+        [restricted, isPrivate].map { shape($0, namesUser: false, afterRestore: .addedFromLatestState) }
+        + [poster, reader].map { shape($0, namesUser: true, afterRestore: .ifInLatestState) }
+
+    static func shape(_ tag: String, namesUser: Bool, afterRestore: RestoreRule) -> RecordShape {
+        RecordShape(
+            [.tag(tag), .column("topic")] + (namesUser ? [.column("user")] : []), in: BlogSpaces.topics,
+            limits: .servers(.small, .onePer(namesUser ? "topic and account" : "topic")),
+            onAccountDeletion: namesUser ? .remove(whereNamedIn: ["user"]) : .unaffected, afterRestore: afterRestore)
+    }
 
     // The tag is a column here, so that one format serves two kinds.
     private enum LimitColumn: Int, CaseIterable { case tag, topic }

@@ -46,7 +46,7 @@ extension SearchRow {
         ]
         self.init(
             message: message.joined(separator: " "),
-            topic: SearchWords.indexed(post.topic == Post.noTopic ? "" : post.topic),
+            topic: SearchWords.indexed(post.topic == Post.noTopic || post.hasGroupTopic ? "" : post.topic),
             beside: (post.limited?.details ?? facts.details)?.searchWords(beside: words) ?? "",
             user: SearchWords.indexed(post.user.text),
             traits: traits.compactMap { $0 }.joined(separator: " "),

@@ -92,6 +92,7 @@ package final class ExportService: BlogService {
                     // Another instance may show the topic to everybody, and the text may name outsiders.
                     post.visibility = .direct
                     post.audience = [user.name]
+                    if post.topic.map(GroupID.isReserved) == true { post.topic = Post.noTopic }
                 }
                 if let answered = later.draft.answers {
                     // Apps may reply to a boost by the boost's own id.
@@ -168,6 +169,7 @@ package final class ExportService: BlogService {
         }
         // Another instance may show the topic to everybody.
         if !state.topicRules.isVisible(TopicTable.key(post.topic), to: nil) { exported.visibility = .direct }
+        if post.hasGroupTopic { (exported.visibility, exported.topic) = (.direct, Post.noTopic) }
         return (exported, content.details.renderedBytes(with: post.message) + post.topic.utf8.count)
     }
 }

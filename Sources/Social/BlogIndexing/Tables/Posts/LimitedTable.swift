@@ -74,6 +74,12 @@ package struct LimitedTable {
     /// The same as `self[id]?.tuple`, but faster.
     package func tuple(of id: TupleID) -> TupleID? { rows[id]?.tuple }
 
+    func topic(of id: TupleID) -> String? { rows[id].flatMap { topics[$0.topic] } }
+
+    func limits(of id: TupleID) -> (visibility: Visibility, isMembersOnly: Bool)? {
+        rows[id].map { (Self.visibility($0), $0.isMembersOnly) }
+    }
+
     func details(of id: TupleID) -> PostDetails? { rows[id].flatMap { details[$0.details, id] } }
 
     package func isMembersOnly(_ id: TupleID) -> Bool { rows[id]?.isMembersOnly ?? false }

@@ -49,7 +49,7 @@ package final class ModerationTable: IndexTable {
     var hasLimits: Bool { !limits.isEmpty }
 
     package func decision(_ id: TupleID) -> Decision? { decisions[id] }
-    func isLimited(_ name: AccountName) -> Bool { limits[name] != nil }
+    package func isLimited(_ name: AccountName) -> Bool { limits[name] != nil }
     func limitedSince(_ name: AccountName) -> TupleID? { limits[name]?.values.min() }
     package func hasExpiredDecisions(at now: WallTime) -> Bool { ends.values.contains { $0 <= now } }
 

@@ -1,59 +1,43 @@
 import BlogModel
-import BlogText
 import TupleSpace
 
-/// The rights of restricted and private topics, by topic key. An open topic has no entry.
+/// Groups, and the rights of restricted and private topics, by topic key. An open topic has no entry.
 package final class TopicAccess: IndexTable {
-    @exclusivity(unchecked) private var rights: [String: TopicRights] = [:]
-    /// The tuples that give these rights, by tuple id.
-    @exclusivity(unchecked) private var tuples: [TupleID: TopicRight.Row] = [:]
-    /// The names of these topics, spelled as in the tuples with the rights.
-    @exclusivity(unchecked) private var names: [String: String] = [:]
+    @exclusivity(unchecked) private var topics: [String: TopicState] = [:]
+    /// The topics in which each user has, or has had, a part.
+    @exclusivity(unchecked) private var keysByUser: [AccountName: Set<String>] = [:]
+    /// The keys of the private topics that admins made. Other groups have no public posts, so most queries need not visit them.
+    @exclusivity(unchecked) private(set) var privateHashtags: Set<String> = []
 
-    package subscript(key: String) -> TopicRights? { rights[key] }
-    package var isEmpty: Bool { rights.isEmpty }
-    var keys: Dictionary<String, TopicRights>.Keys { rights.keys }
-    package func name(ofKey key: String) -> String? { names[key] }
+    package subscript(key: String) -> TopicState? { topics[key] }
+    package var isEmpty: Bool { topics.isEmpty }
+    package var all: Dictionary<String, TopicState>.Values { topics.values }
+    package func name(ofKey key: String) -> String? { topics[key]?.spelling }
+    func keys(knownTo name: AccountName) -> Set<String> { keysByUser[name] ?? [] }
 
     package func privateKeys(knownTo user: SignedInUser) -> [String] {
-        rights.compactMap { $1.isPrivate && ($1.mayPost(user) || $1.readers.contains(user.name)) ? $0 : nil }
-    }
-
-    /// The id of the oldest tuple that makes a topic private.
-    func privateSince(_ key: String) -> TupleID? {
-        tuples.filter { $0.value.tag == TopicRight.isPrivate && TopicTable.key($0.value.topic) == key }.keys.min()
+        privateHashtags.filter { topics[$0].map { $0.mayPost(user) || $0.isKnown(to: user.name) } ?? false }
     }
 
     /// Applies a tuple of `BlogSpaces.topics`.
     /// - Returns: the key of the topic whose rights may have changed, and whether it was private before.
-    func change(_ fields: [String], _ id: TupleID, isPresent: Bool) -> (key: String, wasPrivate: Bool)? {
-        guard let row = TopicRight.Row(fields) else { return nil }
-        if isPresent {
-            tuples[id] = row
-        } else {
-            // A tuple can end twice: a session takes and holds it, and then its lease expires. Another tuple may also state the same right.
-            guard tuples.removeValue(forKey: id) != nil, !tuples.values.contains(row) else { return nil }
-        }
-        let key = TopicTable.key(row.topic)
-        var new = rights[key] ?? TopicRights()
-        let wasPrivate = new.isPrivate
-        func change(_ names: inout [AccountName], _ name: AccountName) {
-            names.removeAll { $0 == name }
-            if isPresent { names.append(name) }
-        }
-        switch (row.tag, row.user) {
-        case (TopicRight.restricted, nil): new.isRestricted = isPresent
-        case (TopicRight.isPrivate, nil): new.isPrivate = isPresent
-        case (TopicRight.poster, let user?): change(&new.posters, AccountName(user))
-        case (TopicRight.reader, let user?): change(&new.readers, AccountName(user))
-        default: return nil
-        }
-        // An open topic must have no entry, as in a rebuilt index.
-        rights[key] = new == TopicRights() ? nil : new
-        if !new.isRestricted, !new.isPrivate {
-            names[key] = nil
-        } else if isPresent, row.user == nil {
-            names[key] = Spelling.written([names[key], row.topic].compactMap { $0 })
+    func change(_ fields: [Value], _ id: TupleID, isPresent: Bool) -> (key: String, wasPrivate: Bool)? {
+        guard let row = TopicRight.Row(fields.compactMap(\.text)) else { return nil }
+        let group = GroupID(topic: row.topic)
+        let key = group.topic
+        // The entry leaves the table, so that its members are not copied.
+        var topic = topics.removeValue(forKey: key) ?? TopicState(group)
+        let wasPrivate = topic.isPrivate
+        topic.apply(fields, id, isPresent: isPresent)
+        if !topic.isEmpty { topics[key] = topic }
+        if topic.isPrivate, group.isHashtag { privateHashtags.insert(key) } else { privateHashtags.remove(key) }
+        if let user = row.user.map({ AccountName($0) }) {
+            if topic.isKnown(to: user) {
+                keysByUser[user, default: []].insert(key)
+            } else {
+                keysByUser[user]?.remove(key)
+            }
+            if keysByUser[user]?.isEmpty == true { keysByUser[user] = nil }
         }
         return (key, wasPrivate)
     }

@@ -1,0 +1,64 @@
+import BlogIndexing
+import BlogModel
+import BlogStore
+import Localization
+import TupleSpace
+
+/// One person's change to a group. It reads the group as the cluster has it, and each transaction checks that the person's right still holds.
+struct GroupChange {
+    let group: TopicState
+    let steps: GroupSteps
+    private let database: BlogDatabase
+    private let actor: Administrator
+    private var role = Account.Role.user
+    private var checks: [Transaction.Step]
+
+    /// For somebody who joins or leaves.
+    init(of id: GroupID, by actor: Administrator, in database: BlogDatabase) async throws {
+        try database.require(.groups)
+        if case .user(let user) = actor {
+            try await database.catchUp(.linearizable)
+            guard let found = database.index.read({ $0.groups[id] }), found.isVisible(to: user) else {
+                throw BlogError.noGroup
+            }
+            group = found
+        } else {
+            group = try await database.topicState(id)
+            guard group.isGroup else { throw BlogError.noGroup }
+        }
+        self.database = database
+        self.actor = actor
+        steps = GroupSteps(group)
+        checks = [steps.require(.deleted, nil, false), steps.require(TopicRight.isPrivate, nil, group.isPrivate)]
+    }
+
+    /// For an owner, an admin or an operator.
+    init(managing id: GroupID, by actor: Administrator, in database: BlogDatabase) async throws {
+        try await self.init(of: id, by: actor, in: database)
+        guard case .user(let user) = actor else { return }
+        guard group.mayManage(user) else { throw BlogError(.notAllowed, "Only the group’s owners can do that.") }
+        if !group.owners.contains(user.name) {
+            role = .admin
+        } else if group[.owner].contains(user.name) {
+            checks.append(steps.require(.owner, user.name, true))
+        } else {
+            checks.append(steps.require(TopicRight.reader, user.name, true))
+        }
+    }
+
+    /// - Parameters:
+    ///   - parts: each stays within one transaction.
+    ///   - summary: for the audit log, which has only what admins and operators do. Moderators read it, so it has no title.
+    ///   - isEssential: whether the change must work when the user's share is full.
+    func commit(_ parts: [[Transaction.Step]], _ summary: String, isEssential: Bool = false) async throws {
+        let entry = Transaction.Step.auditEntry("topic", actor.name, group.id.topic, "\(summary) \(group.id.topic)")
+        let isAudited = if case .user = actor { role == .admin } else { true }
+        // Two more steps check the account and write the entry.
+        for batch in parts.joined(upTo: Limits.steps - checks.count - 2) {
+            let transaction = try BlogTransaction(by: actor, atLeast: role, checks + batch + (isAudited ? [entry] : []))
+            do {
+                try await database.commit(isEssential ? transaction.essential : transaction)
+            } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
+        }
+    }
+}

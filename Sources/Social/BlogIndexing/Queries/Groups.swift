@@ -1,0 +1,70 @@
+import BlogModel
+import TupleSpace
+
+/// Finds groups, their members and their posts. `ReadAccess` decides who may read those.
+package struct Groups {
+    let state: BlogIndex.State
+
+    /// Nil for a deleted group.
+    package subscript(id: GroupID) -> TopicState? {
+        guard let topic = state.topicRights[id.topic] else { return id == .everybody ? TopicState(id) : nil }
+        return topic.isGroup ? topic : nil
+    }
+
+    /// The groups in which somebody is or was, also deleted ones.
+    package func known(to name: AccountName) -> [TopicState] {
+        let topics = state.topicRights.keys(knownTo: name).compactMap { state.topicRights[$0] }
+        return [self[.everybody]].compactMap { $0 } + topics.filter { $0.isGroup || $0.isDeleted }
+    }
+
+    package func names(knownTo name: AccountName) -> GroupNames {
+        GroupNames(known(to: name).map { ($0.id, $0.names) })
+    }
+
+    /// The groups of a member, in no order.
+    package func ids(of name: AccountName) -> [GroupID] {
+        var ids: [GroupID] = isMember(name, of: .everybody) ? [.everybody] : []
+        for key in state.topicRights.keys(knownTo: name) {
+            if let topic = state.topicRights[key], topic.isGroup, topic.isMember(name) { ids.append(topic.id) }
+        }
+        return ids
+    }
+
+    package func isMember(_ name: AccountName, of id: GroupID) -> Bool { self[id]?.isMember(name) ?? false }
+
+    package func isOwner(_ name: AccountName, of id: GroupID) -> Bool {
+        state.accounts[name.key].flatMap { self[id]?.isOwner($0) } ?? false
+    }
+
+    package func members(of id: GroupID) -> [AccountName] {
+        guard let group = self[id] else { return [] }
+        return id == .everybody ? state.accounts.all.map(\.name).filter(group.isMember) : Array(group.members.names)
+    }
+
+    package func memberSince(_ name: AccountName, of id: GroupID) -> TupleID? {
+        guard let group = self[id], group.isMember(name) else { return nil }
+        return id == .everybody ? state.accounts[name.key]?.id : group.readers[name]
+    }
+
+    /// Nil also for a direct message.
+    package func id(ofPost post: TupleID) -> GroupID? {
+        guard let header = state.posts[post], state.limited.visibility(of: post) != .direct else { return nil }
+        let isMembersOnly = state.limited.isMembersOnly(post)
+        guard isMembersOnly || !state.topicRights.privateHashtags.isEmpty else { return nil }
+        let key = state.limited.topic(of: post) ?? state.topics.key(of: header.topic)
+        let isInGroup = isMembersOnly && GroupID.isReserved(key) || state.topicRights.privateHashtags.contains(key)
+        return isInGroup ? GroupID(topic: key) : nil
+    }
+
+    /// The lists with a group's posts. Those of a private topic also have outsiders' posts with its hashtag.
+    package func lists(of id: GroupID) -> [StoredList] {
+        guard id.isHashtag else { return [state.hashtagsOutsideTimelines[id.topic]?.posts].compactMap { $0 } }
+        return [state.topics[id.topic]?.posts, state.topicLists.membersPosts(under: id.topic)].compactMap { $0 }
+    }
+
+    func label(ofTopic topic: String, for reader: AccountName?) -> GroupLabel {
+        let id = GroupID(topic: topic)
+        guard let group = self[id], group.mayRead(reader) else { return GroupLabel(id: id) }
+        return group.label
+    }
+}

@@ -1,0 +1,63 @@
+import BlogText
+import Sodium
+
+/// Identifies a group by its topic. That is a random word which no hashtag can spell, or the name of a private topic that an admin made.
+package struct GroupID: Hashable, Comparable, Sendable {
+    /// The topic's key.
+    package let topic: String
+
+    package static let everybody = GroupID(topic: "!everybody")
+    private static let digits = 16
+    private static let hashtagPrefix = "topic-"
+
+    package init(topic: String) { self.topic = Spelling.key(topic) }
+
+    /// Reads `text`.
+    package init?(_ text: String) {
+        let isHashtag = text.hasPrefix(Self.hashtagPrefix)
+        self.init(topic: isHashtag ? String(text.dropFirst(Self.hashtagPrefix.count)) : "!" + text)
+        guard isHashtag == self.isHashtag else { return nil }
+    }
+
+    package static func random() -> GroupID {
+        GroupID(topic: "!" + RandomBytes.make(digits).map { String($0 % 16, radix: 16) }.joined())
+    }
+
+    /// The form for addresses and commands.
+    package var text: String { isHashtag ? Self.hashtagPrefix + topic : String(topic.dropFirst()) }
+
+    /// Whether the group is a private topic, which posts name with `#`.
+    package var isHashtag: Bool { !Self.isReserved(topic) }
+
+    /// Whether only a group can have this topic. The answer does not tell whether that group exists.
+    package static func isReserved(_ topic: String) -> Bool {
+        let bytes = topic.utf8
+        guard bytes.first == UInt8(ascii: "!") else { return false }
+        guard bytes.count == digits + 1 else { return topic == everybody.topic }
+        return bytes.dropFirst().allSatisfy { $0 &- UInt8(ascii: "0") < 10 || $0 &- UInt8(ascii: "a") < 6 }
+    }
+
+    package static func < (one: Self, other: Self) -> Bool { one.topic < other.topic }
+}
+
+extension Post {
+    /// Whether the post is in a group that is no hashtag. Only servers can write such a post.
+    package var hasGroupTopic: Bool { GroupID.isReserved(topic) && isMembersOnly }
+}
+
+/// What a post shows of its group.
+package struct GroupLabel: Hashable, Sendable {
+    package let id: GroupID
+    /// Empty for an author who can no longer read the group.
+    package let title: String
+    /// The short name, without its sign. Empty if the title is.
+    package let name: String
+    package let isOpen: Bool
+
+    package init(id: GroupID, title: String = "", name: String = "", isOpen: Bool = false) {
+        self.id = id
+        self.title = title
+        self.name = name
+        self.isOpen = isOpen
+    }
+}

@@ -1,0 +1,69 @@
+import BlogText
+
+/// Finds the groups that a `!word` may mean, among those of one person.
+package struct GroupNames {
+    private var whole: [String: Set<GroupID>] = [:]
+    private var firstWords: [String: Set<GroupID>] = [:]
+    /// The keys in scripts that may have no space after a name.
+    private var unspaced: [String] = []
+
+    package init(_ groups: [(id: GroupID, names: [String])]) {
+        for (id, names) in groups {
+            for name in names + names.map({ Self.long($0, of: id) }) + [id.topic] {
+                whole[GroupWords.key(name), default: []].insert(id)
+            }
+            for name in names {
+                firstWords[GroupWords.key(name.prefix { $0 != "-" }), default: []].insert(id)
+                if name.unicodeScalars.last?.properties.generalCategory == .otherLetter {
+                    unspaced.append(GroupWords.key(name))
+                }
+            }
+        }
+    }
+
+    /// The short names of a group, the current one first.
+    package static func all(of id: GroupID, _ profile: GroupProfile?) -> [String] {
+        if id == .everybody { return [id.text] }
+        return (profile?.names ?? []) + (id.isHashtag ? [GroupWords.name(ofTitle: id.topic)] : [])
+    }
+
+    /// A name that tells groups with the same title apart.
+    package static func long(_ name: String, of id: GroupID) -> String {
+        id.isHashtag || id == .everybody ? name : "\(name)-\(id.text.prefix(6))"
+    }
+
+    /// The groups with the longest name that the word begins with: `!choir-news` can mean the choir.
+    package func groups(named word: String) -> Set<GroupID> {
+        var (key, found) = ("", Set<GroupID>())
+        for part in word.split(whereSeparator: { $0 == "-" || $0 == "_" }) {
+            key += GroupWords.key(part)
+            found = whole[key] ?? found
+        }
+        return found
+    }
+
+    /// The groups whose name the author has probably tried to write, as in `!Book club`.
+    package func groups(resembling word: String) -> Set<GroupID> {
+        let key = GroupWords.key(word)
+        return firstWords[GroupWords.key(word.prefix { $0 != "-" })] ?? unspaced.first { key.hasPrefix($0) }.flatMap {
+            whole[$0]
+        } ?? []
+    }
+
+    /// What the person types to post in a group, with its sign.
+    package func address(of group: TopicState) -> String {
+        guard !group.id.isHashtag else { return "#" + (group.spelling ?? group.id.topic) }
+        guard let name = group.names.first else { return group.id.topic }
+        let isClear = whole[GroupWords.key(name), default: []].isSubset(of: [group.id])
+        return "!" + (isClear ? name : Self.long(name, of: group.id))
+    }
+}
+
+extension GroupLabel {
+    /// The text with a word that names the group, so that an app's copy stays there.
+    func naming(in text: String) -> String {
+        let address = name.isEmpty ? id.text : GroupNames.long(name, of: id)
+        let keys = [name, address, id.text].map { GroupWords.key($0) }
+        return GroupWords.all(in: text).contains { keys.contains(GroupWords.key($0)) } ? text : "\(text)\n\n!\(address)"
+    }
+}
