@@ -23,6 +23,7 @@ from . import (
     stored,
     unfinished,
     upgrade,
+    upgrade_on_disk,
 )
 from .ordered import Ordered
 from .runner import Check, Runner
@@ -156,11 +157,13 @@ def library_check(modules, release):
 
 def upgrade_check(path, old):
     """Returns the check of a rolling upgrade from one program to the other."""
-    return Check(
-        f"Servers of {old} are replaced one by one, and nothing is lost, doubled or refused",
-        "rolling upgrade",
-        lambda folder: upgrade.check(program_in(folder, path, "new"), program_in(folder, old, "old"), folder),
-    )
+
+    def check(folder):
+        programs = program_in(folder, path, "new"), program_in(folder, old, "old")
+        yield from upgrade.check(*programs, folder)
+        yield from upgrade_on_disk.check(*programs, f"{folder}/on-disk")
+
+    return Check(f"Servers of {old} are replaced one by one, and nothing is lost, doubled or refused", "rolling upgrade", check)
 
 
 def record():

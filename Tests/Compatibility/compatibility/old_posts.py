@@ -1,7 +1,7 @@
 """Posts that have moved from the servers' memory to their tuple files."""
 
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from servers import PATIENCE, Failed
 
@@ -13,6 +13,18 @@ from .filling import Filling
 SMALL = ["--memory-mebibytes", "22", "--trailing-entries", "10"]
 
 
+def push_out(cluster: Cluster, write: Callable[[object], object]) -> None:
+    """Writes large tuples to small servers, until the earlier posts are in the tuple files."""
+    logs = [cluster.folder / f"{name}.log" for name in cluster.names]
+    deadline = time.monotonic() + PATIENCE
+    # The second move follows a snapshot that needs the file.
+    while any(log.read_text().count("to the tuple file in") < 2 for log in logs):
+        if time.monotonic() > deadline:
+            raise Failed("the servers moved no posts to their tuple files")
+        write({"tuple": [0, 0, "." * (1 << 19)]})
+        time.sleep(1)
+
+
 def move_to_disk(filling: Filling) -> None:
     """Pushes all posts into the tuple files. Then changes two, so that the log overrides rows of those files."""
     cluster = filling.cluster
@@ -20,14 +32,7 @@ def move_to_disk(filling: Filling) -> None:
     cluster.stop()
     cluster.start(options=SMALL)
     cluster.wait()
-    logs = [cluster.folder / f"{name}.log" for name in cluster.names]
-    deadline = time.monotonic() + PATIENCE
-    # The second move follows a snapshot that needs the file.
-    while any(log.read_text().count("to the tuple file in") < 2 for log in logs):
-        if time.monotonic() > deadline:
-            raise Failed("the servers moved no posts to their tuple files")
-        filling.must("POST", "/v1/spaces/blog/tuples", {"tuple": [0, 0, "." * (1 << 19)]}, "ada")
-        time.sleep(1)
+    push_out(cluster, lambda body: filling.must("POST", "/v1/spaces/blog/tuples", body, "ada"))
     filling.form(f"/api/v1/statuses/{edited}", "ben", "PUT", status="this was edited on disk")
     filling.must("DELETE", f"/api/v1/statuses/{deleted}", who="ben")
     for fate, post in (("edited", edited), ("deleted", deleted)):

@@ -19,6 +19,7 @@ READING = (
 )
 # A server must answer these as soon as it is ready, although an upgrade may rebuild its index and its search file.
 PAGES = ("/search?q=post", "/about")
+PASSWORD = "a horse on the battery"
 
 
 class Clients:
@@ -69,7 +70,7 @@ def check(program, old, folder):
 def make_account(cluster, old):
     """The flags of an admin's commands."""
     operator = cluster.connection(operator=True)
-    old.must("admin", "user", "create", "ada", "--role", "admin", *operator, given="a horse on the battery\n")
+    old.must("admin", "user", "create", "ada", "--role", "admin", *operator, given=f"{PASSWORD}\n")
     made = json.loads(old.must("admin", "token", "create", "--user", "ada", "--role", "admin", "--json", *operator))
     token = cluster.folder / "token"
     token.write_text(made["token"])
