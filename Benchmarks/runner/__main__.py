@@ -27,6 +27,7 @@ import pages
 import paired
 import pictures
 import profiles
+import publish
 import readers
 import report
 import requirements
@@ -120,6 +121,7 @@ def run_matrix(options: argparse.Namespace, processes: Processes, work: Path, sa
 Parse = Callable[[Sequence[str]], argparse.Namespace]
 Run = Callable[[argparse.Namespace, Processes, Path, Say], int]
 MODES: dict[str, tuple[Parse, Run]] = {
+    "publish": (publish.parse, publish.run),
     "storage": (storage_options.parse, storage.run),
     "paired": (paired.parse, paired.run),
     "transports": (paired.parse_transports, paired.run),

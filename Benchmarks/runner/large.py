@@ -39,6 +39,7 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     add("--remote-share", type=float, default=0.5, help="the share of added posts that are remote (0.5)")
     add("--follows", type=int, default=200, help="how many others each person of a new site follows (200)")
     add("--data", type=Path, metavar="DIRECTORY", help="keeps the site there, or continues with the one that is there")
+    add("--out", type=Path, metavar="DIRECTORY", help="writes the main figures to large.json there")
     add("--fill-only", action="store_true", help="measures nothing")
     add("--memory-limit", type=positive(int), metavar="MIB", help="tells the server this limit, and fails if it exceeds it")
     add("--seconds", type=positive(int), default=10, help="how long each rate is measured (10)")
@@ -50,10 +51,13 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     return parser.parse_args(arguments)
 
 
-def memory(site: LargeSite) -> str:
+def mebibytes(site: LargeSite, name: str) -> float:
     fields = dict(line.split(":", 1) for line in site.status().splitlines())
-    private, peak = (int(fields[name].split()[0]) / 1024 for name in ("RssAnon", "VmHWM"))
-    return f"{private:,.0f} MiB private; at most {peak:,.0f} MiB resident since the start"
+    return int(fields[name].split()[0]) / 1024
+
+
+def memory(site: LargeSite) -> str:
+    return f"{mebibytes(site, 'RssAnon'):,.0f} MiB private; at most {mebibytes(site, 'VmHWM'):,.0f} MiB resident since the start"
 
 
 def data_files(site: LargeSite) -> list[Path]:
@@ -162,8 +166,8 @@ def beside(site: LargeSite, path: str, work: Callable[[], object]) -> str:
     return f"median {statistics.median(latencies):.2f} ms, longest {max(latencies):.1f} ms of {len(latencies):,}"
 
 
-def cold(site: LargeSite) -> list[str]:
-    """Call this after a restart, when the server's own caches have no old posts."""
+def cold(site: LargeSite, figures: dict[str, float]) -> list[str]:
+    """Call this after a restart, when the server's own caches have no old posts. Adds the medians to `figures`."""
     older = site.contents["samples"][: max(2, len(site.contents["samples"]) // 2)]
     posts = older[:: max(1, len(older) // (2 * COLD_READS))][: 2 * COLD_READS]
     people = [site.api(f"/api/v1/accounts/lookup?acct=user{number}")["id"] for number in range(len(posts))]
@@ -179,7 +183,8 @@ def cold(site: LargeSite) -> list[str]:
             before = read_bytes(site)
             measured.append((timed(connection, site, path), (read_bytes(site) - before) / PAGE_BYTES))
         milliseconds, pages = zip(*measured, strict=True)
-        lines.append(f"an old {what}: median {statistics.median(milliseconds):.1f} ms and {statistics.median(pages):.0f} page reads")
+        figures[what] = statistics.median(milliseconds)
+        lines.append(f"an old {what}: median {figures[what]:.1f} ms and {statistics.median(pages):.0f} page reads")
     timed(connection, site, recent)
     lines.append(f"a recent post alone: {beside(site, recent, lambda: time.sleep(1))}")
     forget_files(site)
@@ -208,10 +213,15 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     if options.fill_only:
         return 0
     restarts = [restart(site) for _ in range(options.restarts)]
-    show("restart after a kill", [f"until {what}: {statistics.median(one[what] for one in restarts):.2f} s" for what in restarts[0]])
+    figures = {what: statistics.median(one[what] for one in restarts) for what in restarts[0]}
+    show("restart after a kill", [f"until {what}: {seconds:.2f} s" for what, seconds in figures.items()])
     show(f"at rest {site.wait_for_rest():.0f} s after a restart", [memory(site)])
     show("disk", disk(site))
-    show("cold caches", cold(site))
+    figures |= {"memory": mebibytes(site, "RssAnon"), "disk": sum(file.stat().st_size for file in data_files(site)) / 2**20}
+    show("cold caches", cold(site, figures))
+    if options.out:
+        options.out.mkdir(parents=True, exist_ok=True)
+        (options.out / "large.json").write_text(json.dumps({"posts": site.contents["posts"], **figures}))
     show("rates", rates(site, processes))
     show(f"at rest {site.wait_for_rest():.0f} s after that", [memory(site)])
     return 0

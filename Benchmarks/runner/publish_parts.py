@@ -1,0 +1,105 @@
+"""The parts of the benchmark page: their commands, and the figures that the page takes from each command's report."""
+
+import statistics
+from collections.abc import Callable
+from typing import Any, NamedTuple
+
+import idle
+import timelines
+from matrix import ratios, summarize
+
+Table = dict[str, dict[str, float]]  # by row and column
+Tables = dict[str, Table]  # by the name of their place on the page
+SYSTEMS = {"starling": "Starling", "etcd-tls": "etcd", "bare": "bare loop", "nats": "NATS"}
+WORKERS = {"python": "Starling, Python", "javascript": "Starling, JavaScript", "celery": "Celery", "rq": "RQ"}
+EVENTS = {"kill": "the leader is killed", "transfer": "the leader hands over", "restart": "all servers restart in turn"}
+REQUESTS = {
+    timelines.PAGE: "a visitor's front page",
+    timelines.MEMBER: "a member's Home page",
+    timelines.PUBLIC: "an app's public timeline",
+    timelines.HOME: "an app's home timeline",
+    timelines.POST: "an app's new post",
+}
+SITE = {
+    "memory": "memory, MiB",
+    "disk": "disk, MiB",
+    "a write": "restart until a write, s",
+    "full pages": "restart until full pages, s",
+    "thread": "old thread, ms",
+    "profile": "old profile, ms",
+}
+
+
+class Part(NamedTuple):
+    commands: list[str]  # arguments of script/bench
+    tables: Callable[[Any], Tables]  # from the JSON of one command's report
+
+
+def matrix_tables(report: Any) -> Tables:
+    tables: Tables = {}
+    summary = summarize(report["runs"])
+    for cell, values in summary.items():
+        tables.setdefault(cell.operation, {}).setdefault(str(cell.window.sessions), {})[SYSTEMS[cell.system]] = values["rate"]
+    for operation, window, other, ratio in ratios(report["runs"]):
+        tables[operation][str(window.sessions)][f"times {SYSTEMS[other]}"] = ratio
+    for cell, values in summary.items():
+        if cell.system == "starling" and cell.operation != "queue":
+            tables[cell.operation][str(cell.window.sessions)] |= {"median, ms": values["p50_ms"], "p99, ms": values["p99_ms"]}
+    return tables
+
+
+def failover_tables(report: Any) -> Tables:
+    table: Table = {}
+    for kind, events in report["results"].items():
+        pauses = [1000 * event["seconds"] for event in events]
+        table[EVENTS[kind]] = {
+            "trials": len(events),
+            "median pause, ms": statistics.median(pauses),
+            "longest pause, ms": max(pauses),
+            "failed writes": sum(event["failed"] for event in events),
+        }
+    return {"failover": table}
+
+
+def live_tables(report: Any) -> Tables:
+    columns = {"rate": "requests a second", "median": "median, ms", "p99": "p99, ms", "failures": "failed requests"}
+    rounds = sorted(report["rounds"], key=lambda one: one["members"])
+    return {"live": {f"{one['members']:,}": {column: one[key] for key, column in columns.items()} for one in rounds}}
+
+
+def timeline_tables(report: Any) -> Tables:
+    table: Table = {}
+    for what, rates in report["rates"].items():
+        row = table[REQUESTS[what]] = {"requests a second": statistics.median(rates[timelines.AFTER])}
+        if timelines.NGINX in rates:
+            pairs = zip(rates[timelines.AFTER], rates[timelines.NGINX], strict=True)
+            row["% of nginx"] = statistics.median(100 * ours / theirs for ours, theirs in pairs)
+    return {"timelines": table}
+
+
+def worker_tables(report: Any) -> Tables:
+    def rate(system: str, workers: int) -> float:
+        return float(statistics.median(rate for name, _, count, rate in report["runs"] if (name, count) == (system, workers)))
+
+    return {"workers": {name: {"1 worker": rate(system, 1), "16 workers": rate(system, 16)} for system, name in WORKERS.items()}}
+
+
+def large_tables(report: Any) -> Tables:
+    return {"large": {f"{report['posts']:,}": {column: report[key] for key, column in SITE.items()}}}
+
+
+def idle_tables(report: Any) -> Tables:
+    percent = statistics.median(use[idle.ALL][0] for use in report["uses"][idle.AFTER])
+    return {"idle": {"three servers together": {"% of a core": percent}}}
+
+
+PARTS = {
+    "writes": Part(["--only starling,etcd-tls,bare --seconds 1 --repeats 3"], matrix_tables),
+    "failover": Part(["failover --kills 10 --transfers 10 --restarts 2"], failover_tables),
+    "live": Part(["live --rounds 4"], live_tables),
+    "timelines": Part(["timelines --nginx --seconds 1 --repeats 3"], timeline_tables),
+    "queue": Part(["queue --only starling,nats --windows 2x1,32x4,128x16 --seconds 1 --repeats 3"], matrix_tables),
+    "idle": Part(["idle --seconds 8 --repeats 1"], idle_tables),
+    "workers": Part([f"workers --only {','.join(WORKERS)} --jobs 1000 --repeats 1"], worker_tables),
+    "large": Part([f"large --posts {posts} --memory-limit 2048 --seconds 1" for posts in (30_000, 300_000)], large_tables),
+}

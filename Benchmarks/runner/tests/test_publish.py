@@ -1,0 +1,43 @@
+import sys
+import unittest
+from pathlib import Path
+from unittest import mock
+
+import publish
+import publish_pages
+import publish_parts
+from failure import Failure
+
+ROOT = Path(__file__).resolve().parents[3]
+
+
+class PublishTest(unittest.TestCase):
+    def test_pages_and_plots_show_the_stored_figures(self):
+        for path, text in publish_pages.files(ROOT, publish_pages.load(ROOT)).items():
+            self.assertEqual(path.read_text(encoding="utf-8"), text, f"script/bench publish --redraw rewrites {path}")
+
+    def test_each_table_has_a_place_on_the_page(self):
+        places = {name for _, name, _ in publish_pages.PLACE.findall((ROOT / publish_pages.PAGES[0]).read_text(encoding="utf-8"))}
+        self.assertLessEqual(set(publish_pages.SUBJECTS), places)
+
+    def test_the_headline_counts_no_round_that_was_slow_or_had_a_failure(self):
+        measured = ((2000, 100, 0), (1000, 99, 0), (500, 20, 0), (1500, 50, 1))
+        rounds = [{"members": members, "rate": 1, "median": 1, "p99": p99, "failures": failures} for members, p99, failures in measured]
+        tables = publish_parts.live_tables({"rounds": rounds})
+        self.assertEqual([figure for _, figure in publish_pages.headlines(tables)], ["1,000"])
+
+    def test_a_missed_minimum_is_bold_in_either_direction(self):
+        writes = {"1": {"times etcd": 0.5}, "64": {"times etcd": 6.0}}
+        tables = {"write": writes, "idle": {"three servers together": {"% of a core": 3.0}}}
+        self.assertEqual([row[-1] for row in publish_pages.goals(tables) if row[-1] != "–"], ["**0.50**", "6.0", "**3.0**"])
+
+    def test_a_failed_part_keeps_its_figures_and_a_disturbed_one_is_named(self):
+        options, said = publish.parse(["--only", "writes,live,idle", "--no-build", "--starling", sys.executable]), []
+        with (
+            mock.patch.object(publish, "measure", side_effect=[Failure("no etcd"), {"others": 0.5}, {"others": 0}]),
+            mock.patch.object(publish_pages, "load", return_value={"writes": "old", "large": "old"}),
+            mock.patch.object(publish_pages, "save") as save,
+        ):
+            self.assertEqual(publish.run(options, None, None, said.append), 1)
+        save.assert_called_with(Path(), {"writes": "old", "large": "old", "live": {"others": 0.5}, "idle": {"others": 0}})
+        self.assertTrue(said[-1].endswith("--only writes,live"), said)
