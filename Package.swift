@@ -148,6 +148,9 @@ let social = folder(
             "BlogText", "BlogTimelines", "ByteCoding", "Federation", "Localization", "RecordCoding", "RichText",
             "Sodium", "Timeouts", "TupleJSON", "TupleSpace", exclude: "README.md"),
         module(
+            "BlogEvents", imports: "BlogActions", "BlogIndexing", "BlogModel", "BlogStore", "BlogText", "BlogTimelines",
+            "Localization", "TupleSpace", "WebBasics", exclude: "README.md"),
+        module(
             "BlogFederation", imports: "BlogActions", "BlogIndexing", "BlogJobs", "BlogModel", "BlogSignIn",
             "BlogStore", "BlogText", "BlogTimelines", "Federation", "IndexRuntime", "InputFiles", "Localization",
             "RecordCoding", "RichText", "Sodium", "StarlingThreads", "Timeouts", "TupleJSON", "TupleSpace",
@@ -160,10 +163,11 @@ let social = folder(
             "BlogStore", "BlogText", "BlogTimelines", "ByteCoding", "Federation", "InputFiles", "Localization",
             "RecordCoding", "SMTP", "Sodium", "Timeouts", "TupleSpace", exclude: "README.md"),
         module(
-            "Microblog", imports: "Blobs", "BlogActions", "BlogFederation", "BlogGroups", "BlogIndexing", "BlogJobs",
-            "BlogMedia", "BlogModel", "BlogOperations", "BlogSignIn", "BlogStore", "BlogText", "BlogTimelines",
-            "Federation", "IndexRuntime", "InputFiles", "Localization", "Pictures", "RecordCoding", "RichText",
-            "Semaphores", "StarlingCollections", "Timeouts", "TupleSpace", "WebResources", exclude: "README.md"),
+            "Microblog", imports: "Blobs", "BlogActions", "BlogEvents", "BlogFederation", "BlogGroups", "BlogIndexing",
+            "BlogJobs", "BlogMedia", "BlogModel", "BlogOperations", "BlogSignIn", "BlogStore", "BlogText",
+            "BlogTimelines", "Federation", "IndexRuntime", "InputFiles", "Localization", "Pictures", "RecordCoding",
+            "RichText", "Semaphores", "StarlingCollections", "Timeouts", "TupleSpace", "WebResources",
+            exclude: "README.md"),
         module(
             "AccountArchives", imports: "Blobs", "Federation", "InputFiles", "Localization", "Microblog", "Pictures",
             "RichText", "StarlingThreads", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),

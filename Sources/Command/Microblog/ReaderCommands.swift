@@ -96,7 +96,8 @@ struct NotificationsCommand: AsyncParsableCommand {
         if found.elements.isEmpty { return Terminal.line("no notifications") }
         for notification in found.elements {
             let name = notification["account"]?.member("acct") ?? ""
-            let text = NotificationKind.commandText(of: notification.member("type") ?? "")
+            let text = NotificationKind.commandText(
+                of: notification.member("reason") ?? notification.member("type") ?? "")
             Terminal.line("\(notification.member("created_at") ?? "")  \(name) \(text)")
             if let post = notification["status"] { PostText(post).show(warnings, indent: "    ") }
         }

@@ -92,6 +92,7 @@ extension BlogIndex.State {
     package var collections: CollectionRules { CollectionRules(state: self) }
     package var conversations: Conversations { Conversations(state: self) }
     package var emoji: EmojiLookup { EmojiLookup(state: self) }
+    package var events: Events { Events(state: self) }
     package var federatedPosts: FederatedPosts { FederatedPosts(state: self) }
     package var follows: Follows { Follows(state: self) }
     package var groups: Groups { Groups(state: self) }
@@ -123,6 +124,7 @@ extension BlogIndex.State {
 
 extension BlogIndex.State {
     var changeTracker: ChangeTracker { ChangeTracker(state: self) }
+    var eventNotifier: EventNotifier { EventNotifier(state: self) }
     var factIndexer: FactIndexer { FactIndexer(state: self) }
     var fanOut: FanOutScheduler { FanOutScheduler(state: self) }
     var followIndexer: FollowIndexer { FollowIndexer(state: self) }

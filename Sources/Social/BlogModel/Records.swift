@@ -30,7 +30,7 @@ package enum Records {
         PendingSignInRecord.layout.shape,
         SecretVersion.layout.shape,
         PostRemains.layout.shape,
-        RedraftMark.layout.shape, RedraftMark.shortLayout.shape,
+        RedraftMark.layout.shape, RedraftMark.shortLayout.shape, DeletedEvent.layout.shape,
         FollowersOnlyChange.layout.shape,
         RestoreStage.layout.shape,
         SecondFactors.layout.shape,

@@ -2,6 +2,7 @@
 // so that no page or API can bypass a service's checks.
 
 @_exported import BlogActions
+@_exported import BlogEvents
 @_exported import BlogFederation
 @_exported import BlogGroups
 @_exported import BlogJobs

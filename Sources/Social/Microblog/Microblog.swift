@@ -53,6 +53,7 @@ package final class Microblog: Sendable {
     package var announcements: AnnouncementService { AnnouncementService(database: database) }
     package var autoDeletion: AutoDeletionService { AutoDeletionService(database: database) }
     package var groups: GroupService { GroupService(database: database) }
+    package var events: EventService { EventService(database: database, posts: posts) }
     package var oldLinks: OldLinks { OldLinks(database: database) }
     package var demoAccounts: DemoAccounts { DemoAccounts(database: database) }
     package var demoSample: SampleService {

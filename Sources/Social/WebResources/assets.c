@@ -172,6 +172,9 @@ static const unsigned char form_js[] = {
 static const unsigned char passkeys_js[] = {
 #embed "Assets/Script/passkeys.js"
 };
+static const unsigned char zone_js[] = {
+#embed "Assets/Script/zone.js"
+};
 static const unsigned char push_js[] = {
 #embed "Assets/Script/push.js"
 };
@@ -267,6 +270,7 @@ const struct web_resource web_assets[] = {
     {"readers.js", readers_js, sizeof readers_js},
     {"form.js", form_js, sizeof form_js},
     {"passkeys.js", passkeys_js, sizeof passkeys_js},
+    {"zone.js", zone_js, sizeof zone_js},
     {"push.js", push_js, sizeof push_js},
     {"scripted.css", scripted_css, sizeof scripted_css},
     {"worker.js", worker_js, sizeof worker_js},

@@ -133,6 +133,12 @@ static const unsigned char form_mustache[] = {
 static const unsigned char hidden_mustache[] = {
 #embed "Templates/hidden.mustache"
 };
+static const unsigned char event_mustache[] = {
+#embed "Templates/event.mustache"
+};
+static const unsigned char eventform_mustache[] = {
+#embed "Templates/eventform.mustache"
+};
 static const unsigned char history_mustache[] = {
 #embed "Templates/history.mustache"
 };
@@ -320,6 +326,8 @@ const struct web_resource web_templates[] = {
     {"follows.mustache", follows_mustache, sizeof follows_mustache},
     {"form.mustache", form_mustache, sizeof form_mustache},
     {"hidden.mustache", hidden_mustache, sizeof hidden_mustache},
+    {"event.mustache", event_mustache, sizeof event_mustache},
+    {"eventform.mustache", eventform_mustache, sizeof eventform_mustache},
     {"history.mustache", history_mustache, sizeof history_mustache},
     {"import.mustache", import_mustache, sizeof import_mustache},
     {"importprogress.mustache", importprogress_mustache, sizeof importprogress_mustache},

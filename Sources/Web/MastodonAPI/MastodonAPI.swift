@@ -15,7 +15,9 @@ package struct MastodonAPI: Sendable {
         let sources = streams.sources
         let cache = CallCache(view: blog.view, bytes: caches.responses)
         let pager = TimelinePager(timelines: blog.timelines, view: blog.view)
-        let drafts = DraftReader(accounts: blog.accounts, posts: blog.posts, pictures: blog.pictures, clock: blog.clock)
+        let drafts = DraftReader(
+            accounts: blog.accounts, posts: blog.posts, pictures: blog.pictures, events: blog.events.redrafts,
+            clock: blog.clock)
         let resolver = AddressResolver(
             accounts: blog.accounts, timelines: blog.timelines, federation: blog.federation, clock: blog.clock)
         let subscriber = PushSubscriber(microblog: blog)

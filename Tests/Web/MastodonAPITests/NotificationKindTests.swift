@@ -45,6 +45,28 @@ struct NotificationKindTests {
             _ = try await store.acting(as: .user(BlogSpaces.server)).write(Tuple(fields), to: space, key: nil)
         }
 
+        /// Bob posts an event, to which Alice is coming. Forms take only whole minutes.
+        /// - Parameter isReminded: fixes the time of her reminder, however late a busy machine writes the answer.
+        @discardableResult
+        func event(in span: TimeSpan, isReminded: Bool = false) async throws -> String {
+            var details = PostDetails()
+            let start = EventTime(WallTime(milliseconds: store.clock.now) + span, offsetMinutes: 0)
+            details.event = EventPlan(start: start, zone: "UTC", place: "")
+            // This opens the space for limited posts.
+            try await send(bob, "statuses", #"{"status":"tea","visibility":"unlisted"}"#)
+            var post = Post(id: .zero, user: "bob", topic: Post.noTopic, message: details.message("Tea"))
+            post.limited = LimitedPost(tuple: .zero, details: details)
+            let id = try await store.acting(as: .user(BlogSpaces.server)).write(
+                Tuple(post.fields), to: post.space, key: nil
+            ).id
+            var answer = Vote(by: "alice", post: id, choices: [0], question: EventAnswer.question)
+            if isReminded { answer.reminded = details.event?.reminderTimes.first }
+            try await write(answer.record.fields, to: BlogSpaces.relations)
+            // A post waits for the index.
+            try await self.post(bob)
+            return id.description
+        }
+
         /// - Returns: a part of the notification's text on the page.
         func cause(_ kind: NotificationKind) async throws -> String {
             switch kind {
@@ -90,6 +112,12 @@ struct NotificationKindTests {
                 try await write(
                     Fact.details(by: "alice", post: TupleID(post), details).fields, to: BlogSpaces.relations)
                 return "made a poll that has ended:"
+            case .eventChange:
+                try await edit(event(in: .days(2)))
+                return "changed an event:"
+            case .eventReminder:
+                try await event(in: .days(1) + .seconds(2), isReminded: true)
+                return "reminds you of an event:"
             case .report:
                 try await send(bob, "reports", #"{"account_id":"\#(id(of: "carol"))","comment":"spam"}"#)
                 return "reported:"

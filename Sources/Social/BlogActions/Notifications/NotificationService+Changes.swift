@@ -42,6 +42,8 @@ extension NotificationService {
             }
             // Each reader may see another part of the quoted post.
             if state.claims.all(of: post)?.quoted != nil { return true }
+            // Blocks hide some of the names in an event.
+            if state.polls.hasAnswers(post) { return true }
             guard let person = state.person(reader.name) else { return false }
             return state.author(ofPost: post) == reader.name || state.reactions.hasBookmarked(post, reader.name)
                 || state.polls.vote(in: post, by: reader.name) != nil

@@ -10,13 +10,25 @@ import TupleSpace
 /// Changes to existing posts.
 extension PostService {
     /// The post keeps its id and place, and its earlier versions stay readable.
-    package func edit(_ id: TupleID, _ message: String, _ details: PostDetails, as user: SignedInUser) async throws {
-        try await asItIsNow { try await editOnce(id, message, details, as: user) }
+    /// - Parameter replan: changes the plan of an event. Whatever `details` says, an event stays one, and no other post becomes one.
+    package func edit(
+        _ id: TupleID, _ message: String, _ details: PostDetails, as user: SignedInUser,
+        replan: (EventPlan) throws -> EventPlan = { $0 }
+    ) async throws {
+        try await asItIsNow {
+            let post = try await editable(id, by: user)
+            var details = details
+            if let plan = post.limited?.details.event {
+                details.event = try replan(plan)
+            } else if details.event != nil {
+                throw BlogError(.invalid, "A post cannot become an event. Post a new event instead.")
+            }
+            try await editOnce(post, message, details, as: user)
+        }
     }
 
-    private func editOnce(_ id: TupleID, _ message: String, _ details: PostDetails, as user: SignedInUser) async throws
-    {
-        let post = try await editable(id, by: user)
+    private func editOnce(_ post: Post, _ message: String, _ details: PostDetails, as user: SignedInUser) async throws {
+        let id = post.id
         let old = index.read { $0.details(of: id) } ?? PostDetails()
         var (new, details) = (post, details)
         // A stricter rule would hide the replies that people have written.

@@ -25,7 +25,13 @@ extension PostService {
     package func delete(
         _ id: TupleID, canUndo: Bool = false, isNoted: Bool = true, rules: [Int] = [], as user: SignedInUser
     ) async throws -> Post {
-        try await asItIsNow { try await deleteOnce(id, canUndo: canUndo, isNoted: isNoted, rules: rules, as: user) }
+        let guests = EventGuests(database: database)
+        let expected = guests.expected(at: id)
+        let post = try await asItIsNow {
+            try await deleteOnce(id, canUndo: canUndo, isNoted: isNoted, rules: rules, as: user)
+        }
+        await guests.tell(expected, that: post, isDeleted: true, isByAuthor: post.user == user.name)
+        return post
     }
 
     /// Deletes a post for an author who need not be signed in.
@@ -163,6 +169,10 @@ extension PostService {
             if there.tuple == nil { try await cleanUp.finish(remains, canUndo: true) }
             if let failure = error as? Failure, failure.code == .statementFailed { throw isGone }
             throw error
+        }
+        let guests = EventGuests(database: database)
+        if let post = Post(StoredTuple(id: id, tuple: Tuple(fields)), in: BlogSpaces.limited) {
+            await guests.tell(guests.expected(at: id), that: post, isDeleted: false, isByAuthor: author == user.name)
         }
         if try await isDeletedElsewhere(id, by: author) {
             await database.tell(author, of: .restoredOnlyHere, key: id.rawValue)

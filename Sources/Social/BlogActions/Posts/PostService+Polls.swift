@@ -7,7 +7,7 @@ import Timeouts
 import TupleSpace
 
 extension PostService {
-    /// Votes in a post's poll. Each user can vote once.
+    /// Votes in a post's poll. Each user can vote once, but change an answer to an event.
     /// - Parameter choices: the numbers of the chosen options, from 0.
     /// - Returns: the post as the user sees it after the vote.
     package func vote(_ choices: [Int], in id: TupleID, as user: SignedInUser) async throws -> Status {
@@ -15,6 +15,11 @@ extension PostService {
         let post = status.original.id
         guard let results = status.original.post.poll else { throw BlogError(.notFound, "This post has no poll.") }
         let choices = Set(choices).sorted()
+        if let plan = results.poll.event {
+            guard results.isOpenToReader else { throw BlogError(.notAllowed, "Only members of the group can answer.") }
+            try await EventGuests(database: database).answer(choices, plan, in: post, as: user)
+            return try await counted(choices, in: post, by: user)
+        }
         if let problem = problem(voting: choices, in: results, by: status.original.account, user) {
             throw BlogError(.invalid, problem)
         }
@@ -33,7 +38,11 @@ extension PostService {
         } catch let failure as Failure where failure.code == .statementFailed {
             throw BlogError(.invalid, Self.hasVoted)
         }
-        let voted = try await self.timelines.status(post, for: user.reader)
+        return try await counted(choices, in: post, by: user)
+    }
+
+    private func counted(_ choices: [Int], in post: TupleID, by user: SignedInUser) async throws -> Status {
+        let voted = try await timelines.status(post, for: user.reader)
         guard voted.original.post.poll?.ownChoices == choices else {
             throw BlogError(.conflict, "The poll has just ended or been changed. Look at it again.")
         }

@@ -54,6 +54,7 @@ extension PostService {
         try PostRules.check(
             user: user.name.text, topic: topic, message: words, limit: index.read { $0.settings.site.postLength })
         try check(draft.details)
+        try draft.details.event?.check(now: clock.now)
         // An imported post keeps all its attachments.
         if draft.written == nil { try draft.details.checkPlayers() }
         let message = draft.details.message(draft.quoted?.added(to: words) ?? words)
@@ -131,7 +132,9 @@ extension PostService {
     /// Returns nil for a post that every client may receive.
     private func limits(of draft: Draft, _ message: String, at destination: Destination) async throws -> LimitedPost? {
         let audience = destination.audience
-        let isForAll = audience.visibility == .public && !audience.isMembersOnly && draft.written == nil
+        let isForAll =
+            audience.visibility == .public && !audience.isMembersOnly && draft.written == nil
+            && draft.details.event == nil
         guard !isForAll || !draft.details.warning.isEmpty || draft.details.changesNames(in: message) else { return nil }
         do {
             try await database.openLimited()
@@ -258,6 +261,12 @@ extension PostService {
     func check(_ details: PostDetails) throws {
         if details.isMarkdown || details.replyRule != nil { try database.require(.richPosts) }
         try details.checkLimits()
+        if details.event != nil {
+            try database.require(.events)
+            guard details.images.isEmpty else {
+                throw BlogError(.invalid, "An event cannot have pictures. Add them in a reply.")
+            }
+        }
         guard details.poll == nil || details.images.isEmpty else {
             throw BlogError(.invalid, "A post can have pictures or a poll, but not both.")
         }

@@ -13,6 +13,9 @@ extension PostService {
     package func schedule(
         _ draft: Draft, at time: WallTime, as user: SignedInUser, key: IdempotencyKey? = nil
     ) async throws -> ScheduledPost {
+        guard draft.details.event == nil else {
+            throw BlogError(.invalid, "An event cannot be scheduled. Post it now.")
+        }
         var draft = draft
         // Fix the topic and the readers now. If the parent post is deleted before the time comes, more people could
         // read the post otherwise.

@@ -12,7 +12,7 @@ extension InboxService {
         guard
             let poll = index.read({ $0.federatedPosts.remoteUserMayRead(post, name) ? $0.details(of: post)?.poll : nil }
             ),
-            clock.now < poll.end,
+            clock.now < poll.end, poll.event == nil,
             let choice = poll.options.firstIndex(of: option)
         else { return false }
         let template = Vote.template(by: name, post: post, question: poll.question)

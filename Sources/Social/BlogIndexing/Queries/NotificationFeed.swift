@@ -98,8 +98,13 @@ package struct NotificationFeed {
             return state.quoteRules.refusal(ofQuotesOf: quoted)(post) != .rejected
                 && !person.notifications.hasMention(notification.id)
         case .poll: return state.details(of: post)?.poll?.end == notification.pollEnd
+        case .eventReminder: return state.events.isReminder(notification.id, of: post, for: person.name)
+        case .eventChange:
+            return state.events.hears(person.name, ofEdit: notification.id.tuple, of: post)
+                && isLatest(edit: notification.id.tuple, of: post) && !person.notifications.hasMention(notification.id)
         case .update:
-            guard let boost = state.reactions.id(of: .boost, by: person.name, on: post), boost < notification.id.tuple
+            guard let boost = state.reactions.id(of: .boost, by: person.name, on: post), boost < notification.id.tuple,
+                !state.events.hears(person.name, ofEdit: notification.id.tuple, of: post)
             else { return false }
             return isLatest(edit: notification.id.tuple, of: post) && !person.notifications.hasMention(notification.id)
         case .status:
@@ -118,7 +123,8 @@ package struct NotificationFeed {
     ) -> Bool {
         guard state.author(ofPost: post) == person.name, let quoted = state.quoted(by: post),
             state.author(ofPost: quoted) == notification.from,
-            state.quoteRules.quote(of: quoted, in: post, for: .member(person.name)).isReadable
+            state.quoteRules.quote(of: quoted, in: post, for: .member(person.name)).isReadable,
+            !state.events.hears(person.name, ofEdit: notification.id.tuple, of: quoted)
         else { return false }
         let isBoosted =
             state.reactions.id(of: .boost, by: person.name, on: quoted).map { $0 < notification.id.tuple } ?? false

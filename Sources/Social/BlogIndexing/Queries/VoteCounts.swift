@@ -5,8 +5,12 @@ import TupleSpace
 package struct VoteCounts {
     let state: BlogIndex.State
 
+    private static let namesInPost = 8
+    /// An answer replaces the one before it. If it is still on its way when the event begins, its owner must not lose both.
+    private static let lateAnswers = TimeSpan.seconds(30)
+
     /// Returns a test whether a vote counts. Any program may write votes in its user's name, so the rules are checked here again.
-    private func isCounted(in poll: Poll, of post: TupleID) -> (Vote) -> Bool {
+    func isCounted(in poll: Poll, of post: TupleID) -> (Vote) -> Bool {
         let (isGiven, isForAll) = (isGiven(in: poll, of: post), state.audiences.isForAllMembers(post))
         return { isGiven($0) && (isForAll || state.access(for: .member($0.by)).allows(post)) }
     }
@@ -14,8 +18,10 @@ package struct VoteCounts {
     /// The same test, without the check that the voter may read the post now.
     func isGiven(in poll: Poll, of post: TupleID) -> (Vote) -> Bool {
         let (author, question) = (state.author(ofPost: post), poll.question)
+        let end = poll.event == nil ? poll.end : poll.end + Self.lateAnswers
+        let mayAuthorVote = poll.event != nil && state.events.readsTopic(author, of: post)
         return { vote in
-            vote.question == question && state.clock.time(of: vote.id) < poll.end && vote.by != author
+            vote.question == question && state.clock.time(of: vote.id) < end && (vote.by != author || mayAuthorVote)
                 && poll.allows(vote.choices)
         }
     }
@@ -37,6 +43,10 @@ package struct VoteCounts {
             results.ownChoices = own.choices
         }
         results.isOpenToReader = reader != nil && reader != author && results.ownChoices.isEmpty
+        if poll.event != nil, let reader, !reader.isRemote {
+            results.isOpenToReader = state.events.readsTopic(reader, of: post)
+            results.names = state.events.names(in: post, for: reader, upTo: Self.namesInPost)
+        }
         return results
     }
 

@@ -89,8 +89,8 @@ struct FactIndexer {
     /// Notes the poll and the images that a user claims for a post, or no longer does.
     private func applyDetails(_ details: PostDetails, in post: TupleID, by name: AccountName, isPresent: Bool) {
         // The post may still have this poll: in another tuple with details, or in its own tuple if it got a warning.
-        if isPresent || state.details(of: post)?.poll?.end != details.poll?.end {
-            state.polls.schedule(end: details.poll?.end, of: post, isPresent: isPresent)
+        if let end = details.poll?.end, isPresent || state.details(of: post)?.poll?.dueTimes.contains(end) != true {
+            state.polls.schedule(end: end, of: post, isPresent: isPresent)
         }
         for image in details.images {
             // The tuple of a limited post states which images it shows now.

@@ -69,6 +69,7 @@ struct FanOutScheduler {
         case .edit(let post, _):
             guard let author = state.author(ofPost: post), let edit = state.claims.newestEdits(of: post, upTo: 1).first
             else { return }
+            state.eventNotifier.notify(state.polls.voters(in: post), ofEdit: edit, of: post, by: author)
             state.notifier.notifyBoosters(of: post, by: author, edit: edit)
             state.notifier.notifyQuoters(of: post, by: author, edit: edit)
         case .watched(let author, let name): state.notifier.notify(name, ofEarlierPostsBy: author)

@@ -146,13 +146,17 @@ struct Notifier {
         }
     }
 
-    /// Notifies the authors and voters of polls that have ended.
+    /// Notifies the authors and voters of polls that have ended, and reminds people of events.
     func endPolls(upTo now: WallTime) {
         state.polls.forgetEnds(upTo: now - BlogLimits.finalTotalsWindow)
         // All polls are handled now. If some were left over when the index is built, they would count as news a second later.
         while case let due = state.polls.due(at: now), !due.isEmpty {
             for (post, end) in due {
                 state.polls.schedule(end: end, of: post, isPresent: false)
+                if let plan = state.details(of: post)?.event, let author = state.author(ofPost: post) {
+                    state.eventNotifier.remind(of: plan, in: post, by: author, at: end)
+                    continue
+                }
                 notifyOfEnd(end, ofPollIn: post)
                 if state.federation.isOn, state.federation.posts[post] == nil,
                     now.since(end) < BlogLimits.finalTotalsWindow

@@ -122,8 +122,9 @@ struct PostIndexer {
         for image in new.details.images where new.remote == nil {
             state.picturedPosts.set(image.id, in: id, by: post.user, isPresent: true)
         }
-        state.polls.schedule(
-            end: new.isBackfilled && new.remote == nil ? nil : new.details.poll?.end, of: id, isPresent: true)
+        if let poll = new.details.poll, !new.isBackfilled || new.remote != nil {
+            state.polls.schedule(poll, of: id, in: TopicTable.key(post.topic), isPresent: true)
+        }
         if new.visibility == .direct { list(direct: id, for: new.localAudience + [post.user], isPresent: true) }
     }
 
@@ -148,7 +149,7 @@ struct PostIndexer {
             for image in old.details.images where !isRemote {
                 state.picturedPosts.set(image.id, in: id, by: author, isPresent: false)
             }
-            state.polls.schedule(end: old.details.poll?.end, of: id, isPresent: false)
+            if let poll = old.details.poll { state.polls.schedule(poll, of: id, in: old.topic, isPresent: false) }
             if old.details.isMembersOnly { state.members.remove(id) }
             if old.visibility != .public { state.hashtagsOutsideTimelines.remove(wordsOf: id) }
             if old.visibility == .direct {

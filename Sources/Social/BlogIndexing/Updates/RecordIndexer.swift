@@ -52,7 +52,7 @@ struct RecordIndexer {
         case .conversation: state.knownConversations.forget([record.by])
         case .closedBoost: state.federation.change(closedBoost: record, isPresent: isPresent)
         case .approval: if let approval = Approval(record) { state.federation.change(approval, isPresent: isPresent) }
-        case .vote: if let vote = Vote(record, id: id) { state.polls.change(vote, isPresent: isPresent) }
+        case .vote: if let vote = Vote(record, id: id) { change(vote, isPresent: isPresent) }
         case .scheduled: if let post = ScheduledPost(record, id: id) { schedule(post, isPresent: isPresent) }
         case .autoDeletion: state.autoDeletions.change(record, id, isPresent: isPresent)
         case .announcementRead, .announcementReaction: state.announcements.change(record, id, isPresent: isPresent)
@@ -103,6 +103,11 @@ struct RecordIndexer {
         // Apps and pages show only the notice's sentence, so it needs no kind of its own.
         case .overQuota: state.notifier.notify(name, .init(id: NotificationID(id), kind: .undelivered, from: name))
         }
+    }
+
+    private func change(_ vote: Vote, isPresent: Bool) {
+        state.polls.change(vote, isPresent: isPresent)
+        if isPresent { state.eventNotifier.catchUp(with: vote) }
     }
 
     private func schedule(_ later: ScheduledPost, isPresent: Bool) {

@@ -16,6 +16,9 @@ package enum AccountEvent: String, Sendable, CaseIterable {
     case restoredOnlyHere = "restored post"
     /// See `FollowersOnlyChange`.
     case followersOnlyChange = "followers only"
+    /// The detail names an event that the member meant to come to.
+    case eventDeleted = "deleted event"
+    case eventRestored = "restored event"
 
     package func phrase(_ detail: Phrase) -> Phrase {
         switch self {
@@ -33,6 +36,8 @@ package enum AccountEvent: String, Sendable, CaseIterable {
             Phrase("This site has replaced its keys. Turn push notifications on again. Apps may ask you to sign in.")
         case .restoredOnlyHere:
             Phrase("The post that you restored stays deleted on other instances. Post it again to show it there.")
+        case .eventDeleted: Phrase("An event that you answered was deleted: \(detail)")
+        case .eventRestored: Phrase("A deleted event is back, with your answer: \(detail)")
         case .followersOnlyChange:
             Phrase(
                 "From now on, your posts for followers also reach your followers on other instances. Older posts keep their readers. In your preferences, you can choose to approve who follows you."
@@ -45,6 +50,7 @@ package enum AccountEvent: String, Sendable, CaseIterable {
         switch self {
         case .passwordChanged, .passwordLink, .factorsChanged, .recoveryCodeUsed: Phrase("Your account’s security")
         case .scheduledPostFailed, .restored, .secretsReplaced, .restoredOnlyHere, .followersOnlyChange: nil
+        case .eventDeleted, .eventRestored: nil
         }
     }
 

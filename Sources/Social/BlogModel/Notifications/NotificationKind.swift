@@ -20,6 +20,10 @@ import Localization
     case quotedUpdate = "quoted_update"
     /// A poll ended that the user had started or voted in.
     case poll
+    /// An event was edited, moved or cancelled to which the user is coming, or may come.
+    case eventChange = "event_change"
+    /// An event to which the user is coming begins soon.
+    case eventReminder = "event_reminder"
     /// Somebody reported something. This kind is for moderators.
     case report = "admin.report"
     /// See `AccountNotice`.
@@ -48,7 +52,7 @@ import Localization
         package static let isLate = Traits(rawValue: 1 << 3)
         /// Not all apps know it, so the API offers a text to show instead.
         package static let needsFallback = Traits(rawValue: 1 << 4)
-        /// The site itself sends it, so it is pushed whomever the user follows.
+        /// The site itself sends it, or the user has asked for it, so it is pushed whomever the user follows.
         package static let ignoresPushPolicy = Traits(rawValue: 1 << 5)
         /// No notification that other people can cause pushes it out of the list.
         package static let hasOwnRoom = Traits(rawValue: 1 << 6)
@@ -61,6 +65,8 @@ import Localization
         case .status, .update, .quotedUpdate: []
         case .addedToCollection, .collectionUpdate: [.obeysPolicy, .needsFallback]
         case .poll: [.mayBeOwn, .isLate]
+        case .eventChange: .ignoresPushPolicy
+        case .eventReminder: [.mayBeOwn, .isLate, .ignoresPushPolicy]
         case .report: [.isLate, .needsFallback]
         case .severed, .undelivered: [.mayBeOwn, .needsFallback, .ignoresPushPolicy]
         case .accountNotice, .moderationWarning: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .hasOwnRoom]
@@ -71,8 +77,13 @@ import Localization
 
     package var isAboutCollection: Bool { self == .addedToCollection || self == .collectionUpdate }
 
-    /// The name in the Mastodon API.
-    package var apiName: String { self == .boost ? "reblog" : rawValue }
+    /// The name in the Mastodon API. Apps drop types that they do not know, so events borrow two that show the post.
+    package var apiName: String {
+        if isAboutEvent { return self == .eventChange ? "update" : "status" }
+        return self == .boost ? "reblog" : rawValue
+    }
+
+    package var isAboutEvent: Bool { self == .eventChange || self == .eventReminder }
 
     /// The title of a push message.
     /// - Parameter name: the name of the sender.
@@ -89,6 +100,8 @@ import Localization
         case .addedToCollection: Phrase("\(name) added you to a collection")
         case .collectionUpdate: Phrase("\(name) changed a collection that includes you")
         case .poll: Phrase("A poll has ended")
+        case .eventChange: Phrase("\(name) changed an event")
+        case .eventReminder: Phrase("Reminder of an event")
         case .report: Phrase("\(name) reported something")
         case .severed, .undelivered: Phrase("Federation")
         case .accountNotice: Phrase("Your account")
@@ -98,7 +111,7 @@ import Localization
 
     /// The text for a name of the API. A server of a later release may have more kinds, whose names stand for themselves.
     package static func commandText(of apiName: String) -> String {
-        allCases.first { $0.apiName == apiName }?.commandText ?? apiName
+        (Self(rawValue: apiName) ?? allCases.first { $0.apiName == apiName })?.commandText ?? apiName
     }
 
     /// The text that `starling notifications` prints after the sender's name. Scripts read it, so it is not translated, and must not change.
@@ -116,6 +129,8 @@ import Localization
         case .addedToCollection: "added you to a collection"
         case .collectionUpdate: "changed a collection that includes you"
         case .poll: "made a poll that has ended"
+        case .eventChange: "changed an event"
+        case .eventReminder: "has an event that begins soon"
         case .report: "reported something"
         case .severed: "lost follows, because this site blocked an instance or account: see the page /notifications"
         case .undelivered: "has a problem with another instance: see the page /notifications"

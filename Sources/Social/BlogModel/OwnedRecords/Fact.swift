@@ -64,7 +64,8 @@ package enum Fact: Equatable, Sendable {
             guard let post = value(.post).tupleID, let message = value(.formerMessage).text,
                 let entries = value(.map).entries
             else { return nil }
-            self = .edit(by: name, post: post, message: message, PostDetails(entries, isRemote: name.isRemote))
+            self = .edit(
+                by: name, post: post, message: message, PostDetails(entries, isRemote: name.isRemote, mayBeEvent: true))
         case .quote:
             guard let post = value(.post).tupleID, let quoted = value(.quoted).tupleID else { return nil }
             self = .quote(by: name, post: post, of: quoted)

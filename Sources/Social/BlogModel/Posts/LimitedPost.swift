@@ -76,7 +76,8 @@ extension Post {
         else { return nil }
         self.init(id: id == .zero ? stored.id : id, user: user, topic: topic, message: message)
         var limited = LimitedPost(
-            tuple: stored.id, visibility: visibility, details: PostDetails(entries, isRemote: entries["uri"] != nil))
+            tuple: stored.id, visibility: visibility,
+            details: PostDetails(entries, isRemote: entries["uri"] != nil, mayBeEvent: true))
         limited.isBackfilled = entries["old"] == .bool(true)
         limited.isShared = entries["shared"] == .bool(true)
         if case .list(let names)? = entries["addressees"] { limited.addressees = names.compactMap(\.name) }

@@ -17,6 +17,15 @@ package struct Poll: Hashable, Sendable {
     /// Whether the votes for each option stay hidden until the end.
     package var hidesTotals: Bool
     package var end: WallTime
+    /// Nil unless the post is an event.
+    @Boxed package private(set) var event: EventPlan?
+
+    /// The poll that takes the answers to an event until it begins.
+    package init(of event: EventPlan) {
+        options = EventAnswer.allCases.map(\.title.description)
+        (isMultiple, hidesTotals, end) = (false, false, event.start.moment)
+        self.event = event
+    }
 
     /// Creates a new poll.
     /// - Throws: `invalid` if the poll breaks a limit, which the message names.
@@ -78,7 +87,7 @@ package struct Poll: Hashable, Sendable {
 
     private static let optionBytes = 1_000
     /// More than a thousand years. The end must be limited, because the notification's id is computed from it.
-    private static let endLimit = WallTime(milliseconds: 1 << 45)
+    static let endLimit = WallTime(milliseconds: 1 << 45)
 
     /// Reads a poll from a post's tuple. Any program may write such a map, so this returns nil if it could not have been made here.
     init?(_ entries: [Value.MapEntry], isRemote: Bool = false) {
@@ -101,6 +110,7 @@ package struct Poll: Hashable, Sendable {
 
     /// A hash of the options, which changes if the author edits the poll. Each vote has the hash of the poll that it was for.
     package var question: UInt64 {
+        guard event == nil else { return EventAnswer.question }
         var hash = StableHash()
         for text in options + [isMultiple ? "several" : "one"] { Array(text.utf8).withUnsafeBytes { hash.mix($0) } }
         return hash.value >> 1
@@ -114,8 +124,12 @@ package struct Poll: Hashable, Sendable {
 }
 
 /// Clients of the tuplespace, feeds and earlier servers do not know polls. For them, the options follow the message, one per line.
+/// An event has its time and place there.
 extension PostDetails {
-    package var optionLines: String { (poll?.options ?? []).map { "\n- \($0)" }.joined() }
+    package var optionLines: String {
+        guard let poll else { return "" }
+        return (poll.event.map { [""] + $0.lines } ?? poll.options.map { "- \($0)" }).map { "\n\($0)" }.joined()
+    }
 
     /// The message for the post's tuple: the author's words and the options.
     package func message(_ words: String) -> String {

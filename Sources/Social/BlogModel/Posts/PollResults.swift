@@ -8,13 +8,15 @@ package struct PollResults: Equatable, Sendable {
     package var ownChoices: [Int] = []
     /// Whether the reader may vote while the poll is open.
     package var isOpenToReader = false
+    /// The first people who gave each answer to an event. It is empty for polls, and for visitors.
+    package var names: [[Account]] = []
 
     package init(_ poll: Poll) {
         self.poll = poll
         votes = poll.options.map { _ in 0 }
     }
 
-    package func isOver(at now: WallTime) -> Bool { poll.end <= now }
+    package func isOver(at now: WallTime) -> Bool { poll.end <= now || poll.event?.isCancelled == true }
 
     /// The number of votes for each option; nil while readers see only the sum.
     package func votes(at now: WallTime) -> [Int]? { poll.hidesTotals && !isOver(at: now) ? nil : votes }

@@ -41,7 +41,8 @@ package struct PostDetails: Hashable, Sendable {
     package init() {}
 
     /// - Parameter isRemote: whether a server wrote the map for a remote post. The programs of local users could forge its further entries.
-    package init(_ entries: [Value.MapEntry], isRemote: Bool = false) {
+    /// - Parameter mayBeEvent: false if a program may have written the map. It could turn a secret poll into an event while people vote.
+    package init(_ entries: [Value.MapEntry], isRemote: Bool = false, mayBeEvent: Bool = false) {
         isMarkdown = entries["format"]?.text == "markdown"
         needsQuoteApproval = entries["asks"] == .bool(true)
         isMembersOnly = entries["local"] == .bool(true)
@@ -60,6 +61,7 @@ package struct PostDetails: Hashable, Sendable {
             images = list.compactMap { $0.entries.flatMap(AttachedPicture.init) }
         }
         poll = entries["poll"]?.entries.flatMap { Poll($0, isRemote: isRemote) }
+        if mayBeEvent, let plan = entries["event"]?.entries { event = EventPlan(plan) }
         // Long names are ignored: any program may write such a map, and every reader receives the name.
         application = entries["application"]?.text.flatMap { $0.utf8.count <= 800 ? $0 : nil }
     }
@@ -111,7 +113,8 @@ package struct PostDetails: Hashable, Sendable {
             "replies": replyRule.map { .string($0.text) }, "quotes": quoteRule.map { .string($0.text) },
             "warning": warning.isEmpty ? nil : .string(warning), "sensitive": isSensitive ? .bool(true) : nil,
             "language": language.map { .string($0) }, "images": images.isEmpty ? nil : .list(images.map(\.value)),
-            "poll": poll?.value, "application": application.map { .string($0) },
+            "poll": event == nil ? poll?.value : nil, "event": event?.value,
+            "application": application.map { .string($0) },
             "local": isMembersOnly ? .bool(true) : nil, "boosters": boostRule.map { .string($0.text) },
         ])
     }

@@ -2,6 +2,7 @@ import Federation
 import TupleSpace
 
 /// A user's vote in a poll: `("vote", name, post, choices, question)` in `BlogSpaces.relations`. Nobody but the voter and servers can read it.
+/// An answer to an event has a map in place of the question.
 package struct Vote: Equatable, Sendable {
     /// The id of the vote's tuple, which tells the time of the vote.
     package var id = TupleID.zero
@@ -11,6 +12,8 @@ package struct Vote: Equatable, Sendable {
     package var choices: [Int]
     /// See `Poll.question`.
     package var question: UInt64
+    /// When the user was reminded of the event, by an earlier answer.
+    package var reminded: WallTime?
 
     package init(by name: AccountName, post: TupleID, choices: [Int], question: UInt64) {
         by = name
@@ -23,15 +26,18 @@ package struct Vote: Equatable, Sendable {
     package init?(_ record: PersonalRecord, id: TupleID) {
         guard record.kind == .vote, record.isWellFormed, let post = record[.post].tupleID,
             case .list(let choices) = record[.choices], choices.count <= FederationLimits.pollOptions,
-            let question = record[.question].unsigned
+            let question = record[.question].entries == nil ? record[.question].unsigned : EventAnswer.question
         else { return nil }
         self.init(by: record.by, post: post, choices: choices.compactMap(\.int), question: question)
         self.id = id
+        reminded = record[.question].entries?["reminded"]?.time
     }
 
     package var record: PersonalRecord {
-        PersonalRecord.vote(
-            by: by, post: .id(post), choices: .list(choices.map { .int(Int64($0)) }), question: .unsigned(question))
+        let asked: Value =
+            question == EventAnswer.question ? .map(["reminded": reminded.map { .time($0) }]) : .unsigned(question)
+        return PersonalRecord.vote(
+            by: by, post: .id(post), choices: .list(choices.map { .int(Int64($0)) }), question: asked)
     }
 
     /// Finds all votes for a post.

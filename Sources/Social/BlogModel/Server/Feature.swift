@@ -12,7 +12,7 @@ package enum Feature: Sendable {
         siteLook, spamRules, verifiedLinks, video
     case filesInThreads, followersOnlyNotice, mailPlaceholders, maskedFormSecrets, publicRuleDetails, reopenedReports,
         rightsInLatestState, sealedPushTokens, secretVersions
-    case backgroundImports, collectionMarks, kindsInLatestState, replacedRules, sentIDs
+    case backgroundImports, collectionMarks, events, kindsInLatestState, replacedRules, sentIDs
     case boostApprovals, chargedWrites, droppingHiddenTuples, storedAudiences
     case groups, logIndexInLatestState
 
@@ -29,7 +29,7 @@ package enum Feature: Sendable {
         case .filesInThreads, .followersOnlyNotice, .mailPlaceholders, .maskedFormSecrets, .publicRuleDetails,
             .reopenedReports, .rightsInLatestState, .sealedPushTokens, .secretVersions:
             10
-        case .backgroundImports, .collectionMarks, .kindsInLatestState, .replacedRules, .sentIDs: 11
+        case .backgroundImports, .collectionMarks, .events, .kindsInLatestState, .replacedRules, .sentIDs: 11
         case .boostApprovals, .chargedWrites, .droppingHiddenTuples, .storedAudiences: 11
         case .groups, .logIndexInLatestState: 11
         }

@@ -184,7 +184,8 @@ extension AccountExport.Post {
         details = content.details
         details.images = []
         details.poll = nil
-        poll = content.poll
+        // The message of an event has its time and place.
+        poll = content.details.event == nil ? content.poll : nil
         pictures = content.details.images.map { .init(description: $0.description, id: $0.id) }
         answers = content.parent.map { .init(id: $0.post.description, user: $0.account.name) }
         quotes = content.quote.flatMap { $0.isReadable ? .init(id: $0.post.description, user: $0.author) : nil }

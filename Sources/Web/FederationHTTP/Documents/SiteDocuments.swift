@@ -106,7 +106,7 @@ struct SiteDocuments: Sendable {
         }
         for image in post.details.images { note.pictures.append(try await picture(image, of: author.name)) }
         (note.emoji, note.poll, note.counts) = (
-            absolute(post.emoji), post.poll.map(poll), (post.favourites, post.boosts)
+            absolute(post.emoji), post.details.event == nil ? post.poll.map(poll) : nil, (post.favourites, post.boosts)
         )
         // A policy names the public, which a closed post must never do. The inbox still checks its replies.
         if !post.visibility.isClosed {

@@ -25,6 +25,9 @@ extension Entities {
         {
             notification = notification.adding(["fallback": text])
         }
+        if notice.notification.kind.isAboutEvent {
+            notification = notification.adding(["reason": .string(notice.notification.kind.rawValue)])
+        }
         if let report = notice.report { return notification.adding(["report": self.report(report)]) }
         return notice.status.map { notification.adding(["status": status($0)]) } ?? notification
     }

@@ -1,12 +1,19 @@
 import RichText
 import Microblog
+import MicroblogHTTP
 import TupleJSON
 import TupleSpace
 import WebBasics
 
 extension Entities {
+    static func options(of poll: Poll, _ details: PostDetails) -> [String] {
+        poll.event == nil ? poll.options : EventAnswer.titles(in: EventText.language(of: details))
+    }
+
     /// - Parameter post: the poll's post, whose id is also the id of the poll.
-    func poll(_ results: PollResults, of post: TupleID, by author: Account, emoji: [CustomEmoji] = []) -> JSON {
+    func poll(
+        _ results: PollResults, of post: TupleID, by author: Account, _ details: PostDetails, emoji: [CustomEmoji] = []
+    ) -> JSON {
         let (poll, now) = (results.poll, sources.clock.now)
         let votes = results.votes(at: now)
         let common: JSON = [
@@ -15,14 +22,14 @@ extension Entities {
             "expired": .bool(results.isOver(at: now)), "multiple": .bool(poll.isMultiple),
             "votes_count": .count(results.voteCount), "voters_count": .count(results.voters),
             "options": .array(
-                poll.options.enumerated().map { index, title in
+                Self.options(of: poll, details).enumerated().map { index, title in
                     ["title": .string(title), "votes_count": votes.map { .count($0[index]) } ?? .null]
                 }), "emojis": self.emoji(emoji),
         ]
         guard let reader else { return common }
-        // Apps show a form to users who have not voted. Authors cannot vote, so they count as if they had.
+        // Apps show a form to users who have not voted. Authors cannot vote in a poll, so they count as if they had.
         return common.adding([
-            "voted": .bool(!results.ownChoices.isEmpty || reader.name == author.name),
+            "voted": .bool(!results.ownChoices.isEmpty || reader.name == author.name && poll.event == nil),
             "own_votes": .array(results.ownChoices.map { .count($0) }),
         ])
     }

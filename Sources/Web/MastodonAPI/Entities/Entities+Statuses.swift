@@ -79,7 +79,8 @@ extension Entities {
             "replies_count": .count(post.replies), "reblogs_count": .count(post.boosts),
             "favourites_count": .count(post.favourites), "quotes_count": .count(post.quotes),
             "content": .string(
-                TextHTML.content(of: post, body, isReply: status.isAnswer, origin: origin).markup),
+                TextHTML.content(of: post, body, isReply: status.isAnswer, origin: origin).markup
+                    + EventText.notice(of: details, in: status.post, origin: origin).markup),
             "application": post.remote == nil
                 ? ["name": .string(details.application ?? "Starling"), "website": nil] : .null,
             "mentions": .array(
@@ -153,7 +154,8 @@ extension Entities {
         return [
             "media_attachments": .array(
                 post.remote == nil ? post.details.images.map { image($0, of: author) } : post.pictures.map(picture)),
-            "poll": post.poll.map { poll($0, of: id, by: author, emoji: post.emoji) } ?? .null, "reblog": reblog,
+            "poll": post.poll.map { poll($0, of: id, by: author, post.details, emoji: post.emoji) } ?? .null,
+            "reblog": reblog,
             "quote": quote, "filtered": filtered(post.filters),
         ]
     }
@@ -174,7 +176,7 @@ extension Entities {
     ) -> JSON {
         let poll: JSON? = details.poll.map { poll in
             [
-                "options": .array(poll.options.map { ["title": .string($0)] }),
+                "options": .array(Self.options(of: poll, details).map { ["title": .string($0)] }),
                 // Mastodon sends only the options, but Tusky needs the members of a complete poll.
                 "id": .string(post.description), "expired": .bool(poll.end <= sources.clock.now),
                 "multiple": .bool(poll.isMultiple), "votes_count": 0,
@@ -183,7 +185,9 @@ extension Entities {
         let words = details.ownText(of: message)
         let people = sources.accounts.people(mentionedIn: words)
         return [
-            "content": .string(TextHTML(origin: origin, people: people).html(of: details.body(of: words)).markup),
+            "content": .string(
+                TextHTML(origin: origin, people: people).html(of: details.body(of: words)).markup
+                    + EventText.paragraph(of: details).markup),
             "spoiler_text": .string(details.warning), "sensitive": .bool(details.isSensitive),
             "created_at": .string(time(since, of: post, written: written)), "account": account(author),
             "poll": poll ?? .null,

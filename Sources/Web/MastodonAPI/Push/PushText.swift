@@ -20,7 +20,10 @@ struct PushText {
         let icon = entities.avatar(of: notice.account)
         let name = notice.account.withHandle(Self.cut(notice.account.displayName ?? notice.account.handle.text, to: 40))
         let post = notice.status?.original.post
-        let words = post.map { $0.details.body(of: $0.quote == nil ? $0.message : $0.ownText).visibleText }
+        let words = post.map {
+            Self.summary(ofEventIn: $0, language)
+                ?? $0.details.body(of: $0.quote == nil ? $0.message : $0.ownText).visibleText
+        }
         let siteMessage =
             entities.sources.decisions.decision(of: notice.notification)?.phrase
             ?? entities.sources.notifications.accountNotice(notice.notification)?.phrase
@@ -37,6 +40,13 @@ struct PushText {
     }
 
     var bytes: [UInt8] { json.bytes }
+
+    /// A long text must not push out an event's time, or its cancellation.
+    private static func summary(ofEventIn post: PostContent, _ say: Language) -> String? {
+        guard let plan = post.details.event else { return nil }
+        let facts = plan.isCancelled ? [say("This event is cancelled.")] : [EventText(plan, say).time, plan.place]
+        return ([cut(post.details.eventTitle(in: post.ownText), to: 50)] + facts).joined(separator: "\n")
+    }
 
     private static func path(of notice: ShownNotification) -> String {
         if notice.report != nil { return "/moderation" }

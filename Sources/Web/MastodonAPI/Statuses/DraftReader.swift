@@ -1,6 +1,7 @@
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
+import Localization
 import Microblog
 import Sodium
 import TupleJSON
@@ -11,12 +12,16 @@ final class DraftReader: Sendable {
     private let accounts: AccountService
     private let posts: PostService
     private let pictures: PictureService
+    let events: EventRedrafts
     private let clock: BlogClock
 
-    init(accounts: AccountService, posts: PostService, pictures: PictureService, clock: BlogClock) {
+    init(
+        accounts: AccountService, posts: PostService, pictures: PictureService, events: EventRedrafts, clock: BlogClock
+    ) {
         self.accounts = accounts
         self.posts = posts
         self.pictures = pictures
+        self.events = events
         self.clock = clock
     }
 
@@ -84,7 +89,8 @@ final class DraftReader: Sendable {
         details.warning = call.parameters.text("spoiler_text") ?? ""
         details.isSensitive = call.parameters.flag("sensitive")
         details.language = call.parameters.language("language")
-        details.poll = try poll(call.parameters, replacing: old?.poll)
+        details.poll =
+            try await event(call.parameters, replacing: old, by: user) ?? poll(call.parameters, replacing: old?.poll)
         details.isMarkdown = try Self.isMarkdown(call.parameters)
         details.replyPolicy = try Self.replyPolicy(call.parameters)
         details.application = user.session.kind == .application ? user.session.application : nil
@@ -158,6 +164,19 @@ final class DraftReader: Sendable {
     private func quoted(_ call: Call, by user: SignedInUser) async throws -> QuotedAddress? {
         guard let id = try call.parameters.id("quoted_status_id") else { return nil }
         return call.context.origin.address(ofQuoted: try await posts.quotable(id, by: user))
+    }
+
+    /// The poll of an event that the app edits or re-drafts; nil for other posts. Apps offer only a few durations, so theirs is ignored.
+    private func event(_ parameters: Parameters, replacing old: PostDetails?, by user: SignedInUser) async throws
+        -> Poll?
+    {
+        let options = parameters.all("poll[options]").map(Parameters.line).filter { !$0.isEmpty }
+        guard let old else { return try await events.plan(forOptions: options, by: user).map(Poll.init(of:)) }
+        guard old.event != nil else { return nil }
+        guard options.isEmpty || EventAnswer.areTitles(options) && !parameters.flag("poll[multiple]") else {
+            throw BlogError(.invalid, "The options of an event cannot change. Change its time or place on the site.")
+        }
+        return old.poll
     }
 
     /// An app that edits a post sends the remaining time of its poll. An end that differs by fewer seconds than this is the same end.

@@ -35,6 +35,6 @@ final class PollRoutes: APIArea {
     private func poll(_ status: Status, _ call: Call) throws -> Response {
         let (id, author, post) = status.original
         guard let results = post.poll else { throw APIError.noRecord }
-        return call.respond(call.entities.poll(results, of: id, by: author))
+        return call.respond(call.entities.poll(results, of: id, by: author, post.details))
     }
 }

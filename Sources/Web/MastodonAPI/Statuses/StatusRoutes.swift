@@ -30,7 +30,9 @@ final class StatusRoutes: APIArea {
             let mayLeave = DraftReader.isLocalOnly(call.parameters) == false
             return try await posts.redrafting(draft, at: time, mayLeave: mayLeave, as: user) { draft in
                 guard let time else {
-                    return call.respond(call.entities.status(try await posts.publish(draft, as: user, key: key)))
+                    let status = try await posts.publish(draft, as: user, key: key)
+                    if draft.details.event != nil { await drafts.events.finish(for: user) }
+                    return call.respond(call.entities.status(status))
                 }
                 let later = try await posts.schedule(draft, at: time, as: user, key: key)
                 return call.respond(call.entities.scheduled(later, of: user.account))
@@ -56,6 +58,7 @@ final class StatusRoutes: APIArea {
             } else {
                 if status.account.name == user.name {
                     try await posts.expectRedraft(of: status.original.post, by: user)
+                    if let plan = status.original.post.details.event { try await drafts.events.expect(plan, by: user) }
                 }
                 _ = try await posts.delete(id, as: user)
             }

@@ -34,6 +34,8 @@ package enum PagePath {
 
     package static func id(ofPost id: TupleID) -> String { "/posts/\(id)" }
 
+    package static func event(_ id: TupleID) -> String { "/events/\(id)" }
+
     package static func id(ofTopic name: String) -> String { "/topics/\(PercentCoding.encode(name))" }
 
     // MARK: - Reading

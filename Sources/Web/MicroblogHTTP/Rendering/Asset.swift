@@ -35,6 +35,7 @@ package struct Asset: Sendable {
     /// The script of the forms that add or use a passkey.
     package static let passkeyScript = Asset("passkeys.js", "text/javascript; charset=utf-8", PageScript.passkeys)
     /// The script with which the devices page subscribes to notifications.
+    package static let zoneScript = Asset("zone.js", "text/javascript; charset=utf-8", PageScript.zone)
     package static let pushScript = Asset("push.js", "text/javascript; charset=utf-8", PageScript.push)
     /// The service worker. It gets clicks past a dead machine, and shows a page of ours when no server responds.
     package static let worker = Asset("worker.js", "text/javascript; charset=utf-8", PageScript.worker)
@@ -55,7 +56,8 @@ package struct Asset: Sendable {
     private static let menuStyle = PageStyle.packed(String(decoding: Resource.bytes("menus.css"), as: UTF8.self))
         .replacing("url(menu.svg)", with: "url(\(menuIcons.url))")
     package static let all = [
-        styleFile, script, composerScript, pushScript, passkeyScript, bird, manifest, icon, smallIcon, thumbnail,
+        styleFile, script, composerScript, pushScript, passkeyScript, zoneScript, bird, manifest, icon, smallIcon,
+        thumbnail,
         menuIcons,
     ]
 

@@ -23,6 +23,7 @@ package enum PageScript {
         of: composerModules,
         before: "if(starling.hasComposer)return;starling.hasComposer=true;const{\(shared)}=starling;\(scriptedStyle)")
     static let push = file(of: ["push"])
+    static let zone = file(of: ["zone"])
     static let passkeys = file(of: ["passkeys"])
     /// The service worker's script.
     static let worker = file(of: ["retries", "remote", "worker"])

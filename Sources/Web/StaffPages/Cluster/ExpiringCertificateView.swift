@@ -1,5 +1,6 @@
 import Localization
 import Microblog
+import MicroblogHTTP
 import WebPages
 
 /// A server whose certificate for browsers expires soon, and what to do about it.

@@ -17,10 +17,10 @@ package struct Viewer: Sendable {
     var visibility = Visibility.public
     package var access = SiteAccess.open
     /// The language of the viewer's posts, if they have said it.
-    var writtenLanguage: String?
+    package var writtenLanguage: String?
     /// The default quote policy of the viewer's posts.
-    var quotePolicy = QuotePolicy.everybody
-    var postLength = Site.postLengths.lowerBound
+    package var quotePolicy = QuotePolicy.everybody
+    package var postLength = Site.postLengths.lowerBound
     /// Whether a server of an earlier release may receive the page's forms.
     var isUpgrading = false
     /// Whether this site exchanges posts with other instances.

@@ -89,7 +89,8 @@ extension ShownNotificationGroup {
 
     /// The post, if it is new to the reader and no filter covers it.
     var wholePost: Status? {
-        [.mention, .quote, .status].contains(latest.kind) && status?.filterTitle(in: .notifications) == nil
+        [.mention, .quote, .status, .eventChange, .eventReminder].contains(latest.kind)
+            && status?.filterTitle(in: .notifications) == nil
             ? status : nil
     }
 
@@ -148,6 +149,10 @@ extension ShownNotificationGroup {
         case .addedToCollection: say("added you to a collection:")
         case .collectionUpdate: say("changed a collection that includes you:")
         case .poll: say("made a poll that has ended:")
+        case .eventChange:
+            status?.original.post.details.event?.isCancelled == true
+                ? say("cancelled an event:") : say("changed an event:")
+        case .eventReminder: say("reminds you of an event:")
         case .report: say("reported:")
         // These have a sentence of their own.
         case .severed, .undelivered, .accountNotice, .moderationWarning: ""
@@ -165,6 +170,7 @@ extension NotificationKind {
         case .status, .update: "notifications"
         case .quote, .quotedUpdate: "quote"
         case .poll: "poll"
+        case .eventChange, .eventReminder: "notifications"
         case .report, .severed, .undelivered, .accountNotice, .moderationWarning: "warning"
         }
     }

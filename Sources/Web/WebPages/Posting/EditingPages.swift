@@ -194,7 +194,7 @@ final class EditingPages: Sendable {
                     pictures: details.images.map {
                         PostView.Picture(
                             pictures.shown($0, of: author.name, in: status.original.id, for: reader?.name))
-                    }, options: details.poll?.options ?? [])
+                    }, options: details.event?.lines ?? details.poll?.options ?? [])
             })
         return .page(view, template: "history")
     }

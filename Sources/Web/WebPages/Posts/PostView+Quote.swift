@@ -66,7 +66,7 @@ extension PostView {
         html += message
         // People vote on the post's own page.
         if poll != nil {
-            let label = say("Poll")
+            let label = isEvent ? say("Event") : say("Poll")
             html += "<p class=\"quiet\">\(Self.icon("poll"))<a href=\"\(path)\">\(label)</a></p>"
         }
         return "\(html)\(gallery)\(quote)\(cover.isEmpty ? "" : "</details>")</div></blockquote>"

@@ -156,6 +156,7 @@ package struct PostView: Sendable {
     var notice: String?
     var awaitsApproval: Bool
     var poll: HTML?
+    var isEvent: Bool
     /// The quoted post.
     var quote: HTML = ""
     /// The number of posts that quote this one.
@@ -274,12 +275,8 @@ package struct PostView: Sendable {
         pictures = post.pictures.map(Picture.init)
         let isBlurred = filters.flatMap { status.filter(.blur, in: $0) } != nil
         coversPictures = (post.details.isSensitive || isBlurred) && warning == nil && !pictures.isEmpty
-        poll = post.poll.map {
-            PollView(
-                $0, of: id, language: post.details.language, emoji: shownEmoji, now: source.times.pollTime,
-                fields: reader.isSignedIn ? fields : nil, say
-            ).html
-        }
+        poll = post.poll.map { Self.html(of: $0, source, reader.isSignedIn ? fields : nil) }
+        isEvent = post.details.event != nil
         let hasCard = pictures.isEmpty && post.quote == nil
         card = hasCard ? post.card : nil
         awaitsCard = hasCard && post.awaitsCard
@@ -310,6 +307,20 @@ package struct PostView: Sendable {
         show(source.surroundings)
         addQuote(of: post, source)
         addMarks(of: post, for: reader)
+    }
+
+    private static func html(of results: PollResults, _ source: PostSource, _ fields: PostFormFields?) -> HTML {
+        let ((id, author, post), reader, now) = (source.status.original, source.reader, source.times.pollTime)
+        guard let plan = results.poll.event else {
+            return PollView(
+                results, of: id, language: post.details.language, emoji: reader.shown(post.emoji), now: now,
+                fields: fields, reader.say
+            ).html
+        }
+        return EventCard(
+            plan: plan, results: results, post: id, isOwn: reader.name == author.name, now: now, fields: fields,
+            say: reader.say
+        ).html
     }
 
     private mutating func addMarks(of post: PostContent, for reader: PostSource.Reader) {

@@ -20,8 +20,8 @@ final class PollRoutes: Sendable {
                 let id = try context.postID()
                 let choices = form.all("choice").compactMap { Int($0) }
                 guard !choices.isEmpty else { return FlashMessage(say("Choose an option first.")) }
-                _ = try await posts.vote(choices, in: id, as: user)
-                return FlashMessage(say("Your vote has been counted."))
+                let isPoll = try await posts.vote(choices, in: id, as: user).original.post.details.event == nil
+                return FlashMessage(isPoll ? say("Your vote has been counted.") : say("Your answer is saved."))
             }
         }
     }

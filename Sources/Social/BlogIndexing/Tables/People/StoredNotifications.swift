@@ -89,7 +89,8 @@ extension NotificationKind {
     /// Whether the index file keeps this kind. It must if the kind needs a tuple that `DiskRule` includes.
     var isStored: Bool {
         switch self {
-        case .mention, .favourite, .boost, .status, .update, .quote, .quotedUpdate, .poll: true
+        case .mention, .favourite, .boost, .status, .update, .quote, .quotedUpdate, .poll, .eventChange, .eventReminder:
+            true
         case .follow, .followRequest, .report, .severed, .undelivered, .accountNotice, .moderationWarning,
             .addedToCollection, .collectionUpdate:
             false

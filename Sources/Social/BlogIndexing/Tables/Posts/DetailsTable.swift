@@ -33,7 +33,7 @@ extension PostDetails: StorableValue {
     /// The entries of remote posts are trusted, because `stored` has them only for these.
     init?(stored: Value) {
         guard let entries = stored.entries else { return nil }
-        self.init(entries, isRemote: true)
+        self.init(entries, isRemote: true, mayBeEvent: true)
     }
 
     /// Whether many posts have the same details.

@@ -8,12 +8,13 @@ import TupleSpace
 package final class PollTable: IndexTable {
     /// By post and voter.
     @exclusivity(unchecked) private var votes: [TupleID: [AccountName: Vote]] = [:]
-    /// Posts with polls, by the end of the poll.
+    /// Posts with polls, by the end of the poll. An event is here with each of its reminders.
     private let ends = PollEnds()
     /// The ends of local polls that are over, by post, until the server has taken them to send their final totals.
     @exclusivity(unchecked) private var ended: [TupleID: WallTime] = [:]
     /// The same polls, for as long as their final totals may be sent. A server may stop before it has sent them.
     private let over = PollEnds()
+    let events = EventAgenda()
     let cache = KnownVotes()
 
     var hasEnded: Bool { !ended.isEmpty }
@@ -21,6 +22,9 @@ package final class PollTable: IndexTable {
 
     func votes(in post: TupleID) -> [AccountName: Vote].Values { (votes[post] ?? [:]).values }
     func voters(in post: TupleID) -> [AccountName: Vote].Keys { (votes[post] ?? [:]).keys }
+    package func hasAnswers(_ post: TupleID) -> Bool {
+        votes[post]?.values.contains { $0.question == EventAnswer.question } ?? false
+    }
     package func vote(in post: TupleID, by voter: AccountName) -> Vote? { votes[post]?[voter] }
 
     /// The polls that have ended, and whose voters are not notified yet.
@@ -58,12 +62,23 @@ package final class PollTable: IndexTable {
         }
     }
 
+    /// Adds the poll or the event of a limited post to the agendas, or removes it.
+    func schedule(_ poll: Poll, of post: TupleID, in topic: String, isPresent: Bool) {
+        for time in poll.dueTimes { schedule(end: time, of: post, isPresent: isPresent) }
+        if let plan = poll.event { events.set(plan, of: post, in: topic, isPresent: isPresent) }
+    }
+
     /// Adds the end of a post's poll to the agenda, or removes it. Does nothing for a post without a poll.
     func schedule(end: WallTime?, of post: TupleID, isPresent: Bool) {
         guard let end else { return }
         ends.set(end, of: post, isPresent: isPresent)
         if !isPresent { over.set(end, of: post, isPresent: false) }
     }
+}
+
+extension Poll {
+    /// The times at which people are notified.
+    var dueTimes: [WallTime] { event?.reminderTimes ?? [end] }
 }
 
 /// Posts in the order in which their polls end.

@@ -101,7 +101,7 @@ document.addEventListener("submit", async (event) => {
   for (const [old, now] of parts) if (old && now) old.replaceWith(document.adoptNode(now));
   // Restore the focus only if it was lost. The user may be typing in a field by now, and each letter would become a
   // shortcut.
-  for (const place of [document.getElementById(address), post, told.firstChild]) {
+  for (const place of [document.getElementById(button.id || address), post, told.firstChild]) {
     if (place && document.activeElement === document.body) place.focus({ preventScroll: true });
   }
 });

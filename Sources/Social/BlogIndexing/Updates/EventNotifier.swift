@@ -1,0 +1,36 @@
+import BlogModel
+import TupleSpace
+
+/// Notifies the people who answered an event.
+///
+/// No tuple is written for a reminder. Its id follows from the plan and the answer, so every server derives the same one, also after a start or a
+/// restore. One of them claims its push message.
+struct EventNotifier {
+    let state: BlogIndex.State
+
+    func remind(of plan: EventPlan, in post: TupleID, by author: AccountName, at time: WallTime) {
+        let id = state.events.reminderID(at: time, of: post)
+        for name in state.polls.voters(in: post) where state.events.reminderTime(of: name, plan, in: post) == time {
+            state.notifier.notify(name, .init(id: id, kind: .eventReminder, from: author, post: post))
+        }
+    }
+
+    func notify(_ names: some Collection<AccountName>, ofEdit edit: TupleID, of post: TupleID, by author: AccountName) {
+        guard !names.isEmpty, state.details(of: post)?.event != nil else { return }
+        for name in names where state.events.hears(name, ofEdit: edit, of: post) {
+            state.notifier.notify(name, .init(id: NotificationID(edit), kind: .eventChange, from: author, post: post))
+        }
+    }
+
+    /// An answer can arrive after its reminder was due, at a server that lags. In a new index, it can arrive after a later edit.
+    func catchUp(with answer: Vote) {
+        let post = answer.post
+        guard answer.question == EventAnswer.question, !state.isReopening, let plan = state.details(of: post)?.event,
+            let author = state.author(ofPost: post)
+        else { return }
+        state.polls.schedule(end: state.events.reminderTime(of: answer.by, plan, in: post), of: post, isPresent: true)
+        for edit in state.claims.newestEdits(of: post, upTo: 1) {
+            notify([answer.by], ofEdit: edit, of: post, by: author)
+        }
+    }
+}

@@ -1,0 +1,105 @@
+import BlogText
+import Localization
+import TupleSpace
+
+/// The time and place of an event. An event is a post whose poll has a plan, and whose votes are answers by name.
+package struct EventPlan: Hashable, Sendable {
+    package static let placeLength = 200
+    package static let daysAhead = 1_830
+    private static let reminderLeads: [TimeSpan] = [.days(1), .hours(1), .minutes(5), .zero]
+
+    package var start: EventTime
+    package var end: EventTime?
+    /// A name of the tz database, such as `Europe/Berlin`.
+    package var zone: String
+    package var place: String
+    package var isCancelled = false
+    /// When the event was last moved, or its cancellation undone. Reminders begin anew then.
+    package var rescheduled: WallTime?
+
+    package init(start: EventTime, end: EventTime? = nil, zone: String, place: String) {
+        self.start = start
+        self.end = end
+        self.zone = zone
+        self.place = PostRules.plain(title: place)
+    }
+
+    package var lastMoment: WallTime { (end ?? start).moment }
+
+    /// The moments at which people are reminded, earliest first. Each person gets only one of them.
+    package var reminderTimes: [WallTime] { isCancelled ? [] : Self.reminderLeads.map { start.moment - $0 } }
+
+    /// The time of a person's one reminder: the first after their answer, unless an earlier answer had its reminder already.
+    package func reminderTime(for answer: Vote, givenAt time: WallTime) -> WallTime? {
+        let since = rescheduled ?? .epoch
+        if let reminded = answer.reminded, reminded > since { return reminderTimes.first { $0 == reminded } }
+        return EventAnswer(answer) == .coming ? reminderTimes.first { $0 > max(time, since) } : nil
+    }
+
+    // MARK: - Limits
+
+    package static func problem(start: EventTime, now: WallTime) -> Phrase? {
+        start.moment > now ? problem(distanceOf: start, now) : Phrase("That time has passed. Choose a later one.")
+    }
+
+    package static func problem(end: EventTime, after start: EventTime, now: WallTime) -> Phrase? {
+        end.moment > start.moment ? problem(distanceOf: end, now) : Phrase("Choose an end after the beginning.")
+    }
+
+    private static func problem(distanceOf time: EventTime, _ now: WallTime) -> Phrase? {
+        time.moment <= now + .days(daysAhead) ? nil : Phrase("Choose a time within the next \(daysAhead) days.")
+    }
+
+    package static func problem(place: String) -> Phrase? {
+        let fits = place.count <= placeLength && place.utf8.count <= placeLength * BlogLimits.bytesPerCharacter
+        let isLine = !place.unicodeScalars.contains(where: PostRules.isControl) && !place.contains(where: \.isNewline)
+        return fits && isLine ? nil : Phrase("A place is one line with at most \(placeLength) characters.")
+    }
+
+    /// - Parameter former: the plan before an edit. An event that has begun may keep its start.
+    package func check(replacing former: EventPlan? = nil, now: WallTime) throws(BlogError) {
+        let problems = [
+            start.moment == former?.start.moment ? nil : Self.problem(start: start, now: now),
+            end.flatMap { Self.problem(end: $0, after: start, now: now) }, Self.problem(place: place),
+        ]
+        for case let problem? in problems { throw BlogError(.invalid, problem) }
+    }
+
+    // MARK: - As it is kept
+
+    /// These lines end the stored message, for feeds, push messages and the search. They must never change: readers remove them by their text.
+    package var lines: [String] {
+        let times = [start, end].compactMap { $0?.localText.replacing("T", with: " ") }.joined(separator: " – ")
+        return ["\(isCancelled ? "❌" : "📅") \(times) (\(zone))"] + (place.isEmpty ? [] : ["📍 \(place)"])
+    }
+
+    init?(_ entries: [Value.MapEntry]) {
+        guard let start = entries["start"].flatMap(EventTime.init(stored:)), let zone = entries["zone"]?.text,
+            zone.utf8.count <= 64, let place = entries["place"]?.text
+        else { return nil }
+        (self.start, self.zone, self.place) = (start, zone, place)
+        end = entries["end"].flatMap(EventTime.init(stored:))
+        isCancelled = entries["cancelled"] == .bool(true)
+        rescheduled = entries["rescheduled"]?.time
+    }
+
+    var value: Value {
+        .map([
+            "start": start.value, "end": end?.value, "zone": .string(zone), "place": .string(place),
+            "cancelled": isCancelled ? .bool(true) : nil, "rescheduled": rescheduled.map { .time($0) },
+        ])
+    }
+}
+
+extension PostDetails {
+    package var event: EventPlan? {
+        get { poll?.event }
+        set { poll = newValue.map(Poll.init(of:)) }
+    }
+
+    /// The first line of an event's text, or the warning that hides it.
+    package func eventTitle(in words: String) -> String {
+        let text = warning.isEmpty ? withoutMarkup(words) : warning
+        return (text.split(whereSeparator: \.isNewline).first ?? "").clipped(to: 120)
+    }
+}

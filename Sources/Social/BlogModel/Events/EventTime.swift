@@ -1,0 +1,37 @@
+import TupleSpace
+import WebBasics
+
+/// A moment, with the offset of an event's time zone at that moment. The offset is stored, so that all servers show the same time whatever their
+/// tz database says.
+package struct EventTime: Hashable, Sendable {
+    package let moment: WallTime
+    package let offsetMinutes: Int
+
+    package init(_ moment: WallTime, offsetMinutes: Int) {
+        self.moment = moment
+        self.offsetMinutes = offsetMinutes
+    }
+
+    /// The moment at which a clock in UTC shows the same time.
+    package var local: WallTime {
+        offsetMinutes < 0 ? moment - .minutes(-offsetMinutes) : moment + .minutes(offsetMinutes)
+    }
+
+    /// Such as `2027-03-28T19:00`.
+    package var localText: String { String(Timestamp.iso8601(milliseconds: local.milliseconds).prefix(16)) }
+
+    /// Such as `UTC+2` or `UTC+5:30`.
+    package var offsetText: String {
+        let (hours, minutes) = abs(offsetMinutes).quotientAndRemainder(dividingBy: 60)
+        return "UTC\(offsetMinutes < 0 ? "-" : "+")\(hours)\(minutes == 0 ? "" : ":\(minutes)")"
+    }
+
+    init?(stored: Value) {
+        guard let entries = stored.entries, let moment = entries["time"]?.time, moment < Poll.endLimit,
+            let offset = entries["offset"]?.int, offset.magnitude < 24 * 60
+        else { return nil }
+        self.init(moment, offsetMinutes: offset)
+    }
+
+    var value: Value { .map(["time": .time(moment), "offset": .int(Int64(offsetMinutes))]) }
+}

@@ -1,0 +1,107 @@
+"""Events in the forms of a browser without JavaScript, in Mastodon.py, and in an independent reader of calendar files.
+
+usage: events.py SETUP_SECRET URL 0
+"""
+
+from datetime import UTC, date, datetime, timedelta
+
+import icalendar
+import mastodon
+import requests
+
+from conversation import a, alice, b, base, bob, function, try_all
+from people import problem
+
+YEAR = datetime.now(UTC).year + 2
+# Europe's clocks change on the last Sundays of March and October.
+SPRING, AUTUMN = (day - timedelta(days=day.isoweekday() % 7) for day in (date(YEAR, 3, 31), date(YEAR, 10, 31)))
+FORM = {"title": "Regatta", "start": f"{YEAR}-07-01T19:00", "zone": "Europe/Berlin", "place": "Boathouse", "audience": "members-public"}
+
+
+def send(path, **fields):
+    return alice.send(path, path, FORM | fields)
+
+
+def post(**fields):
+    reply = send("/events/new", **fields)
+    assert reply.status_code == 303, problem(reply)
+    return reply.headers["Location"].rpartition("/")[2]
+
+
+def entry(event):
+    file = bob.get(f"/events/{event}/calendar.ics").content
+    assert all(len(line) <= 75 and "\n" not in line.decode() for line in file.split(b"\r\n"))
+    (found,) = icalendar.Calendar.from_ical(file).walk("VEVENT")
+    assert not found.errors
+    return found
+
+
+def utc(day, time):
+    return datetime.fromisoformat(f"{day}T{time}Z")
+
+
+@function
+def calendar_file():
+    title, place, more = "Row; eat, sleep \\ " + "漕ぐ🚣" * 20, "Pier 3, Köln; left", "One\nEND:VEVENT\nTwo"
+    event = post(title=title, place=place, description=more, start=f"{SPRING}T01:30", end=f"{SPRING}T03:30")
+    read = entry(event)
+    assert (read.start, read.end) == (utc(SPRING, "00:30"), utc(SPRING, "01:30"))
+    assert (read["SUMMARY"], read["LOCATION"], read["DESCRIPTION"]) == (title, place, f"{title}\n\n{more}")
+    assert requests.get(f"{base}/events/{event}/calendar.ics", timeout=30).status_code == 404
+
+
+@function
+def repeated_hour():
+    assert 'id="startOffset-error"' in send("/events/new", start=f"{AUTUMN}T02:30").text
+    for offset, time in [("UTC+2", "00:30"), ("UTC+1", "01:30")]:
+        assert entry(post(start=f"{AUTUMN}T02:30", startOffset=offset)).start == utc(AUTUMN, time)
+
+
+@function
+def bad_input():
+    starts = [f"{SPRING}T02:30", "2020-01-01T10:00", f"{YEAR}-02-30T10:00", "9999-12-31T23:59", "soon"]
+    others = {"title": " ", "end": FORM["start"], "zone": "", "place": "x" * 201, "audience": "group-unknown"}
+    for field, value in [*(("start", start) for start in starts), *others.items()]:
+        reply = send("/events/new", description="Bring oars", **{field: value})
+        assert reply.status_code == 422 and f'id="{field}-error"' in reply.text and "Bring oars" in reply.text, (field, value)
+
+
+@function
+def moving_and_cancelling():
+    event = post()
+    assert bob.send(f"/events/{event}", f"/posts/{event}/vote", {"choice": "0"}).status_code == 303
+    first = entry(event)
+    assert send(f"/events/{event}/edit", start=f"{YEAR}-12-01T19:00").status_code == 303
+    moved = entry(event)
+    assert (first.start.hour, moved.start.hour) == (17, 18) and moved["UID"] == first["UID"] and moved["SEQUENCE"] > first["SEQUENCE"]
+    assert b.notifications(types=["update"])[0]["status"]["id"] == event
+    alice.send(f"/events/{event}/edit", f"/events/{event}/cancel", {"cancelled": "yes"})
+    assert entry(event)["STATUS"] == "CANCELLED" and b.poll(event)["expired"]
+    assert "cancelled an event" in bob.get("/notifications").text
+
+
+@function
+def apps():
+    event = post()
+    shown = b.status(event)
+    assert all(text in shown["content"] for text in ["19:00", "Boathouse", "Answers show names."])
+    for choice in (0, 1):
+        b.poll_vote(event, [choice])
+    poll = a.make_poll([option["title"] for option in shown["poll"]["options"]], expires_in=86_400)
+    for sent in (poll, None):
+        edited = a.status_update(event, a.status_source(event)["text"] + "!", poll=sent)["poll"]
+        assert edited["expires_at"] == shown["poll"]["expires_at"] and [option["votes_count"] for option in edited["options"]] == [0, 1, 0]
+    try:
+        a.status_update(event, "Tea?", poll=a.make_poll(["Yes", "No"], expires_in=600))
+    except mastodon.MastodonAPIError as error:
+        refusal = str(error)
+    else:
+        refusal = ""
+    assert "cannot change" in refusal
+    copy = a.status_post(a.status_delete(event)["text"], poll=poll)
+    assert copy["poll"]["expires_at"] == shown["poll"]["expires_at"] and "Boathouse" in copy["content"]
+    assert "was deleted: Regatta!!" in bob.get("/notifications").text
+    assert "Answers show names." not in a.status_post("In secret?", poll=poll)["content"]
+
+
+try_all()
