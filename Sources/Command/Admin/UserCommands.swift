@@ -168,9 +168,9 @@ struct TopicCreateCommand: AsyncParsableCommand {
 
     func run() async throws {
         let rights = try await OperatorStore.use(connection) { microblog in
-            try await microblog.site.change(topic, .restricted(!open), by: operatorName)
-            // A private topic stays private when only its posting is restricted.
+            // A private topic stays private when only its posting is restricted. This comes first, because a group refuses to open.
             if `private` || open { try await microblog.site.change(topic, .isPrivate(`private`), by: operatorName) }
+            try await microblog.site.change(topic, .restricted(!open), by: operatorName)
             try await OperatorStore.warnOfFirstAccount(microblog)
             return try await microblog.site.rights(of: topic)
         }

@@ -51,7 +51,7 @@ struct GroupChange {
     ///   - summary: for the audit log, which has only what admins and operators do. Moderators read it, so it has no title.
     ///   - isEssential: whether the change must work when the user's share is full.
     func commit(_ parts: [[Transaction.Step]], _ summary: String, isEssential: Bool = false) async throws {
-        let entry = Transaction.Step.auditEntry("topic", actor.name, group.id.topic, "\(summary) \(group.id.topic)")
+        let entry = Transaction.Step.auditEntry("group", actor.name, group.id.text, summary)
         let isAudited = if case .user = actor { role == .admin } else { true }
         // Two more steps check the account and write the entry.
         for batch in parts.joined(upTo: Limits.steps - checks.count - 2) {

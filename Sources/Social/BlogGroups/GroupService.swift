@@ -27,7 +27,7 @@ package struct GroupService: BlogService {
         var steps: [Transaction.Step] = [.takeIfAny(space: BlogSpaces.settings, .init(template))]
         if isAllowed { steps.append(.write(GroupCreation.byMembers, to: BlogSpaces.settings)) }
         steps.append(
-            .auditEntry("topic", actor.name, "groups", "members create groups" + (isAllowed ? "" : " no more")))
+            .auditEntry("group creation", actor.name, "", isAllowed ? "members" : "admins"))
         try await database.commit(steps, byAdmin: actor)
     }
 
@@ -161,7 +161,7 @@ package struct GroupService: BlogService {
         let (asked, added) = (people.filter(group[.left].contains), people.filter { !group[.left].contains($0) })
         try await checkRoom(for: added, in: group)
         let parts = added.map { [steps.require(.left, $0, false)] + steps.admit($0) }
-        try await change.commit(parts + asked.map { steps.set(.askedBack, $0, true) }, "added people to")
+        try await change.commit(parts + asked.map { steps.set(.askedBack, $0, true) }, "added members")
         return asked
     }
 
@@ -171,7 +171,7 @@ package struct GroupService: BlogService {
         let name = try await account(name).name
         if case .user(let user) = actor, user.name == name { return try await leave(id, as: user) }
         guard change.group.isKnown(to: name) else { throw Self.isNoMember(name) }
-        try await change.commit([change.steps.dismiss(name, as: .removed)], "removed somebody from", isEssential: true)
+        try await change.commit([change.steps.dismiss(name, as: .removed)], "removed a member", isEssential: true)
     }
 
     package func setOwner(_ name: AccountName, _ isOwner: Bool, of id: GroupID, by actor: Administrator) async throws {
@@ -186,7 +186,7 @@ package struct GroupService: BlogService {
             all += steps.set(GroupProfile(title: group.label.title, description: "", names: []))
         }
         all += [steps.require(TopicRight.reader, name, true)] + steps.setOwner(name, isOwner)
-        try await change.commit([all], "changed the owners of")
+        try await change.commit([all], "changed owners")
     }
 
     package func join(_ id: GroupID, as user: SignedInUser) async throws {

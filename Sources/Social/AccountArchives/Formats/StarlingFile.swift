@@ -43,7 +43,8 @@ enum StarlingFile {
             name, text in
             text.map { JSON.Member(name, .string($0)) }
         }
-        return file.adding(export.personal.json).adding(.object(optional))
+        let groups = export.groups.isEmpty ? [] : [JSON.Member("groups", texts(export.groups))]
+        return file.adding(export.personal.json).adding(.object(optional + groups))
     }
 
     private static func reference(_ post: AccountExport.Reference) -> JSON {

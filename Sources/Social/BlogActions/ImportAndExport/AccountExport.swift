@@ -91,6 +91,8 @@ package struct AccountExport: Equatable, Sendable {
     package var followOptions: [AccountName: FollowOptions] = [:]
     package var blocked: [AccountName] = []
     package var topics: [String] = []
+    /// The titles of the user's groups. An import joins none of them.
+    package var groups: [String] = []
     /// The oldest bookmark comes first.
     package var bookmarks: [Reference] = []
     /// Likes and boosts notify other people, so an import does not repeat them.

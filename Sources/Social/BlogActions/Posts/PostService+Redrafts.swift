@@ -32,8 +32,9 @@ extension PostService {
     ) async throws -> Sent {
         let stored = try await marks(for: draft, by: user)
         let marks = stored + marks(ofScheduledLike: draft, at: time, by: user)
-        guard !marks.isEmpty else { return try await send(draft) }
         var copy = draft
+        copy.visibility = try await meantVisibility(of: draft)
+        guard !marks.isEmpty else { return try await send(copy) }
         let digest = RedraftMark.digest(of: draft)
         let certain = marks.filter { $0.has(digest) }
         let possible = marks.filter { $0.mayBeOriginal(of: draft) }
@@ -75,6 +76,19 @@ extension PostService {
             await log.attempt(to: "note the copy of a post") { try await keep(done, inPlaceOf: copied, as: user) }
         }
         return sent
+    }
+
+    /// Apps are told that the posts of a private topic are for followers, and repeat that in replies and quotes. Those are for the whole topic, too.
+    private func meantVisibility(of draft: Draft) async throws -> Visibility {
+        guard draft.visibility == .private, let answered = draft.answers ?? draft.quoted?.post else {
+            return draft.visibility
+        }
+        if !index.read({ $0.isPresent(answered) }) { try await database.catchUp(.linearizable) }
+        return index.read { state in
+            let parent = state.facts.original(of: answered)
+            return state.groups.id(ofPost: parent)?.isHashtag == true
+                ? state.limited.visibility(of: parent) ?? .public : .private
+        }
     }
 
     private func marks(for draft: Draft, by user: SignedInUser) async throws -> [RedraftMark] {

@@ -27,11 +27,11 @@ package struct PostStore: Sendable {
         return try await store.write(tuple, to: BlogSpaces.posts, key: key)
     }
 
-    /// Refuses a text that names a private topic besides its default one. The site sees each part of a split text alone, so ask before the first.
+    /// Refuses a text that names a group, or a private topic besides its default one. The site sees each part of a split text alone, so ask before the first.
     package func checkDefaultTopic(of text: String, user: String) async throws(Failure) {
         let topic = Post.defaultTopic(of: text)
         let words = Set(text.split(whereSeparator: \.isWhitespace).map { String($0.prefix(postLength / 2)) })
-        for word in words.filter(PrivateTopicNames.hasSign).sorted() {
+        for word in words.filter({ PrivateTopicNames.hasSign($0) || GroupWords.mayBe(in: $0) }).sorted() {
             let fields = Post.tuple(user: user, topic: topic, message: "#\(topic) \(word)").fields
             // The first two steps contradict each other, so the site checks the post and never stores it.
             let steps: [Transaction.Step] = [

@@ -102,8 +102,8 @@ extension SiteService {
         for name in readers.symmetricDifference(old.readers).sorted() {
             set(.reader(name, readers.contains(name)), !readers.contains(name))
         }
-        try await checkGroup(topic, allows: closing + opening)
-        var steps = (closing + opening).map { Self.steps(topic, $0, by: user.name) }
+        let group = try await group(topic, allowing: closing + opening)
+        var steps = (closing + opening).map { Self.steps(topic, $0, in: group, by: user.name) }
         repeat {
             // Each transaction has a limited number of steps, and one of them checks the user's account.
             let count = min(steps.count, (Limits.steps - 1) / Self.stepsOfChange)
@@ -129,13 +129,13 @@ extension SiteService {
             }
         case .restricted, .isPrivate: break
         }
-        try await checkGroup(topic, allows: changes)
-        let steps = changes.flatMap { Self.steps(topic, $0, by: who) }
+        let group = try await group(topic, allowing: changes)
+        let steps = changes.flatMap { Self.steps(topic, $0, in: group, by: who) }
         try await database.commit(BlogTransaction(steps))
     }
 
     /// A private topic is a group, whose promises also hold against these commands.
-    private func checkGroup(_ topic: String, allows changes: [TopicChange]) async throws {
+    private func group(_ topic: String, allowing changes: [TopicChange]) async throws -> TopicState {
         let group = try await database.topicState(GroupID(topic: topic))
         for change in changes {
             switch change {
@@ -148,6 +148,7 @@ extension SiteService {
             default: continue
             }
         }
+        return group
     }
 
     /// Refuses to give rights to a name without an account, because whoever takes that name later would get them.
@@ -161,7 +162,9 @@ extension SiteService {
 
     private static let stepsOfChange = 7
 
-    private static func steps(_ topic: String, _ change: TopicChange, by who: AccountName) -> [Transaction.Step] {
+    private static func steps(_ topic: String, _ change: TopicChange, in group: TopicState, by who: AccountName)
+        -> [Transaction.Step]
+    {
         let (kind, name, isSet): (String, AccountName?, Bool) =
             switch change {
             case .restricted(let isSet): (TopicRight.restricted, nil, isSet)
@@ -170,10 +173,9 @@ extension SiteService {
             case .reader(let name, let isSet): (TopicRight.reader, name, isSet)
             }
         var steps = GroupSteps.set(kind, in: topic, name, isSet)
-        if kind == TopicRight.reader, !isSet {
-            steps.append(
-                .takeIfAny(
-                    space: BlogSpaces.topics, .init(exactly: GroupMark.owner.fields(GroupID(topic: topic), name))))
+        if case .reader(let name, false) = change, group.profile != nil, group.isMember(name) {
+            let marks = GroupSteps(group)
+            steps += marks.set(.owner, name, false) + marks.set(.joined, name, true)
         }
         let words = [kind, topic, name?.text].compactMap { $0 }.joined(separator: " ")
         return steps + [.auditEntry("topic", who, topic, words + (isSet ? "" : " no more"))]

@@ -26,14 +26,14 @@ package struct Listings {
         }
     }
 
-    /// Returns a test whether a search shows a post. Unlisted posts, and those of users who opted out of searches, are found by their author alone.
+    /// Returns a test whether a search shows a post. Unlisted posts outside groups, and those of users who opted out of searches, are found by their author alone.
     package func isFound(by reader: Reader?) -> (TupleID) -> Bool {
         let isListed = isListed(for: reader)
         return { id in
             guard isListed(id) else { return false }
             let author = state.author(ofPost: id)
             if author == reader.name { return true }
-            return state.limited.visibility(of: id) != .unlisted
+            return (state.limited.visibility(of: id) != .unlisted || state.groups.id(ofPost: id)?.isHashtag == false)
                 && author.map { state.preferences(of: $0).isIndexable } ?? true
         }
     }

@@ -55,6 +55,9 @@ package final class ExportService: BlogService {
         export.email = try await mailboxes.confirmed(of: user.name)?.address
         export.personal.decisions = try await database.decisions(about: user.name)
         index.read { state in
+            export.groups = state.groups.ids(of: user.name).filter { $0 != .everybody }.compactMap {
+                state.groups[$0]?.label.title
+            }.sorted()
             guard let person = state.person(user.name) else { return }
             let access = state.access(for: .member(user.name))
             func posts(_ marks: StoredList) -> [AccountExport.Reference] {

@@ -42,6 +42,20 @@ struct PostScreenTests {
         .write(space: BlogSpaces.posts, tuple: Post.tuple(user: user, topic: topic, message: message))
     }
 
+    @Test("A tuple cannot name its author's group, and no refusal tells whether a group exists")
+    func groups() async throws {
+        try await use { (site) async throws in
+            let groups = site.test.microblog.groups
+            let own = try await groups.create(GroupSettings(title: "Choir"), owner: "bob", by: .operator("a test"))
+            let other = try await groups.create(GroupSettings(title: "Board"), owner: "carol", by: .operator("a test"))
+            let refusal = try #require(try await site.refusal(post("hi !choir")))
+            for topic in [own.topic, other.topic.uppercased(), GroupID.random().topic, "!everybody", "!choir"] {
+                #expect(try await site.refusal(post("hi", topic: topic)) == refusal)
+            }
+            for author in ["bob", "carol"] { #expect(try await site.refusal(post("!board #choir", by: author)) == nil) }
+        }
+    }
+
     /// Each way to store a tuple.
     private func ways(_ fields: [Value], in space: String) -> [TupleSpace.Operation] {
         let (tuple, any) = (Tuple(fields), Transaction.TemplateExpression(Template(fields.map { _ in .any })))
