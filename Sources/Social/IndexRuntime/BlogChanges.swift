@@ -5,7 +5,14 @@ import TupleSpace
 
 /// Passes changes to all listeners at this server.
 package final class BlogChanges: Sendable {
-    private let listeners = Mutex<[UInt64: BoundedStream<[BlogChange]>.Source]>([:])
+    package typealias Interest = @Sendable (BlogChange) -> Bool
+
+    private struct Listener {
+        var source: BoundedStream<[BlogChange]>.Source
+        var wants: Interest
+    }
+
+    private let listeners = Mutex<[UInt64: Listener]>([:])
     private let lastNumber = Mutex<UInt64>(0)
 
     package init() {}
@@ -23,16 +30,19 @@ package final class BlogChanges: Sendable {
         for case .removed(_, _, .only(let readers)) in changes {
             bytes += readers.capacity * MemoryLayout<AccountName>.stride
         }
-        for listener in listeners.withLock({ Array($0.values) }) { listener.send(changes, bytes: bytes) }
+        for listener in listeners.withLock({ Array($0.values) }) where changes.contains(where: listener.wants) {
+            listener.source.send(changes, bytes: bytes)
+        }
     }
 
     /// Ends all streams, because there are changes that they will not get.
     package func interrupt() {
-        for listener in listeners.withLock({ Array($0.values) }) { listener.finish() }
+        for listener in listeners.withLock({ Array($0.values) }) { listener.source.finish() }
     }
 
     /// Streams all changes until the task is cancelled, or until it has missed some.
-    package func listen() -> BoundedStream<[BlogChange]> {
+    /// - Parameter wants: a batch without any such change does not wake the listener. It must be quick, and must not read the index.
+    package func listen(for wants: @escaping Interest = { _ in true }) -> BoundedStream<[BlogChange]> {
         let number = lastNumber.withLock { last in
             last += 1
             return last
@@ -40,7 +50,7 @@ package final class BlogChanges: Sendable {
         let stream = BoundedStream<[BlogChange]>(count: Self.unheard, bytes: Self.unheardBytes) { [weak self] in
             self?.listeners.withLock { $0[number] = nil }
         }
-        listeners.withLock { $0[number] = stream.source }
+        listeners.withLock { $0[number] = Listener(source: stream.source, wants: wants) }
         return stream
     }
 }

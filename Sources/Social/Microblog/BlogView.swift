@@ -38,5 +38,8 @@ package struct BlogView: BlogService {
 
     /// The changes that this server learns of from now on. The stream ends if its reader falls too far behind, or the
     /// index is rebuilt.
-    package func changes() -> BoundedStream<[BlogChange]> { index.changeFeed.listen() }
+    /// - Parameter wants: see `BlogChanges.listen`.
+    package func changes(with wants: @escaping @Sendable (BlogChange) -> Bool = { _ in true }) -> BoundedStream<
+        [BlogChange]
+    > { index.changeFeed.listen(for: wants) }
 }

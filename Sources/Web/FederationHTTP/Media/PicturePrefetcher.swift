@@ -45,12 +45,20 @@ final class PicturePrefetcher: Sendable {
             // No event tells when the index is complete, and a check costs little.
             guard microblog.view.isServing else { continue }
             // The stream ends if this server misses changes.
-            for await changes in microblog.view.changes() {
+            for await changes in microblog.view.changes(with: Self.isRemote) {
                 for change in changes {
                     if let id = microblog.federation.followedPost(in: change) { await begin(post: id) }
                 }
             }
         } while await Task.pause(for: .milliseconds(100))
+    }
+
+    private static func isRemote(_ change: BlogChange) -> Bool {
+        switch change {
+        case .posted(let post), .changed(let post): post.user.isRemote
+        case .fact(.boost(let booster, _, _), _): booster.isRemote
+        default: false
+        }
     }
 
     private func begin(post id: TupleID) async {
