@@ -38,6 +38,9 @@ package struct ClusterStatus: Sendable, Equatable {
     package var events: [Event] = []
     /// This server's activity in each of the last seconds, the oldest first. Its page alone shows this.
     package var recentSeconds: [Second] = []
+    /// The terms of the last entries in this server's log, the newest first, and at most `shownEntries`. Its page alone shows them.
+    package var lastTerms: [Term] = []
+    package static let shownEntries = 12
     /// The problem of the object store for pictures, if any. It appears only on this server's page.
     package var pictureStoreProblem: PictureStoreProblem?
     /// The number of picture and video files that tuples refer to, and that no server has.

@@ -44,6 +44,7 @@ struct ClusterPageTests {
             let alice = TestBrowser(client, "alice")
             try await alice.setUp()
             let page = try await alice.get("/cluster").body
+            #expect(try #require(page.split(separator: restart).first).contains("log-ends"), "advice follows the logs")
             #expect(page.contains(restart) && page.contains("href=\"/cluster/remove/3\""))
             #expect(page.contains("starling serve --name c --data DIRECTORY --join HOST:7460"))
             #expect(try await !client.get("/cluster").body.contains(restart))
