@@ -70,7 +70,9 @@ let engine = folder(
         module("TupleSpace", imports: "ByteCoding", "CRE2", "StarlingCollections", exclude: "README.md"),
         module("TupleJSON", imports: "Base64Coding", "ByteCoding", "HexCoding", "TupleSpace"),
         module("ClientProtocol", imports: "ByteCoding", "TupleSpace"),
-        module("WriteAheadLog", imports: "ByteCoding", "FileSystems", "HexCoding", "Raft", exclude: "README.md"),
+        module(
+            "WriteAheadLog", imports: "ByteCoding", "FileSystems", "HexCoding", "PluralNouns", "Raft",
+            exclude: "README.md"),
         module("Storage", imports: "ByteCoding", "CSQLite", "FileSystems", exclude: "README.md"),
         module("TupleFiles", imports: "ByteCoding", "HexCoding", "Raft", "Storage", "TupleSpace", "WriteAheadLog"),
         module(
@@ -83,15 +85,15 @@ let engine = folder(
         module(
             "StarlingClient", imports: "ByteCoding", "ClientProtocol", "InputFiles", "Queues", "Raft", "ServerLogging",
             "StarlingThreads", "Timeouts", "TupleSpace", "ZeroMQ"),
-        module("ClusterStatus", imports: "ByteCoding", "Raft", "TupleSpace", "ZeroMQ"),
+        module("ClusterStatus", imports: "ByteCoding", "PluralNouns", "Raft", "TupleSpace", "ZeroMQ"),
         module(
             "PeerTransport", imports: "Certificates", "InputFiles", "Raft", "StarlingCollections", "StarlingCrypto",
             "StarlingSockets", "StarlingThreads", "WebBasics", "ZeroMQ"),
         module(
             "Cluster", imports: "Base64Coding", "Blobs", "ByteCoding", "Certificates", "ClientProtocol",
-            "ClusterStatus", "InputFiles", "PeerTransport", "Queues", "Raft", "Replica", "Semaphores", "Sodium",
-            "StarlingThreads", "Storage", "Timeouts", "TupleFiles", "TupleSpace", "WebBasics", "WriteAheadLog",
-            "ZeroMQ", needs: "CProcessID", exclude: "README.md"),
+            "ClusterStatus", "InputFiles", "PeerTransport", "PluralNouns", "Queues", "Raft", "Replica", "Semaphores",
+            "Sodium", "StarlingThreads", "Storage", "Timeouts", "TupleFiles", "TupleSpace", "WebBasics",
+            "WriteAheadLog", "ZeroMQ", needs: "CProcessID", exclude: "README.md"),
         module(
             "ObjectStorage", imports: "Base64Coding", "Blobs", "FileSystems", "HexCoding", "InputFiles", "OutgoingHTTP",
             "Sodium", "StarlingCrypto", "WebBasics"),
@@ -123,13 +125,13 @@ let social = folder(
             "Timeouts", "TupleSpace", exclude: "README.md"),
         module(
             "BlogIndexing", imports: "Base64Coding", "Blobs", "BlogModel", "BlogText", "ByteCoding", "Federation",
-            "FileSystems", "IndexRuntime", "RecordCoding", "RichText", "Sodium", "StarlingCollections", "Storage",
-            "Timeouts", "TupleSpace", exclude: "README.md"),
+            "FileSystems", "IndexRuntime", "PluralNouns", "RecordCoding", "RichText", "Sodium", "StarlingCollections",
+            "Storage", "Timeouts", "TupleSpace", exclude: "README.md"),
         module(
             "BlogStore", imports: "BlogIndexing", "BlogModel", "BlogText", "ByteCoding", "Federation", "Localization",
             "RecordCoding", "RichText", "Sodium", "TupleSpace", exclude: "README.md"),
         module(
-            "BlogJobs", imports: "BlogIndexing", "BlogModel", "BlogStore", "FileSystems", "InputFiles",
+            "BlogJobs", imports: "BlogIndexing", "BlogModel", "BlogStore", "FileSystems", "InputFiles", "PluralNouns",
             "StarlingThreads", "Timeouts", "TupleSpace", exclude: "README.md"),
         module(
             "BlogMedia", imports: "Blobs", "BlogIndexing", "BlogJobs", "BlogModel", "BlogStore", "BlogText",
@@ -161,7 +163,7 @@ let social = folder(
         module(
             "BlogOperations", imports: "Blobs", "BlogActions", "BlogIndexing", "BlogJobs", "BlogModel", "BlogSignIn",
             "BlogStore", "BlogText", "BlogTimelines", "ByteCoding", "Federation", "InputFiles", "Localization",
-            "RecordCoding", "SMTP", "Sodium", "Timeouts", "TupleSpace", exclude: "README.md"),
+            "PluralNouns", "RecordCoding", "SMTP", "Sodium", "Timeouts", "TupleSpace", exclude: "README.md"),
         module(
             "Microblog", imports: "Blobs", "BlogActions", "BlogEvents", "BlogFederation", "BlogGroups", "BlogIndexing",
             "BlogJobs", "BlogMedia", "BlogModel", "BlogOperations", "BlogSignIn", "BlogStore", "BlogText",
@@ -240,10 +242,10 @@ let programs: [Target] = [
         "starling", imports: "AccountArchives", "Blobs", "BlogIndexing", "ByteCoding", "CCommit", "CEditLine",
         "Certificates", "CLibraryVersions", "ClientProtocol", "Cluster", "ClusterStatus", "CMemory", "CommandArguments",
         "CVersion", "Federation", "Gateways", "HTTPServer", "IndexRuntime", "InputFiles", "Lab", "LegacyClients",
-        "Localization", "Microblog", "ObjectStorage", "OutgoingHTTP", "PeerTransport", "Pictures", "Queues", "Raft",
-        "Replica", "ServerLogging", "Simulation", "SMTP", "Sodium", "StarlingClient", "StarlingSockets",
-        "StarlingThreads", "Timeouts", "TupleAPI", "TupleFiles", "TupleJSON", "TupleSpace", "WebBasics",
-        "WriteAheadLog", "YAMLNodes", "ZeroMQ", needs: "CDescriptorGuard", path: "Sources/Command",
+        "Localization", "Microblog", "ObjectStorage", "OutgoingHTTP", "PeerTransport", "Pictures", "PluralNouns",
+        "Queues", "Raft", "Replica", "ServerLogging", "Simulation", "SMTP", "Sodium", "StarlingClient",
+        "StarlingSockets", "StarlingThreads", "Timeouts", "TupleAPI", "TupleFiles", "TupleJSON", "TupleSpace",
+        "WebBasics", "WriteAheadLog", "YAMLNodes", "ZeroMQ", needs: "CDescriptorGuard", path: "Sources/Command",
         exclude: "README.md"),
     program(
         "tuplespace-benchmark", imports: "ByteCoding", "TupleSpace", path: "Sources/Verification/TupleSpaceBenchmark"),
@@ -364,9 +366,10 @@ let socialTests = folder(
             "MicroblogTests", imports: "AccountArchives", "Base64Coding", "Blobs", "BlogActions", "BlogFederation",
             "BlogIndexing", "BlogJobs", "BlogMedia", "BlogModel", "BlogOperations", "BlogSignIn", "BlogStore",
             "BlogText", "BlogTimelines", "ByteCoding", "Federation", "FileSystems", "HTMLTemplates", "IndexFixtures",
-            "IndexRuntime", "InputFiles", "Localization", "Microblog", "MicroblogFixtures", "Pictures", "RecordCoding",
-            "Repository", "RichText", "Semaphores", "Simulation", "Sodium", "StarlingCollections", "StarlingCrypto",
-            "StarlingThreads", "Storage", "TestIDs", "TestPlan", "Timeouts", "TupleJSON", "TupleSpace", "Waiting"),
+            "IndexRuntime", "InputFiles", "Localization", "Microblog", "MicroblogFixtures", "Pictures", "PluralNouns",
+            "RecordCoding", "Repository", "RichText", "Semaphores", "Simulation", "Sodium", "StarlingCollections",
+            "StarlingCrypto", "StarlingThreads", "Storage", "TestIDs", "TestPlan", "Timeouts", "TupleJSON",
+            "TupleSpace", "Waiting"),
         tests(
             "FederationTests", imports: "BlogText", "Federation", "Raft", "Replica", "RichText", "Simulation", "Sodium",
             "StarlingCrypto", "TestIDs", "TestPlan", "TupleJSON", "TupleSpace"),
@@ -403,9 +406,10 @@ let webTests = folder(
             "TupleAPI", "TupleJSON", "TupleSpace"),
         tests(
             "WebPagesTests", imports: "Base64Coding", "Blobs", "BlogIndexing", "BlogModel", "BlogOperations",
-            "BlogSignIn", "BlogStore", "ClusterStatus", "Federation", "Gateways", "HTMLTemplates", "HTTPMessages",
-            "HTTPServer", "Localization", "Microblog", "MicroblogHTTP", "Repository", "SMTP", "Sodium", "StaffPages",
-            "TestGateway", "TestPlan", "TestReceiver", "TupleJSON", "TupleSpace", "WebBasics", "WebPages"),
+            "BlogSignIn", "BlogStore", "BlogText", "ClusterStatus", "Federation", "Gateways", "HTMLTemplates",
+            "HTTPMessages", "HTTPServer", "Localization", "Microblog", "MicroblogHTTP", "Raft", "Repository", "SMTP",
+            "Sodium", "StaffPages", "TestGateway", "TestPlan", "TestReceiver", "TupleJSON", "TupleSpace", "WebBasics",
+            "WebPages"),
         tests(
             "MastodonAPITests", imports: "BlogModel", "ByteCoding", "Federation", "Gateways", "HTTPMessages",
             "HTTPServer", "MastodonAPI", "Microblog", "OutgoingHTTP", "TestGateway", "TestReceiver", "TupleJSON",
@@ -452,8 +456,9 @@ let otherTests: [Target] = [
     tests(
         "CommandTests", imports: "Blobs", "BlogModel", "BlogOperations", "BlogStore", "Certificates", "Cluster",
         "ClusterStatus", "CommandArguments", "Gateways", "HTTPServer", "InputFiles", "Microblog", "OutgoingHTTP",
-        "Raft", "Replica", "Repository", "ServerLogging", "starling", "StarlingSockets", "StarlingThreads", "TestPlan",
-        "TestReceiver", "TupleJSON", "TupleSpace", "Waiting", "WebBasics", "WriteAheadLog", "ZeroMQ",
+        "PluralNouns", "Raft", "Replica", "Repository", "ServerLogging", "starling", "StarlingSockets",
+        "StarlingThreads", "TestPlan", "TestReceiver", "TupleJSON", "TupleSpace", "Waiting", "WebBasics",
+        "WriteAheadLog", "ZeroMQ",
         path: "Tests/CommandTests", exclude: "Admin/mail_server.py", "Adaptor/conversation.py",
         "Adaptor/first_design.py", "Adaptor/last_version.py", "Microblog/conversation.py",
         "Microblog/mastodon_arrangements.py", "Microblog/mastodon_daily.py", "Microblog/mastodon_functions.py",

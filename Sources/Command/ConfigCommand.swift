@@ -17,7 +17,7 @@ struct ConfigValidateCommand: AsyncParsableCommand {
               starling config validate cluster.yaml       what `starling up` starts
 
             It also reads the plan files and certificates that the file names, and checks whether the package's services \
-            can use them. If something is wrong, it names the line and exits with 2.
+            can use them. It names all mistakes with their lines, and then exits with 2.
             """)
 
     @Argument(help: ArgumentHelp("The file; without one, the config file in use.", valueName: "file"))
@@ -25,67 +25,53 @@ struct ConfigValidateCommand: AsyncParsableCommand {
 
     func run() async throws {
         let path = file.map(DemoCommand.absolute)
-        // In a config file, `servers` is a list of plain addresses. In a file for `starling up`, it is a list of mappings.
-        if let path, try YAMLFile.read(path).contains(where: { $0.key == "servers" && Self.hasMappings($0.value) }) {
-            return try await Self.check(try UpFile(path: path))
+        var mistakes = Mistakes()
+        if let path {
+            let entries = try YAMLFile.read(path, noting: &mistakes)
+            // In a config file, `servers` is a list of plain addresses. In a file for `starling up`, it is a list of mappings.
+            if entries.contains(where: { $0.key == "servers" && Self.hasMappings($0.value) }) {
+                return try await Self.check(UpFile(entries, of: path, noting: &mistakes), &mistakes)
+            }
         }
-        let settings = try Settings(flags: [:], config: path)
-        var problems = SettingsCheck(settings).problems
-        if problems.isEmpty, settings.isOfServer { problems = await Self.problemsAsServer(settings, path) }
-        if problems.isEmpty { problems = Self.problemsWithFiles(settings) }
-        try Self.report(problems)
+        var settings = try Self.settings(flags: [:], path, &mistakes)
+        mistakes.add(SettingsCheck(settings).mistakes.all)
+        ClusterAddress.checkFiles(settings, noting: &mistakes)
+        let name = String(UserDirectories.name(settings.configPath).dropLast(".yaml".count))
+        if settings.isOfServer, settings.configPath == Self.service(name) {
+            // The unit starts the server with these flags.
+            settings = try Self.settings(flags: [.name: name, .data: ServicePaths().data(of: name)], path, &mistakes)
+            let problems = ServiceSandbox(of: "starling@\(name).service")?.problems(settings) ?? []
+            mistakes.add(problems.map { CLIError(.failed, $0) })
+        }
+        // Only the file of a server says that this machine has a data directory.
+        mistakes.add(await ServerCheck(settings.isOfServer ? settings : settings.without(.data)).mistakes.all)
+        try mistakes.requireNone()
         Terminal.line("\(settings.configPath): \(settings.hasConfigFile ? "good" : "there is none, which is fine")")
     }
 
-    private static func check(_ file: UpFile) async throws(CLIError) {
-        var problems = await file.problems().map(\.text)
+    private static func settings(flags: [Setting: String?], _ path: String?, _ mistakes: inout Mistakes)
+        throws(CLIError) -> Settings
+    {
+        try Settings(flags: flags, config: path) { path throws(CLIError) in
+            ConfigFile(try YAMLFile.read(path, noting: &mistakes), of: path, noting: &mistakes)
+        }
+    }
+
+    private static func check(_ file: UpFile, _ mistakes: inout Mistakes) async throws(CLIError) {
+        mistakes.add(await file.problems())
         if file.path == service("cluster"), let sandbox = ServiceSandbox(of: "starling-up.service") {
-            problems += sandbox.problem(writingTo: file.logs).map { ["\(file.logLocation): \($0)"] } ?? []
+            var problems = sandbox.problem(writingTo: file.logs).map { ["\(file.logLocation): \($0)"] } ?? []
             problems += file.servers.flatMap { sandbox.problems(Settings(of: $0, in: file)) }
+            mistakes.add(problems.map { CLIError(.failed, $0) })
         }
-        try report(problems)
+        try mistakes.requireNone()
         Terminal.line("\(file.path): good; it starts \(file.servers.map(\.name).joined(separator: ", "))")
-    }
-
-    /// The problems that would keep a server from starting with these settings.
-    private static func problemsAsServer(_ settings: Settings, _ path: String?) async -> [String] {
-        var settings = settings
-        var problems: [String] = []
-        let file = UserDirectories.name(settings.configPath)
-        let name = file.hasSuffix(".yaml") ? String(file.dropLast(".yaml".count)) : file
-        if settings.configPath == service(name) {
-            // The unit starts the server with these flags.
-            let flags = [Setting.name: name, .data: ServicePaths().data(of: name)]
-            settings = (try? Settings(flags: flags, config: path)) ?? settings
-            problems = ServiceSandbox(of: "starling@\(name).service")?.problems(settings) ?? []
-        }
-        // The name and the data directory may come from flags that are not known here.
-        guard settings[.name] != nil, settings[.data] != nil else { return problems }
-        do throws(CLIError) { try await ServerCheck.plan(settings) } catch { problems.append(error.text) }
-        return problems
-    }
-
-    /// The problems of the files that the settings name.
-    private static func problemsWithFiles(_ settings: Settings) -> [String] {
-        do throws(CLIError) {
-            try ClusterAddress.checkFiles(settings)
-            if let certificate = try ServePlan.webCertificate(settings) { try ServePlan.check(certificate, settings) }
-            _ = try ServePlan.bucket(settings)
-            return []
-        } catch {
-            return [error.text]
-        }
     }
 
     private static func hasMappings(_ node: YAMLNode) -> Bool { node.sequence?.contains { $0.mapping != nil } ?? false }
 
     /// The settings file of a unit of the package.
     private static func service(_ name: String) -> String { ServicePaths().settings(of: name) }
-
-    private static func report(_ problems: [String]) throws(CLIError) {
-        guard !problems.isEmpty else { return }
-        throw CLIError(.wrongUsage, problems.joined(separator: "\n"))
-    }
 }
 
 struct ConfigShowCommand: ParsableCommand {

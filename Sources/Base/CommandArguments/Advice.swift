@@ -16,6 +16,11 @@ enum Advice {
         return ". Please provide one of \(quoted.dropLast().joined(separator: ", "))\(ending)."
     }
 
+    static func suggest(_ choices: [String]) -> String {
+        guard choices.count <= 2 else { return ". Did you mean one of these?" + choices.map { "\n  \($0)" }.joined() }
+        return ". Did you mean \(choices.map { "'\($0)'" }.joined(separator: " or "))?"
+    }
+
     /// Suggests the name that the word was probably meant to be.
     static func correct(_ word: String, to names: [String]) -> String {
         let typed = Array(word.withoutLeadingDashes.lowercased().utf8)
@@ -31,7 +36,7 @@ enum Advice {
         if best == nil, typed.count >= lettersPerError {
             best = names.first { $0.withoutLeadingDashes.utf8.starts(with: typed) }
         }
-        return best.map { ". Did you mean '\($0)'?" } ?? ""
+        return best.map { suggest([$0]) } ?? ""
     }
 
     /// The edit distance, in which swapping two neighbours counts as one error.

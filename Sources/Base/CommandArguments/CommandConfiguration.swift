@@ -4,6 +4,7 @@ public struct CommandConfiguration: Sendable {
     public let abstract: String
     public let discussion: String
     let usage: String?
+    let suggestedFor: [String]
     let version: String?
     let shouldDisplay: Bool
     /// The first group has no name. It holds the subcommands that were declared outside of any group.
@@ -24,14 +25,17 @@ public struct CommandConfiguration: Sendable {
     ///   - subcommands: the help lists them under the heading "Subcommands".
     ///   - groupedSubcommands: the help lists them under the groups' names.
     ///   - defaultSubcommand: the subcommand that runs if the next word names no subcommand.
+    ///   - suggestedFor: words that people try for this command. Any group that lacks such a word suggests this command.
     public init(
         commandName: String? = nil, abstract: String, usage: String? = nil, discussion: String = "",
         version: String? = nil, shouldDisplay: Bool = true, subcommands: [any ParsableCommand.Type] = [],
-        groupedSubcommands: [CommandGroup] = [], defaultSubcommand: (any ParsableCommand.Type)? = nil
+        groupedSubcommands: [CommandGroup] = [], defaultSubcommand: (any ParsableCommand.Type)? = nil,
+        suggestedFor: [String] = []
     ) {
         self.commandName = commandName
         self.abstract = abstract
         self.usage = usage
+        self.suggestedFor = suggestedFor
         self.discussion = discussion
         self.version = version
         self.shouldDisplay = shouldDisplay

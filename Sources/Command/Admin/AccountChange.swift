@@ -1,5 +1,6 @@
 import CommandArguments
 import Microblog
+import PluralNouns
 import TupleJSON
 import TupleSpace
 
@@ -32,7 +33,9 @@ struct AccountChange: ParsableArguments {
                 }
             }
             guard failures == 0 else {
-                throw CLIError(.failed, "\(failures) of \(names.count) accounts were not changed")
+                throw CLIError(
+                    .failed,
+                    "\(failures) of \(names.count, "account") \(Plural.form(for: failures, "was", "were")) not changed")
             }
         }
     }

@@ -1,6 +1,7 @@
 import AccountArchives
 import CommandArguments
 import Microblog
+import PluralNouns
 import TupleJSON
 import TupleSpace
 
@@ -22,7 +23,7 @@ struct ExplanationOptions: ParsableArguments {
 
 extension AccountChange {
     func decide(_ measure: Measure, _ outcome: String) async throws {
-        let span = measure.days.map { $0 == 1 ? " for 1 day" : " for \($0) days" } ?? ""
+        let span = measure.days.map { " for \($0, "day")" } ?? ""
         try await onEach { microblog, name in
             let (account, ended) = try await microblog.decisions.decide(
                 measure, about: name, by: .operator(operatorName))

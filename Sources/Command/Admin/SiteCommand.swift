@@ -1,5 +1,6 @@
 import CommandArguments
 import Microblog
+import PluralNouns
 import TupleJSON
 
 extension SitePicture.Kind: ExpressibleByArgument {}
@@ -17,7 +18,7 @@ struct SiteCommand: AsyncParsableCommand {
             Omitted settings do not change. An empty text clears a setting.
             """)
 
-    @Option(help: ArgumentHelp("The site's name, up to \(Site.nameLength) characters.", valueName: "text"))
+    @Option(help: ArgumentHelp("The site's name, up to \(Site.nameLength, "character").", valueName: "text"))
     var name: String?
     @Option(help: ArgumentHelp("A description in one sentence.", valueName: "text"))
     var description: String?

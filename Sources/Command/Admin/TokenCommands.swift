@@ -1,5 +1,6 @@
 import CommandArguments
 import Microblog
+import PluralNouns
 import StarlingClient
 import TupleJSON
 import TupleSpace
@@ -74,7 +75,7 @@ struct TokenListCommand: AsyncParsableCommand {
             var table = Table(("USER", .left), ("ROLES", .left), ("DIGEST", .left))
             for record in records {
                 table.add(
-                    record.user, record.roles.isEmpty ? "-" : record.roles.joined(separator: ", "), record.digest.text)
+                    record.user, record.roles.joined(separator: ", "), record.digest.text)
             }
             return table.lines.forEach { Terminal.line($0) }
         }
@@ -119,7 +120,7 @@ struct TokenRevokeCommand: AsyncParsableCommand {
             }
             guard !found.isEmpty else { throw CLIError(.notFound, "there is no such token") }
             guard digest == nil || found.count == 1 else {
-                throw CLIError(.wrongUsage, "\(found.count) digests have this prefix: give more digits")
+                throw CLIError(.wrongUsage, "\(found.count, "digest") have this prefix: give more digits")
             }
             for record in found {
                 _ = try await client.removeToken(record.digest)

@@ -1,5 +1,6 @@
 import CommandArguments
 import Microblog
+import PluralNouns
 import TupleJSON
 
 struct UsageCommand: AsyncParsableCommand {
@@ -50,6 +51,6 @@ struct UsageCommand: AsyncParsableCommand {
     private func delete(_ name: AccountName) async throws {
         let count = try await OperatorStore.use(connection) { try await $0.site.deleteTuples(of: name) }
         if json { return Terminal.json(["deleted": .count(Int(clamping: count))]) }
-        Terminal.line(count == 1 ? "1 tuple of \(name) is deleted" : "\(count) tuples of \(name) are deleted")
+        Terminal.line("\(count, "tuple") of \(name) \(Plural.form(for: count, "is", "are")) deleted")
     }
 }

@@ -248,10 +248,13 @@ struct TopicShowCommand: AsyncParsableCommand {
                 "readers": .array(rights.readers.map { .name($0) }),
             ])
         }
+        func list(_ names: [AccountName], or none: String) -> String {
+            names.isEmpty ? none : names.map(\.text).joined(separator: ", ")
+        }
         Terminal.line(
-            "post: \(rights.isRestricted ? rights.posters.map(\.text).joined(separator: ", ") : "everybody who has an account")"
+            "post: \(rights.isRestricted ? list(rights.posters, or: "only admins") : "everybody who has an account")"
         )
-        Terminal.line("read: \(rights.isPrivate ? rights.readers.map(\.text).joined(separator: ", ") : "everybody")")
+        Terminal.line("read: \(rights.isPrivate ? list(rights.readers, or: "no readers yet") : "everybody")")
     }
 }
 

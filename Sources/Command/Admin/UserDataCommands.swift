@@ -1,6 +1,7 @@
 import CommandArguments
 import Glibc
 import Microblog
+import PluralNouns
 import TupleJSON
 import TupleSpace
 
@@ -103,7 +104,7 @@ struct UserDeleteCommand: AsyncParsableCommand {
 
     private func confirm() throws(CLIError) {
         if yes { return }
-        let what = change.names.count == 1 ? change.names[0].text : "\(change.names.count) accounts"
+        let what = change.names.count == 1 ? change.names[0].text : "\(change.names.count, "account")"
         guard isatty(STDIN_FILENO) == 1 else {
             throw CLIError(.wrongUsage, "nothing was changed: give --yes to delete \(what) for good")
         }

@@ -97,7 +97,7 @@ struct BackupPictures {
     }
 
     static func count(_ count: Int) -> String {
-        count == 1 ? "1 picture" : "\(Figures.grouped(count)) pictures"
+        Figures.count(count, "picture")
     }
 
     private static func list(_ ids: [BlobID]) -> String {

@@ -5,6 +5,7 @@ import ClusterStatus
 import Foundation
 import Glibc
 import Microblog
+import PluralNouns
 import Raft
 import Sodium
 import Synchronization
@@ -116,7 +117,7 @@ final class ServerBackups: SiteBackups {
         report.keeper = await search.keeper()
         report.missingPictures = saved.missing
         report.damaged = saved.damaged
-        log.say("the backup \(report.file) is complete, with \(saved.new) new pictures")
+        log.say("the backup \(report.file) is complete, with \(saved.new, "new picture")")
         if let reason = saved.undeleted {
             log.warn(
                 "old backups or pictures stay in \(location), and the next backup tries again to delete them: \(reason)"

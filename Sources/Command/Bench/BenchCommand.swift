@@ -1,4 +1,5 @@
 import CommandArguments
+import PluralNouns
 import StarlingClient
 import StarlingThreads
 
@@ -92,7 +93,7 @@ struct BenchCommand: AsyncParsableCommand {
             let report = try driver.run { done, seconds in
                 file?.append(driver.takeSamples())
                 guard showsProgress else { return }
-                Terminal.progress(inPlace: "\(Figures.decimal(seconds)) s: \(Figures.grouped(done)) requests")
+                Terminal.progress(inPlace: "\(Figures.decimal(seconds)) s: \(Figures.count(done, "request"))")
             }
             file?.append(driver.takeSamples())
             return report
@@ -102,11 +103,11 @@ struct BenchCommand: AsyncParsableCommand {
         if json { return Terminal.line(report.json) }
         Terminal.lines(
             """
-            \(report.operation): \(Figures.grouped(Int(report.rate.rounded()))) a second with \(report.sessions) \
-            sessions
+            \(report.operation): \(Figures.grouped(Int(report.rate.rounded()))) a second with \
+            \(report.sessions, "session")
             p50 \(Figures.decimal(report.p50, 2)) ms, p99 \(Figures.decimal(report.p99, 2)) ms; \
-            \(Figures.grouped(report.requests)) requests in \(Figures.decimal(report.seconds)) s, \(report.errors) \
-            attempts failed and were repeated
+            \(Figures.count(report.requests, "request")) in \(Figures.decimal(report.seconds)) s, \
+            \(report.errors, "attempt failed and was", "attempts failed and were") repeated
             """)
     }
 }

@@ -34,7 +34,7 @@ struct CertAuthorityCommand: ParsableCommand {
         Terminal.line("authority \"\(name)\", valid until \(authority.expires.dayAndTime); written:")
         for file in files { Terminal.line("  \(file)") }
         Terminal.line(
-            "Keep the key secret. Next: starling cert node --authority \(out) --plan FILE…")
+            "Keep the key secret. Next: starling cert node --authority \(out.shellWord) --plan FILE…")
     }
 }
 

@@ -3,6 +3,7 @@ import ClusterStatus
 import Glibc
 import HTTPServer
 import Localization
+import PluralNouns
 import Raft
 import StarlingClient
 
@@ -110,7 +111,7 @@ struct ClusterAddCommand: AsyncParsableCommand {
             if joiners.count > 1 {
                 throw CLIError(
                     .wrongUsage,
-                    "\(joiners.count) servers ask to join as \(name). Name the right one by its id, or with --key by the key that it printed: "
+                    "\(joiners.count, "server") ask to join as \(name). Name the right one by its id, or with --key by the key that it printed: "
                         + joiners.map { "\($0.id) at \($0.peerAddress) with key \($0.publicKey)" }.joined(
                             separator: ", "))
             }

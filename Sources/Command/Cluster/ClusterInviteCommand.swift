@@ -1,6 +1,7 @@
 import CommandArguments
 import Cluster
 import ClusterStatus
+import PluralNouns
 import Raft
 import StarlingClient
 import TupleSpace
@@ -38,26 +39,28 @@ struct ClusterInviteCommand: AsyncParsableCommand {
         let status = try await address.withClient { try await $0.clusterStatus() }
         let invitation = try Self.text(for: name, hours: hours, status, address.keys)
         FileReaders.takeFromOthers()
-        let place = self.address.map { " --address \($0) --listen '*'" } ?? ""
-        Terminal.line("sudo starling setup --join \(invitation)\(Self.flags(status.id))\(place)")
+        let place = self.address.map { " --address \($0.shellWord) --listen '*'" } ?? ""
+        let plan = Self.localPlan(status.id)
+        Terminal.line("sudo starling setup --join \(invitation.shellWord)\(plan?.flags ?? "")\(place)")
         if let member = Invitation.read(invitation)?.address, member.isLoopback {
             Terminal.complain(
                 "other machines cannot use this line, because the server announces \(member.host): give it its address with `sudo starling setup --address HOST`, or with the setting announce"
             )
         }
-        Terminal.progress("Paste this on the new machine within \(hours == 1 ? "an hour" : "\(hours) hours").\n")
+        Terminal.progress("Paste this on the new machine within \(hours == 1 ? "an hour" : "\(hours, "hour")").\n")
+        if let preparation = plan?.preparation { Terminal.say(preparation) }
     }
 
-    /// The flags that the new machine needs, by the settings of this machine's server. Empty on other machines.
-    static func flags(_ cluster: ClusterID, _ paths: ServicePaths = .init()) -> String {
-        guard paths.isOfCluster(cluster) else { return "" }
+    /// The setup of this machine's server, which the new machine repeats. Nil on other machines.
+    static func localPlan(_ cluster: ClusterID, _ paths: ServicePaths = .init()) -> SetupPlan? {
+        guard paths.isOfCluster(cluster) else { return nil }
         for server in paths.servers {
             let settings = try? ConfigFile(path: paths.settings(of: server)).values
             guard var plan = SetupPlan(name: server, settings: settings ?? [:], paths: paths) else { continue }
             plan.failover = try? FailoverFolder(paths).failover(of: server)
-            return plan.flags
+            return plan
         }
-        return ""
+        return nil
     }
 
     /// - Parameters:

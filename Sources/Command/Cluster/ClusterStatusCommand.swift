@@ -1,5 +1,6 @@
 import CommandArguments
 import ClusterStatus
+import PluralNouns
 import StarlingClient
 
 struct ClusterStatusCommand: AsyncParsableCommand {
@@ -25,7 +26,7 @@ struct ClusterStatusCommand: AsyncParsableCommand {
         guard status.leader != nil else {
             throw CLIError(
                 .unavailable,
-                "server \(status.server) knows of no leader: is a majority of the \(status.members.count) servers "
+                "server \(status.server) knows of no leader: is a majority of the \(status.members.count, "server") "
                     + "running?"
             )
         }
@@ -44,8 +45,8 @@ struct ClusterStatusCommand: AsyncParsableCommand {
         Terminal.line("cluster \(status.id), seen by server \(status.server)")
         for line in status.lines { Terminal.line(line) }
         Terminal.line(
-            "\(Figures.grouped(status.tuples)) tuples, \(Figures.grouped(status.waiters)) waiting takes, "
-                + "\(Figures.grouped(status.sessions)) sessions"
+            "\(Figures.count(status.tuples, "tuple")), \(Figures.count(status.waiters, "waiting take")), "
+                + "\(Figures.count(status.sessions, "session"))"
         )
         if let level = status.featureLevel { Terminal.line("feature level \(level)") }
         for (name, latency) in [("commit", status.commitLatency), ("durable", status.durableLatency)] {

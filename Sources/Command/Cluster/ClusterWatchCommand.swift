@@ -54,8 +54,8 @@ struct ClusterWatchCommand: AsyncParsableCommand {
             for joiner in status.joining { lines.append("asks to join: \(joiner.name) at \(joiner.peerAddress)") }
             lines.append("")
             lines.append(
-                "\(Figures.grouped(status.tuples)) tuples, \(Figures.grouped(status.waiters)) waiting takes, "
-                    + "\(Figures.grouped(status.sessions)) sessions")
+                "\(Figures.count(status.tuples, "tuple")), \(Figures.count(status.waiters, "waiting take")), "
+                    + "\(Figures.count(status.sessions, "session"))")
             lines.append("")
             lines += status.events.prefix(10).map(\.line)
         } else {

@@ -3,6 +3,7 @@ import Cluster
 import ClusterStatus
 import Foundation
 import Microblog
+import PluralNouns
 import Raft
 import StarlingClient
 
@@ -55,7 +56,7 @@ struct Demo {
                         """
                         port \(address.port) is in use: does another demo run? If it is another program's, choose \
                         other ports and \
-                        another directory: starling demo --port-base 17440 --data \(cluster.directory.path)-2
+                        another directory: starling demo --port-base 17440 --data \((cluster.directory.path + "-2").shellWord)
                         """)
                 }
             }
@@ -66,7 +67,8 @@ struct Demo {
         let clock = ContinuousClock()
         let began = clock.now
         Terminal.line(
-            "\(isNew ? "a new cluster" : "the cluster") of \(cluster.names.count) servers in \(cluster.directory.path)")
+            "\(isNew ? "a new cluster" : "the cluster") of \(cluster.names.count, "server") in \(cluster.directory.path)"
+        )
         for name in cluster.names { try cluster.start(name) }
         let leader = try await cluster.wait(for: "a leader is elected") { await cluster.leader() }
         Terminal.line("server \(leader) leads after \(Figures.text(clock.now - began))")

@@ -2,6 +2,7 @@ import Certificates
 import Cluster
 import Foundation
 import InputFiles
+import PluralNouns
 
 /// A demo's directory: `plan/`, and a data directory and a log file for each server. Only its owner can read it,
 /// because a log contains the link that creates the first admin.
@@ -101,7 +102,7 @@ struct DemoDirectory: Sendable {
         if let servers, servers != plan.servers.count {
             throw InputError(
                 path,
-                "holds a demo of \(plan.servers.count) servers, and not of \(servers); give another directory with "
+                "holds a demo of \(plan.servers.count, "server"), and not of \(servers); give another directory with "
                     + "--data"
             )
         }

@@ -1,6 +1,7 @@
 import Foundation
 import InputFiles
 import Microblog
+import PluralNouns
 import StarlingClient
 import TupleSpace
 
@@ -80,7 +81,7 @@ struct FortuneLoader: Sendable {
             summary.quotations += file.quotations.count
             return Topic(name: file.topic, messages: messages(file, path, &summary))
         }
-        summary.refused.append("\(path): \(file.quotations.count) quotations: \(problem)")
+        summary.refused.append("\(path): \(file.quotations.count, "quotation"): \(problem)")
         return Topic(name: file.topic, messages: [])
     }
 
@@ -167,7 +168,7 @@ extension FortuneLoader.Summary {
     /// The summary for people, one sentence per line.
     var lines: [String] {
         if posted == 0, present > 0, refused.isEmpty {
-            return ["all \(Figures.grouped(present)) posts were there already"]
+            return ["\(present == 1 ? "" : "all ")\(Figures.count(present, "post was", "posts were")) there already"]
         }
         var lines = [
             "\(Figures.count(posted, "post")) from \(Figures.count(quotations, "quotation")) under "

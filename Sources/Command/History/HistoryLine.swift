@@ -1,4 +1,5 @@
 import InputFiles
+import PluralNouns
 import TupleJSON
 import TupleSpace
 
@@ -30,7 +31,7 @@ enum HistoryLine {
         let text = String(validating: line.bytes, as: UTF8.self)
         do throws(JSONText.Invalid) {
             if line.isCut {
-                throw JSONText.Invalid(description: "longer than \(InputKind.historyLine.bytes) bytes")
+                throw JSONText.Invalid(description: "longer than \(InputKind.historyLine.bytes, "byte")")
             }
             guard let text else { throw JSONText.Invalid(description: "not UTF-8") }
             self = try Self.read(text)

@@ -3,6 +3,7 @@ import Certificates
 import Foundation
 import InputFiles
 import Microblog
+import PluralNouns
 import StarlingClient
 import TupleJSON
 import TupleSpace
@@ -30,7 +31,7 @@ struct PostCommand: AsyncParsableCommand {
     @Flag(help: "Print JSON.")
     var json = false
     @Argument(
-        help: "The message, at most \(PostRules.messageLength.upperBound) characters unless the site allows more.")
+        help: "The message, at most \(PostRules.messageLength.upperBound, "character") unless the site allows more.")
     var message: String
 
     func run() async throws {

@@ -25,7 +25,7 @@ struct NewCluster {
         let isOfService = URL(fileURLWithPath: data).path == ServicePaths().data(of: plan.name)
         let command =
             isOfService
-            ? "sudo starling setup --name \(plan.name)" : "starling serve --data \(data) --name \(plan.name)"
+            ? "sudo starling setup --name \(plan.name)" : "starling serve --data \(data.shellWord) --name \(plan.name)"
         Terminal.line("Start it: \(command)")
     }
 }

@@ -7,6 +7,7 @@ import Glibc
 import InputFiles
 import Localization
 import Microblog
+import PluralNouns
 import Raft
 import StarlingClient
 import Timeouts
@@ -27,7 +28,7 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
               starling operator snapshot save data --out backup.snapshot
 
             Pictures go to the folder `pictures` beside the file. All backups there share it, so each fetches only what is new.
-            """)
+            """, suggestedFor: ["backup", "backups"])
 
     @Argument(
         help: ArgumentHelp(
@@ -146,7 +147,7 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
 
             The plan must be for one server. Add further servers as members afterwards. Pictures are taken from the folder \
             `pictures` beside the backup.
-            """)
+            """, suggestedFor: ["restore"])
 
     @Argument(help: ArgumentHelp("The backup.", valueName: "file"))
     var file: String
@@ -163,7 +164,7 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
     func run() async throws {
         let new = try ServerPlan.read(from: UserDirectories.expanded(plan))
         guard new.servers.count == 1 else {
-            throw CLIError(.wrongUsage, "\(plan) lists \(new.servers.count) servers: restore needs the plan of one")
+            throw CLIError(.wrongUsage, "\(plan) lists \(new.servers.count, "server"): restore needs the plan of one")
         }
         let path = UserDirectories.expanded(data)
         let source = UserDirectories.expanded(file)

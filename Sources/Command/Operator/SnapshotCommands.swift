@@ -57,7 +57,7 @@ struct SnapshotInspectCommand: AsyncParsableCommand {
         }
         for snapshot in snapshots {
             Terminal.line(
-                "\(snapshot.file): \(snapshot.place), \(Figures.grouped(Int(clamping: snapshot.fileBytes))) bytes")
+                "\(snapshot.file): \(snapshot.place), \(Figures.count(snapshot.fileBytes, "byte"))")
             let names = snapshot.members.map(\.name).joined(separator: ", ")
             Terminal.line("  " + (snapshot.problem ?? "sound; members \(names)"))
         }

@@ -1,4 +1,5 @@
 import CommandArguments
+import PluralNouns
 import Queues
 import StarlingClient
 import TupleSpace
@@ -27,7 +28,7 @@ struct QueueAddCommand: AsyncParsableCommand {
 
     func validate() throws {
         let limit = Double(Limits.leaseMilliseconds / 1_000)
-        guard (0...limit).contains(delay) else { throw ValidationError("--delay must be 0 to \(Int(limit)) seconds") }
+        guard (0...limit).contains(delay) else { throw ValidationError("--delay must be 0 to \(Int(limit), "second")") }
         if let attempts, attempts < 1 { throw ValidationError("--attempts must be 1 or more") }
     }
 
@@ -66,7 +67,7 @@ struct QueueRetryCommand: AsyncParsableCommand {
             let actions = await access.actions(queue.name)
             guard let id = try id?.id(in: queue.name) else {
                 let (added, kept) = try await actions.retriedAll()
-                let told = added == 1 ? "1 job waits again" : "\(added) jobs wait again"
+                let told = "\(added, "job waits", "jobs wait") again"
                 return kept == 0 ? told : "\(told); \(kept) not, because other jobs have the same unique keys"
             }
             switch try await actions.retried(TupleID(id)) {

@@ -1,4 +1,5 @@
 import CommandArguments
+import PluralNouns
 import Queues
 
 struct QueueClearCommand: AsyncParsableCommand {
@@ -40,7 +41,7 @@ struct QueueClearCommand: AsyncParsableCommand {
         let counts = try await actions.overview()
         return (
             counts.waiting + UInt64(counts.later) + counts.failed,
-            "\(counts.waiting) waiting, \(counts.later) delayed and \(counts.failed) failed jobs"
+            "\(counts.waiting) waiting, \(counts.later) delayed and \(counts.failed, "failed job")"
         )
     }
 }

@@ -1,4 +1,5 @@
 import CommandArguments
+import PluralNouns
 import Queues
 import StarlingClient
 import TupleSpace
@@ -30,7 +31,7 @@ struct QueueGrantCommand: AsyncParsableCommand {
         guard isDefault == (count == 0) else { throw ValidationError("name a --user or a --role, or use --default") }
         guard count < Limits.conditionsPerClause else {
             throw ValidationError(
-                "name at most \(Limits.conditionsPerClause - 1) users and roles: give more tokens one role")
+                "name at most \(Limits.conditionsPerClause - 1, "user") and roles: give more tokens one role")
         }
     }
 

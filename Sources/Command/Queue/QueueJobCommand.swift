@@ -44,7 +44,7 @@ struct QueueJobCommand: AsyncParsableCommand {
         }
         Terminal.line("state: \(state.status.rawValue)")
         Terminal.line("attempts: \(state.attempts)")
-        for fact in facts { Terminal.line("\(fact.name): \(fact.text)") }
+        for fact in facts where !fact.text.isEmpty { Terminal.line("\(fact.name): \(fact.text)") }
         for line in (state.traceback ?? "").split(separator: "\n") { Terminal.line("  \(line)") }
     }
 }

@@ -2,6 +2,7 @@ import Cluster
 import Gateways
 import Glibc
 import HTTPServer
+import PluralNouns
 
 /// How many files and connections this process may have open at the same time. Shells and service managers start programs with a low limit, for the
 /// sake of old ones, and expect others to raise it (systemd.exec(5), LimitNOFILE).
@@ -44,7 +45,7 @@ extension ServePlan {
         gateway.connections = limits.http
         configuration.clientConnections = limits.clients
         log.warn(
-            "this process may have \(openFiles) files open at once: it accepts \(limits.http) connections by HTTP and \(limits.clients) of native "
+            "this process may have \(openFiles, "file") open at once: it accepts \(limits.http, "connection") by HTTP and \(limits.clients) of native "
                 + "clients. A higher limit (ulimit -Hn, LimitNOFILE) lets more in.")
     }
 }

@@ -16,15 +16,14 @@ extension ServePlan {
         return ports
     }
 
-    /// Throws if two of the addresses have the same port. Otherwise the server would say that another program uses it.
-    func requireSeparatePorts() throws(CLIError) {
-        for (index, (_, address)) in ports.enumerated() {
-            guard let (purpose, other) = ports[..<index].first(where: { $0.address.overlaps(address) }) else {
-                continue
+    /// An error for each address that has the port of an earlier one. Otherwise the server would say that another program uses it.
+    static func sharedPorts(_ ports: [(purpose: String, address: ListenAddress)]) -> [CLIError] {
+        ports.enumerated().compactMap { index, port in
+            ports[..<index].first { $0.address.overlaps(port.address) }.map { purpose, other in
+                CLIError(
+                    .wrongUsage,
+                    "\(port.address.name): the server listens for \(purpose) at \(other) already: give another port")
             }
-            throw CLIError(
-                .wrongUsage, "\(address.name): the server listens for \(purpose) at \(other) already: give another port"
-            )
         }
     }
 }

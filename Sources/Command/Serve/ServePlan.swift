@@ -72,7 +72,7 @@ struct ServePlan {
         if let certificate = gateway.certificate { try Self.check(certificate, settings) }
         try Self.orderCertificate(for: &gateway, settings, data, plan.keys)
         httpRedirect = try Self.redirect(settings)
-        try requireSeparatePorts()
+        if let problem = Self.sharedPorts(ports).first { throw problem }
         configuration.blobs = try Self.objectStorage(settings, data, of: plan.cluster)
         configuration.hasSecurePages = gateway.certificate != nil
         configuration.publicAddress = gateway.publicAddress?.description
@@ -117,7 +117,7 @@ struct ServePlan {
                 """
                 server \(name) has no certificate: \(files.certificate) is not there. Make one where the authority's key is, \
                 with this server's plan file:
-                  starling cert node --authority DIRECTORY --plan \(plan)
+                  starling cert node --authority DIRECTORY --plan \(plan.shellWord)
                 """)
         }
         return files

@@ -2,6 +2,7 @@ import Blobs
 import Cluster
 import ClusterStatus
 import HTTPServer
+import PluralNouns
 import Raft
 
 /// The health checks that follow from a server's status.
@@ -48,7 +49,8 @@ enum ServerChecks {
         if status.lacksState { return "its snapshot or tuple file cannot be used; it waits for a peer's snapshot" }
         let leaderCommit = status.cluster.members.first { $0.id == status.leader }?.commitIndex ?? status.commit
         let behind = leaderCommit - status.applied
-        return behind <= caughtUpWithin ? nil : "\(behind) entries behind the leader's commit \(leaderCommit)"
+        return behind <= caughtUpWithin
+            ? nil : "\(behind, "entry", "entries") behind the leader's commit \(leaderCommit)"
     }
 
     private static func filesProblem(_ status: ServerStatus) -> String? {

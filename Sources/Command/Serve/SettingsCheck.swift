@@ -4,23 +4,15 @@ import StarlingClient
 /// Finds everything that is wrong with the values of settings, without the files that they name.
 struct SettingsCheck {
     /// A sentence for each problem, with the setting's place and the remedy.
-    private(set) var problems: [String] = []
+    private(set) var mistakes = Mistakes()
 
     init(_ settings: Settings, _ checked: [Setting] = Setting.allCases) {
-        for setting in checked where settings[setting] != nil {
-            do throws(CLIError) {
-                try Self.check(setting, settings)
-            } catch {
-                // Two settings that contradict each other have the same problem.
-                if !problems.contains(error.text) { problems.append(error.text) }
-            }
-        }
+        for setting in checked where settings[setting] != nil { mistakes.attempt { try Self.check(setting, settings) } }
     }
 
     /// Throws if there are problems with the settings of a server.
     static func requireServer(_ settings: Settings) throws(CLIError) {
-        let problems = SettingsCheck(settings, Setting.allCases.filter(\.isOfServer)).problems
-        guard problems.isEmpty else { throw CLIError(.wrongUsage, problems.joined(separator: "\n")) }
+        try SettingsCheck(settings, Setting.allCases.filter(\.isOfServer)).mistakes.requireNone()
     }
 
     private static func check(_ setting: Setting, _ settings: Settings) throws(CLIError) {

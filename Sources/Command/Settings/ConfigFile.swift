@@ -11,8 +11,15 @@ struct ConfigFile {
     init() {}
 
     init(path: String) throws(CLIError) {
+        var mistakes = Mistakes()
+        self.init(try YAMLFile.read(path, noting: &mistakes), of: path, noting: &mistakes)
+        try mistakes.requireNone()
+    }
+
+    /// Leaves out the entries that are wrong.
+    init(_ entries: [YAMLNode.Entry], of path: String, noting mistakes: inout Mistakes) {
         let directory = UserFile.directory(of: path)
-        for entry in try YAMLFile.read(path) { try add(entry, path, directory) }
+        for entry in entries { mistakes.attempt { try add(entry, path, directory) } }
     }
 
     private mutating func add(_ entry: YAMLNode.Entry, _ path: String, _ directory: String) throws(CLIError) {

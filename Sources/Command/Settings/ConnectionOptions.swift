@@ -128,13 +128,13 @@ struct ClusterAddress {
     }
 
     /// Checks the files that a config file names by reading them as other commands do.
-    static func checkFiles(_ settings: Settings) throws(CLIError) {
+    static func checkFiles(_ settings: Settings, noting mistakes: inout Mistakes) {
         func isPresent(_ setting: Setting) -> Bool {
             if case .file? = settings.values[setting]?.source { true } else { false }
         }
-        let cluster = isPresent(.clientFile) ? try clientFile(settings)?.cluster ?? 0 : 0
-        if isPresent(.tokenFile) || isPresent(.token) { _ = try shownToken(settings) }
-        if isPresent(.operatorFile) { _ = try operatorKeys(settings, cluster) }
+        let cluster = isPresent(.clientFile) ? mistakes.attempt { try clientFile(settings)?.cluster } ?? 0 : 0
+        if isPresent(.tokenFile) || isPresent(.token) { mistakes.attempt { try shownToken(settings) } }
+        if isPresent(.operatorFile) { mistakes.attempt { try operatorKeys(settings, cluster) } }
     }
 
     /// The token, or an empty string if none is set.

@@ -18,10 +18,12 @@ struct Settings {
     ///   - flags: the values on the command line.
     ///   - config: the value of `--config`.
     ///   - machine: the files of this machine's own server.
+    ///   - read: reads the config file at a path.
     init(
         flags: [Setting: String?], config: String?,
         environment: [String: String] = ProcessInfo.processInfo.environment,
-        machine: ServicePaths = ServicePaths()
+        machine: ServicePaths = ServicePaths(),
+        read: (String) throws(CLIError) -> ConfigFile = ConfigFile.init(path:)
     ) throws(CLIError) {
         let named = config ?? environment["STARLING_CONFIG"].flatMap { $0.isEmpty ? nil : $0 }
         let path = named.map(UserDirectories.expanded) ?? UserDirectories(environment).config + "/config.yaml"
@@ -32,7 +34,7 @@ struct Settings {
                 .wrongUsage,
                 "the config file \(path) is not there (named by \(config == nil ? "STARLING_CONFIG" : "--config"))")
         }
-        let file = hasConfigFile ? try ConfigFile(path: path) : ConfigFile()
+        let file = hasConfigFile ? try read(path) : ConfigFile()
         let context = try SavedContext.read(UserDirectories(environment), machine: machine)
         for setting in Setting.allCases {
             values[setting] =

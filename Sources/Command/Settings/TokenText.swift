@@ -1,4 +1,5 @@
 import ClientProtocol
+import PluralNouns
 
 /// Checks the text of a token. The file or variable must contain nothing else.
 enum TokenText {
@@ -14,8 +15,8 @@ enum TokenText {
             return "give only the token, without the HTTP prefix \"\(words[0])\""
         }
         guard words.count == 1, text.utf8.count <= FrameLimits.tokenBytes else {
-            let found = words.count > 1 ? "\(words.count) words" : "\(text.utf8.count) bytes"
-            return "a token has 1 to \(FrameLimits.tokenBytes) bytes and no white space, but this has \(found)"
+            let found = words.count > 1 ? "\(words.count, "word")" : "\(text.utf8.count, "byte")"
+            return "a token has 1 to \(FrameLimits.tokenBytes, "byte") and no white space, but this has \(found)"
         }
         return nil
     }

@@ -5,16 +5,49 @@ import YAMLNodes
 
 /// Reads YAML files that people write. Error messages contain the line.
 enum YAMLFile {
+    /// Each mistake of syntax needs another pass over the file. After this many, it is probably no YAML at all.
+    private static let mostMistakes = 20
+
     /// The mapping at the top level of the file; empty for an empty file.
     static func read(_ path: String) throws(CLIError) -> [YAMLNode.Entry] {
-        let text = try UserFile.text(path, .settings)
-        let root: YAMLNode?
-        do {
-            root = try YAMLNode.parse(text)
-        } catch {
-            let (line, problem) = YAMLMistake.explain(error, in: text)
-            throw failure(path, line, problem)
+        var mistakes = Mistakes()
+        let entries = try read(path, noting: &mistakes)
+        try mistakes.requireNone()
+        return entries
+    }
+
+    /// Reads the file without its malformed lines.
+    /// - Throws: all mistakes so far, if the rest of the file makes no sense without such a line.
+    static func read(_ path: String, noting mistakes: inout Mistakes) throws(CLIError) -> [YAMLNode.Entry] {
+        var lines = try UserFile.text(path, .settings).split(separator: "\n", omittingEmptySubsequences: false)
+        for _ in 0..<mostMistakes {
+            let text = lines.joined(separator: "\n")
+            do {
+                let root = try YAMLNode.parse(text)
+                guard let entries = mistakes.attempt({ try entries(of: root, in: text, path) }) else { break }
+                return entries
+            } catch {
+                let (line, problem) = YAMLMistake.explain(error, in: text)
+                mistakes.add(failure(path, line, problem))
+                guard standsAlone(line - 1, in: lines) else { break }
+                lines[line - 1] = ""
+            }
         }
+        throw mistakes.error
+    }
+
+    /// Whether the line begins with a name, and no later line belongs to it.
+    private static func standsAlone(_ index: Int, in lines: [Substring]) -> Bool {
+        func first(_ line: Substring) -> Character? { line.first { !$0.isWhitespace } }
+        func depth(_ line: Substring) -> Int { line.prefix { $0 == " " || $0 == "-" }.count }
+        guard lines.indices.contains(index), first(lines[index])?.isLetter == true else { return false }
+        let next = lines[(index + 1)...].first { first($0) ?? "#" != "#" }
+        return depth(next ?? "") <= depth(lines[index])
+    }
+
+    private static func entries(of root: YAMLNode?, in text: String, _ path: String) throws(CLIError) -> [YAMLNode
+        .Entry]
+    {
         // A lone `---` is a document with an empty value.
         guard let root, root.scalar?.text.isEmpty != true else { return [] }
         guard let mapping = root.mapping else {

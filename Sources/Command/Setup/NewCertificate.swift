@@ -30,7 +30,7 @@ struct NewCertificate {
         unlink(CertificateRenewal.problemFile(in: data))
         Terminal.progress("getting the certificate\n")
         let deadline = ContinuousClock.now + Self.timeout
-        var reason = "this is taking a long time; `journalctl -u starling@\(plan.name)` shows more"
+        var reason = "this is taking a long time; `sudo journalctl -u starling@\(plan.name)` shows more"
         while ContinuousClock.now < deadline {
             if isPresent(for: name) { return }
             if let problem = FileManager.default.contents(atPath: CertificateRenewal.problemFile(in: data)) {

@@ -70,7 +70,8 @@ struct Service: ServerService {
             }
             guard ContinuousClock.now < deadline else {
                 throw CLIError(
-                    .failed, "server \(name) does not serve after five minutes: see `journalctl -u starling@\(name)`")
+                    .failed,
+                    "server \(name) does not serve after five minutes: see `sudo journalctl -u starling@\(name)`")
             }
             let status = state["StatusText"] ?? ""
             if !status.isEmpty, status != said { Terminal.progress("  \(status)\n") }
@@ -108,7 +109,7 @@ struct Service: ServerService {
             "_SYSTEMD_UNIT=\(unit.name)", "--since", "@\(began)", "-n", "100", "-o", "json",
             "--output-fields=_PID,MESSAGE", "--quiet", "--no-pager",
         ])
-        return Self.error(in: log?.output ?? "") ?? "see `journalctl -u starling@\(name)`"
+        return Self.error(in: log?.output ?? "") ?? "see `sudo journalctl -u starling@\(name)`"
     }
 
     private struct JournalEntry: Decodable {

@@ -160,7 +160,11 @@ struct SetupCommand: AsyncParsableCommand {
         let members = known?.servers.filter { $0.name != plan.name }.map(\.clientAddress)
         // With a failover, the name may lead elsewhere until the operator has entered the records that setup prints.
         let hasFailover = plan.failover != nil || draft.formerFailover != nil
-        try SetupCheck(plan, checksName: !forwarded && !hasFailover, former: draft.former, members: members ?? []).run(
+        // The cluster's own name may lead to a load balancer, which an invitation does not say.
+        let isNewName = plan.publicAddress?.description != joining?.status.publicAddress
+        try SetupCheck(
+            plan, checksName: isNewName && !forwarded && !hasFailover, former: draft.former, members: members ?? []
+        ).run(
             machines: machines)
         var status = joining?.status
         if status == nil, hasFailover { status = try await plan.currentStatus() }

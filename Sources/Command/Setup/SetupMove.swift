@@ -16,17 +16,25 @@ struct SetupMove {
     /// - Parameter isRequested: whether `--address` was given.
     init?(_ plan: SetupPlan, _ draft: SetupDraft, isRequested: Bool) {
         let former = SetupPlan(name: plan.name, settings: draft.former, paths: plan.paths)
-        guard let kept = draft.kept, plan.start == .member, let former else { return nil }
-        changesHost = isRequested || former.address != plan.address
-        let hasPlainPort = Endpoint(kept.own.httpAddress)?.port == ServiceDefaults.pagePort
+        guard let kept = draft.kept, plan.start == .member else { return nil }
+        let port = Endpoint(kept.own.httpAddress)?.port
+        let hasOtherPort: Bool
+        if let former {
+            changesHost = isRequested || former.address != plan.address
+            hasOtherPort = plan.isEncrypted ? port == ServiceDefaults.pagePort : former.isEncrypted
+        } else {
+            // Restored data comes without settings.
+            changesHost = false
+            hasOtherPort = port != plan.httpAddress.port
+        }
         // A server with `announce` tells the cluster its ports itself.
-        changesPagePort = plan.listen == nil && (plan.isEncrypted ? hasPlainPort : former.isEncrypted)
+        changesPagePort = plan.listen == nil && hasOtherPort
         guard changesHost || changesPagePort else { return nil }
         self.plan = plan
         self.kept = kept
     }
 
-    private func moved(_ former: ServerAddresses) -> ServerAddresses {
+    func moved(_ former: ServerAddresses) -> ServerAddresses {
         var addresses = changesHost ? former.at(plan.address) : former
         if changesPagePort, let host = Endpoint(addresses.http)?.host {
             addresses.http = Endpoint(host: host, port: plan.httpAddress.port).description

@@ -65,16 +65,25 @@ struct SetupPlan: Equatable {
         return [peerListener, clientListener] + pages.map { Endpoint(host: "*", port: $0) }
     }
 
-    /// The flags with which `setup` does the same on another machine. A certificate of one's own has to be copied there first.
+    /// The flags with which `setup` does the same on another machine.
     var flags: String { pageFlags + (failover?.flags ?? "") }
+
+    /// What the operator must do on another machine before `flags` work there.
+    var preparation: String? {
+        guard case .certificate(let file, let key) = pages else { return nil }
+        let files = file == key ? file : "\(file) and \(key)"
+        return "First copy \(files) to the same place there, readable for the user \(Machine.user)."
+    }
 
     private var pageFlags: String {
         switch pages {
-        case .plain, .certificate: ""
-        case .proxy(let addresses): " --proxy \(addresses)"
+        case .plain: ""
+        case .certificate(let file, let key):
+            " --web-certificate \(file.shellWord) --web-certificate-key \(key.shellWord)"
+        case .proxy(let addresses): " --proxy \(addresses.shellWord)"
         case .acme:
-            " --acme" + (acmeEmail.map { " --email \($0)" } ?? "")
-                + (acmeServer == ServiceDefaults.letsEncrypt ? "" : " --acme-server \(acmeServer)")
+            " --acme" + (acmeEmail.map { " --email \($0.shellWord)" } ?? "")
+                + (acmeServer == ServiceDefaults.letsEncrypt ? "" : " --acme-server \(acmeServer.shellWord)")
         }
     }
 

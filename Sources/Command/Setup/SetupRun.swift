@@ -181,12 +181,12 @@ struct SetupRun {
     ) async throws {
         Terminal.line()
         Terminal.line("Server \(plan.name) runs: \(plan.page)")
-        Terminal.line("Its log: journalctl -u starling@\(plan.name)")
+        Terminal.line("Its log: sudo journalctl -u starling@\(plan.name)")
         for condition in status.conditions { Terminal.line("But \(condition.text).") }
         if hasOperatorFile, try await OperatorStore.use(connection, { try await $0.accounts.confirmNoAccounts() }) {
             let secret = try settings()[.setupSecret]
             let link =
-                secret.map { "\(plan.page)setup?secret=\($0)" } ?? "`starling admin user create NAME --role admin`"
+                secret.map { "\(plan.page)setup?secret=\($0)" } ?? "sudo starling admin user create NAME --role admin"
             if secret != nil { FileReaders.takeFromOthers() }
             Terminal.line()
             Terminal.line("Make the first account now. Until it exists, everybody can read and write everything:")
@@ -199,8 +199,9 @@ struct SetupRun {
         Terminal.line("Install the package on the other machines, and paste one of these on each, within an hour:")
         for name in names {
             let invitation = try ClusterInviteCommand.text(for: name, hours: 1, status, keys)
-            Terminal.line("  sudo starling setup --join \(invitation)\(flags)")
+            Terminal.line("  sudo starling setup --join \(invitation.shellWord)\(flags)")
         }
+        if let preparation = plan.preparation { Terminal.line(preparation) }
         if plan.listen != nil {
             Terminal.line("On a machine behind NAT, add its public address: --address PUBLIC --listen '*'")
         }

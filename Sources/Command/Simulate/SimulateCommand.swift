@@ -1,5 +1,6 @@
 import CommandArguments
 import Foundation
+import PluralNouns
 import Simulation
 import TupleJSON
 
@@ -67,7 +68,7 @@ struct SimulateCommand: AsyncParsableCommand {
         if check, !mutations { throw ValidationError("--check goes with --mutations") }
         if seed != nil, start != nil { throw ValidationError("--start goes with --seeds") }
         if let seeds, (start ?? 1).addingReportingOverflow(seeds).overflow {
-            throw ValidationError("--start \(start ?? 1) leaves no room for \(seeds) seeds below 2^64")
+            throw ValidationError("--start \(start ?? 1) leaves no room for \(seeds, "seed") below 2^64")
         }
         guard (0...1_000_000).contains(trace) else {
             throw ValidationError("--trace must be 0 to 1000000, not \(trace)")
@@ -102,7 +103,7 @@ struct SimulateCommand: AsyncParsableCommand {
                     more: [.init("trace_hash", .string(String(result.traceHash, radix: 16)))]))
         } else {
             Terminal.line(
-                "seed \(seed): \(Figures.grouped(Int(clamping: result.events))) events, \(result.virtualMilliseconds) "
+                "seed \(seed): \(Figures.count(result.events, "event")), \(result.virtualMilliseconds) "
                     + "virtual ms, trace \(String(result.traceHash, radix: 16))"
             )
             Terminal.line(Self.text(result.statistics))
@@ -130,7 +131,7 @@ struct SimulateCommand: AsyncParsableCommand {
                 Self.json(seeds: result.seeds, events: result.events, rate: result.eventsPerSecond, result.failures))
         } else {
             Terminal.line(
-                "\(result.seeds) seeds from \(first), \(Figures.grouped(Int(clamping: result.events))) events, "
+                "\(result.seeds, "seed") from \(first), \(Figures.count(result.events, "event")), "
                     + "\(Figures.grouped(Int(result.eventsPerSecond))) a second"
             )
             Terminal.line(Self.text(result.statistics))
@@ -163,7 +164,7 @@ struct SimulateCommand: AsyncParsableCommand {
         let missed = findings.filter { !$0.isProven }.map(\.mutation.name)
         if !missed.isEmpty {
             throw CLIError(
-                .failed, "not caught by \(count) seeds, nor by a script or a test: \(missed.joined(separator: ", "))")
+                .failed, "not caught by \(count, "seed"), nor by a script or a test: \(missed.joined(separator: ", "))")
         }
         let wrong = findings.flatMap { finding in finding.defendedFailures.map { "\(finding.mutation.name) \($0.seed)" }
         }
@@ -176,9 +177,9 @@ struct SimulateCommand: AsyncParsableCommand {
             Terminal.line(Self.json(result).text)
         } else {
             Terminal.line(
-                "\(result.hours) hours on links of \(result.linkMilliseconds) ms with 2 % loss: "
-                    + "\(result.needlessElections) needless elections, least timeout \(result.timeoutMilliseconds) ms, "
-                    + "\(Figures.grouped(Int(clamping: result.events))) events in \(Int(result.seconds)) s")
+                "\(result.hours) h on links of \(result.linkMilliseconds) ms with 2 % loss: "
+                    + "\(result.needlessElections, "needless election"), least timeout \(result.timeoutMilliseconds) ms, "
+                    + "\(Figures.count(result.events, "event")) in \(Int(result.seconds)) s")
             Terminal.line(
                 "failovers took \(result.failoverMilliseconds.map { "\($0)" }.joined(separator: ", ")) ms; "
                     + "the bound is \(result.failoverBound) ms")
@@ -191,7 +192,7 @@ struct SimulateCommand: AsyncParsableCommand {
     /// Lists all failures, and describes the first one in detail.
     private func failed(_ failures: [SimulationFailure]) -> CLIError {
         let numbers = failures.map { String($0.seed) }.joined(separator: ", ")
-        var text = "\(failures.count == 1 ? "a seed fails" : "\(failures.count) seeds fail"): \(numbers)"
+        var text = "\(failures.count == 1 ? "a seed fails" : "\(failures.count, "seed") fail"): \(numbers)"
         if let first = failures.first {
             let options = runOptions.simulation
             let shrunk = Simulator.shrink(seed: first.seed, options: options) ?? first
@@ -205,16 +206,16 @@ struct SimulateCommand: AsyncParsableCommand {
 
     private static func text(_ statistics: RunStatistics) -> String {
         """
-        \(statistics.committedEntries) entries committed, \(statistics.commandsAnswered) commands and \
-        \(statistics.readsAnswered) reads \
-        answered, \(statistics.transactionsDone) transactions done, \(statistics.leasesEnded) leases ended, \
-        \(statistics.reserved) reservations, \(statistics.failureTuples) failure tuples, \
-        \(statistics.refusedByPolicy) commands forbidden, \
-        \(statistics.eventsTold) events delivered, \(statistics.elections) elections, \
-        \(statistics.configurations) configurations, \(statistics.transfers) transfers, \(statistics.crashes) crashes, \
-        \(statistics.repairs) repairs, \(statistics.snapshotsInstalled) \
-        snapshots sent, \
-        \(statistics.messagesLost) of \(statistics.messages) messages lost
+        \(statistics.committedEntries, "entry", "entries") committed, \(statistics.commandsAnswered, "command") and \
+        \(statistics.readsAnswered, "read") \
+        answered, \(statistics.transactionsDone, "transaction") done, \(statistics.leasesEnded, "lease") ended, \
+        \(statistics.reserved, "reservation"), \(statistics.failureTuples, "failure tuple"), \
+        \(statistics.refusedByPolicy, "command") forbidden, \
+        \(statistics.eventsTold, "event") delivered, \(statistics.elections, "election"), \
+        \(statistics.configurations, "configuration"), \(statistics.transfers, "transfer"), \(statistics.crashes, "crash", "crashes"), \
+        \(statistics.repairs, "repair"), \(statistics.snapshotsInstalled, "snapshot") \
+        sent, \
+        \(statistics.messagesLost) of \(statistics.messages, "message") lost
         """
     }
 

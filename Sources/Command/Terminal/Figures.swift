@@ -1,3 +1,5 @@
+import PluralNouns
+
 /// Formats numbers for people.
 enum Figures {
     /// Groups digits: `12,345`.
@@ -12,8 +14,8 @@ enum Figures {
     }
 
     /// Adds the noun in its right form: `1 post`, `2 posts`.
-    static func count(_ number: Int, _ noun: String) -> String {
-        "\(grouped(number)) \(noun)\(number == 1 ? "" : "s")"
+    static func count(_ number: some BinaryInteger, _ singular: String, _ plural: String? = nil) -> String {
+        "\(grouped(Int(clamping: number))) \(Plural.form(for: number, singular, plural))"
     }
 
     static func decimal(_ number: Double, _ decimals: Int = 1) -> String {

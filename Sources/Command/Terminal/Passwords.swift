@@ -1,6 +1,7 @@
 import Foundation
 import Glibc
 import InputFiles
+import PluralNouns
 
 /// Reads passwords: from the terminal without showing them, or from standard input.
 enum Passwords {
@@ -36,7 +37,7 @@ enum Passwords {
                 throw CLIError(.wrongUsage, "a password is missing: type it, or write it to standard input")
             }
             guard !line.isCut else {
-                throw CLIError(.wrongUsage, "the password is longer than \(InputKind.password.bytes) bytes")
+                throw CLIError(.wrongUsage, "the password is longer than \(InputKind.password.bytes, "byte")")
             }
             return try InputText.text(line.bytes, of: "the password on standard input")
         }

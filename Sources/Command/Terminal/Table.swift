@@ -1,4 +1,4 @@
-/// A table of text. Each column is as wide as its widest cell.
+/// A table of text. Each column is as wide as its widest cell. An empty cell shows a dash, unless its column has no title.
 struct Table {
     enum Alignment {
         case left, right
@@ -14,7 +14,7 @@ struct Table {
     mutating func add(_ cells: String...) {
         precondition(cells.count == columns.count, "a row has a cell for every column")
         // Escape the cells now, because their widths are measured.
-        rows.append(cells.map { $0.harmless() })
+        rows.append(zip(cells, columns).map { $0.isEmpty && !$1.title.isEmpty ? "-" : $0.harmless() })
     }
 
     var lines: [String] {

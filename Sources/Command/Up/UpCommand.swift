@@ -2,6 +2,7 @@ import CommandArguments
 import Cluster
 import Foundation
 import Glibc
+import PluralNouns
 import WebBasics
 
 struct UpCommand: AsyncParsableCommand {
@@ -93,7 +94,7 @@ struct UpCommand: AsyncParsableCommand {
             try? await Task.sleep(for: .milliseconds(100))
         }
         guard !Task.isCancelled else { return }
-        manager.tell("READY=1", "STATUS=\(watchdogs.count) servers serve")
+        manager.tell("READY=1", "STATUS=\(watchdogs.count, "server serves", "servers serve")")
         await manager.keepTelling { true }
     }
 

@@ -42,11 +42,17 @@ struct UpFile {
     /// The place of `logs` in the file, for error messages.
     private(set) var logLocation: String
     private let paths: Paths
-    /// At least one server. All have different names and data directories.
+    /// All have different names and data directories.
     private(set) var servers: [Server] = []
 
     init(path: String) throws(CLIError) {
-        let root = try YAMLFile.read(path)
+        var mistakes = Mistakes()
+        self.init(try YAMLFile.read(path, noting: &mistakes), of: path, noting: &mistakes)
+        try mistakes.requireNone()
+    }
+
+    /// Leaves out the entries and servers that are wrong.
+    init(_ root: [YAMLNode.Entry], of path: String, noting mistakes: inout Mistakes) {
         self.path = path
         let directory = UserFile.directory(of: path)
         paths = Paths(of: directory)
@@ -60,30 +66,38 @@ struct UpFile {
             switch entry.key {
             case "logs":
                 guard let text = value.scalar?.text else {
-                    throw YAMLFile.failure(path, value.line, "logs is the name of a directory")
+                    mistakes.add(YAMLFile.failure(path, value.line, "logs is the name of a directory"))
+                    continue
                 }
                 if !text.isEmpty { logs = YAMLFile.path(text, in: directory) }
                 logLocation = "\(YAMLFile.location(path, entry.line)): logs"
-            case "defaults": defaults = try Self.settings(value, path, directory, isServer: false)
+            case "defaults": defaults = Self.settings(value, path, isServer: false, &mistakes) ?? defaults
             case "servers":
                 guard let items = value.sequence, !items.isEmpty else {
-                    throw YAMLFile.failure(
-                        path, value.line, "servers is a list of at least one server, as in `- name: a`")
+                    mistakes.add(
+                        YAMLFile.failure(
+                            path, value.line, "servers is a list of at least one server, as in `- name: a`"))
+                    continue
                 }
                 list = items
             default:
-                throw YAMLFile.failure(
-                    path, entry.line, "\"\(entry.key)\" is not known here; the keys are logs, defaults and servers")
+                mistakes.add(
+                    YAMLFile.failure(
+                        path, entry.line, "\"\(entry.key)\" is not known here; the keys are logs, defaults and servers")
+                )
             }
         }
-        guard !list.isEmpty else {
-            throw CLIError(.wrongUsage, "\(path): servers is missing: a list of the servers to start")
+        if !root.contains(where: { $0.key == "servers" }) {
+            mistakes.add(CLIError(.wrongUsage, "\(path): servers is missing: a list of the servers to start"))
         }
-        for item in list { try add(item, defaults, directory) }
+        for item in list {
+            guard let own = Self.settings(item, path, isServer: true, &mistakes) else { continue }
+            mistakes.attempt { try add(item, own, defaults) }
+        }
     }
 
-    private mutating func add(_ item: YAMLNode, _ defaults: ConfigFile, _ directory: String) throws(CLIError) {
-        var own = try Self.settings(item, path, directory, isServer: true)
+    private mutating func add(_ item: YAMLNode, _ own: ConfigFile, _ defaults: ConfigFile) throws(CLIError) {
+        var own = own
         guard let name = own.remove(.name) else { throw YAMLFile.failure(path, item.line, "each server needs a name") }
         own.complete(by: defaults)
         let data = own.values[.data] ?? "\(paths.data)/\(name)"
@@ -112,22 +126,25 @@ struct UpFile {
     }
 
     private static func settings(
-        _ node: YAMLNode, _ path: String, _ directory: String, isServer: Bool
-    ) throws(CLIError) -> ConfigFile {
+        _ node: YAMLNode, _ path: String, isServer: Bool, _ mistakes: inout Mistakes
+    ) -> ConfigFile? {
         guard let mapping = node.mapping else {
-            throw YAMLFile.failure(path, node.line, "expected settings, as in `data: data/a`")
+            mistakes.add(YAMLFile.failure(path, node.line, "expected settings, as in `data: data/a`"))
+            return nil
         }
         var settings = ConfigFile()
         for entry in mapping {
             let allowed = Setting.allCases.filter { $0.isOfServer && (isServer || $0 != .name) }
             let name = entry.key
             guard let setting = Setting(rawValue: name), allowed.contains(setting) else {
-                throw YAMLFile.failure(
-                    path, entry.line,
-                    "\"\(name)\" is not a setting of \(isServer ? "a server" : "all servers"). "
-                        + SettingName.hint(for: name, among: allowed))
+                mistakes.add(
+                    YAMLFile.failure(
+                        path, entry.line,
+                        "\"\(name)\" is not a setting of \(isServer ? "a server" : "all servers"). "
+                            + SettingName.hint(for: name, among: allowed)))
+                continue
             }
-            try settings.set(setting, from: entry, path, directory)
+            mistakes.attempt { try settings.set(setting, from: entry, path, UserFile.directory(of: path)) }
         }
         return settings
     }

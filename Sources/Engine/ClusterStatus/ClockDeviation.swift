@@ -1,3 +1,5 @@
+import PluralNouns
+
 /// The difference between a server's wall clock and the cluster's time.
 package struct ClockDeviation: Sendable, Equatable {
     /// A larger difference means that the clock is wrong. Clocks that the network keeps right differ by some milliseconds.
@@ -16,10 +18,10 @@ package struct ClockDeviation: Sendable, Equatable {
         let amount =
             switch seconds {
             case ..<2: "1 second"
-            case ..<120: "\(seconds) seconds"
-            case ..<7_200: "\((seconds + 30) / 60) minutes"
-            case ..<172_800: "\((seconds + 1_800) / 3_600) hours"
-            default: "\((seconds + 43_200) / 86_400) days"
+            case ..<120: "\(seconds, "second")"
+            case ..<7_200: "\((seconds + 30) / 60, "minute")"
+            case ..<172_800: "\((seconds + 1_800) / 3_600, "hour")"
+            default: "\((seconds + 43_200) / 86_400, "day")"
             }
         return "\(amount) \(aheadMilliseconds < 0 ? "behind" : "ahead")"
     }

@@ -1,6 +1,7 @@
 import BlogModel
 import FileSystems
 import InputFiles
+import PluralNouns
 import StarlingThreads
 
 /// The time by which this server lets data expire. A site may have only one server, and the clocks of several may be wrong together.
@@ -23,7 +24,7 @@ package actor TrustedTime {
         let hours: UInt64
         let file: String
         var description: String {
-            "the time has jumped ahead by \(hours) hours, or this server was off for so long. Check the clock. Until this server has caught up, it "
+            "the time has jumped ahead by \(hours, "hour"), or this server was off for so long. Check the clock. Until this server has caught up, it "
                 + "ends suspensions and deletes remote data late. If the clock is right, you may stop the server, delete \(file), and start it"
         }
     }

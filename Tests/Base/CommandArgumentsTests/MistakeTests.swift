@@ -33,6 +33,11 @@ import Testing
             ("sell tea small a b", "2 unexpected arguments: 'a', 'b'"),
             ("slel", "Unexpected argument 'slel'. Did you mean 'sell'?"),
             ("stock ordr", "Unexpected argument 'ordr'. Did you mean 'order'?"),
+            ("order", "Unexpected argument 'order'. Did you mean 'shop stock order'?"),
+            ("order --price 1", "Unexpected argument 'order'. Did you mean 'shop stock order'?"),
+            ("order --help", "Unexpected argument 'order'. Did you mean 'shop stock order'?"),
+            ("help order", "Unexpected argument 'order'. Did you mean 'shop stock order'?"),
+            ("stock sell", "Unexpected argument 'sell'"),
             ("secrt", "Unexpected argument 'secrt'"),
             ("run-tool cellar ls", "name a tool after --"),
         ])

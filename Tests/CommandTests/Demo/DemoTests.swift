@@ -90,7 +90,7 @@ import Waiting
         )
         let result = try await Program.run(["demo", "--data", "demo", "--servers", "3"], in: directory)
         #expect(result.code == 1)
-        #expect(result.errors.contains("holds a demo of 1 servers, and not of 3"), "\(result.errors)")
+        #expect(result.errors.contains("holds a demo of 1 server, and not of 3"), "\(result.errors)")
     }
 
     @Test("Commands may come by a pipe") func commandsMayComeByAPipe() async throws {

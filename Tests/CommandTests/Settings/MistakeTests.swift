@@ -57,7 +57,7 @@ import Testing
     func values() async throws {
         let path = try directory.write("# mine\r\n\r\nhttp: 127.0.0.1:99999\r\nopen: maybe\r\n", to: "a.yaml")
         let settings = try Settings(flags: [:], config: path, environment: ["HOME": directory.path])
-        let problems = SettingsCheck(settings).problems
+        let problems = SettingsCheck(settings).mistakes.all.map(\.text)
         #expect(problems.count == 2)
         #expect(problems.contains { $0.hasPrefix("\(path), line 3: http: \"127.0.0.1:99999\" is not HOST:PORT") })
         #expect(problems.contains { $0.hasPrefix("\(path), line 4: open must be yes or no, not \"maybe\"") })
@@ -73,13 +73,33 @@ import Testing
             """
         let file = try UpFile(path: directory.write(several, to: "cluster.yaml"))
         let found = await file.problems().map(\.text)
-        #expect(found.count == 2)
+        let expected = [
+            "server a: \(file.path), line 2: log-level must be one of",
+            "server a: \(file.path), line 5: plan: \(directory.path)/a.plan.json is not there; `starling cluster plan` makes",
+            "server b: \(file.path), line 2: log-level must be one of",
+            "server b: \(file.path), line 7: segment-mebibytes must be a whole number",
+        ]
         #expect(
-            found.first
-                == "server a: \(file.path), line 5: plan: \(directory.path)/a.plan.json is not there; `starling cluster plan` makes plan files"
-        )
-        #expect(found.last?.contains("\(file.path), line 2: log-level must be one of") == true)
-        #expect(found.last?.contains("\(file.path), line 7: segment-mebibytes must be a whole number") == true)
+            found.count == expected.count && zip(found.sorted(), expected).allSatisfy { $0.hasPrefix($1) }, "\(found)")
+    }
+
+    @Test(
+        "`config validate` reports mistakes of syntax, names, values and files at once, in the order of their lines",
+        arguments: [
+            (
+                "htpt: 1\nhttp: *:7480\nopen: maybe\nuser: [a]\nplan: none\ntoken-file: none\nopen: yes\n",
+                [1, 2, 3, 4, 5, 6, 7]
+            ),
+            ("peer: 127.0.0.1:7440\nclient: 127.0.0.1:7440\nlog-level: loud\n", [2, 3]),
+            (
+                "log: x\nservers:\n  - name: a\n    htpt: 1\n    open: maybe\n    plan: none\n  - data: d\n",
+                [1, 4, 5, 6, 7]
+            ),
+        ])
+    func allAtOnce(text: String, lines: [Int]) async throws {
+        let result = try await Program.run(["config", "validate", directory.write(text, to: "a.yaml")], in: directory)
+        let named = result.errors.matches(of: #/yaml, line (\d+)/#).compactMap { Int($0.1) }
+        #expect(result.code == 2 && named == lines, "\(result.errors)")
     }
 
     @Test(

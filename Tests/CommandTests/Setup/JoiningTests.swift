@@ -1,5 +1,6 @@
 import Cluster
 import ClusterStatus
+import CommandArguments
 import Foundation
 import Raft
 import Testing
@@ -64,19 +65,37 @@ import Testing
 
     @Test("The line for a new server has the flags that fit this cluster")
     func flags() throws {
-        #expect(ClusterInviteCommand.flags(status.id, paths) == "")
+        #expect(ClusterInviteCommand.localPlan(status.id, paths) == nil)
         _ = try directory.write(String(decoding: try cluster.client.encoded(), as: UTF8.self), to: "etc/client.json")
         let authority = "https://ca.example/dir"
         for (pages, flags) in [
             (SetupPlan.Pages.acme, " --acme --acme-server \(authority)"), (.proxy("10.0.0.9"), " --proxy 10.0.0.9"),
+            (.proxy("10.0.0.8, 10.0.0.9"), " --proxy '10.0.0.8, 10.0.0.9'"),
+            (
+                .certificate("/srv/Ada's.pem", key: "/srv/k.pem"),
+                #" --web-certificate '/srv/Ada'\''s.pem' --web-certificate-key /srv/k.pem"#
+            ),
         ] {
             var plan = SetupPlan(name: "a", address: "10.0.0.1", paths: paths)
             plan.acmeServer = authority
             (plan.publicAddress, plan.pages) = (try SetupDraft.publicAddress("starling.example"), pages)
             _ = try directory.write(SettingsText.make(for: "a", plan.settings()), to: "etc/a.yaml")
-            #expect(ClusterInviteCommand.flags(status.id, paths) == flags)
-            #expect(ClusterInviteCommand.flags(ClusterID(1), paths) == "")
+            #expect(ClusterInviteCommand.localPlan(status.id, paths)?.flags == flags)
+            #expect(ClusterInviteCommand.localPlan(ClusterID(1), paths) == nil)
         }
+    }
+
+    @Test("A restored server that gets a certificate at its first setup announces the port of HTTPS")
+    func restoredWithCertificate() throws {
+        try FileManager.default.createDirectory(atPath: paths.data(of: "a"), withIntermediateDirectories: true)
+        try cluster.servers[0].write(to: PlanSource.pathOfJoined(paths.data(of: "a")))
+        func move(_ flags: String...) throws -> SetupMove? {
+            let draft = try SetupDraft(SetupCommand.parse(flags), nil, paths: paths)
+            return SetupMove(draft.plan, draft, isRequested: false)
+        }
+        #expect(try move() == nil)
+        let secure = try move("--web-certificate", "/srv/c.pem", "--web-certificate-key", "/srv/k.pem")
+        #expect(secure?.moved(ServerAddresses(cluster.servers[0].own)).http == "10.0.0.1:443")
     }
 
     @Test("A member that invites with its own key checks the invitation itself")

@@ -3,6 +3,7 @@ import ClusterStatus
 import Foundation
 import Microblog
 import OutgoingHTTP
+import PluralNouns
 import Raft
 
 /// Compares the data of all servers. Each server answers from its local data.
@@ -15,8 +16,8 @@ struct CheckComparison {
         var acknowledged: Int
 
         var text: String {
-            "the same \(Figures.grouped(posts)) posts of the writers, all \(Figures.grouped(acknowledged)) "
-                + "acknowledged ones among them, each once; \(Figures.grouped(total)) posts in all"
+            "the same \(Figures.count(posts, "post")) of the writers, all \(Figures.grouped(acknowledged)) "
+                + "acknowledged ones among them, each once; \(Figures.count(total, "post")) in all"
         }
     }
 
@@ -51,7 +52,7 @@ struct CheckComparison {
                     throw CLIError(
                         .failed,
                         "servers \(reference.name) and \(server.name) differ: \(reference.posts.count) and "
-                            + "\(posts.count) posts of the writers, \(reference.total) and \(total) in all"
+                            + "\(posts.count, "post") of the writers, \(reference.total) and \(total) in all"
                     )
                 }
             } else {
@@ -113,13 +114,13 @@ struct CheckComparison {
             seen[number] += 1
         }
         if let twice = seen.firstIndex(where: { $0 > 1 }) {
-            throw CLIError(.failed, "server \(name) has post \(twice) \(seen[twice]) times")
+            throw CLIError(.failed, "server \(name) has post \(twice) \(seen[twice], "time")")
         }
         let lost = acknowledged.filter { seen[$0] == 0 }
         guard lost.isEmpty else {
             throw CLIError(
                 .failed,
-                "server \(name) lacks \(lost.count) posts that were acknowledged, such as post \(lost[0])")
+                "server \(name) lacks \(lost.count, "acknowledged post"), such as post \(lost[0])")
         }
     }
 }

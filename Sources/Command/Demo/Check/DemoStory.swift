@@ -4,6 +4,7 @@ import Foundation
 import Glibc
 import Microblog
 import OutgoingHTTP
+import PluralNouns
 import Raft
 import StarlingClient
 import TupleSpace
@@ -39,20 +40,20 @@ struct DemoStory {
         await writers.end()
         let figures = writers.figures
         marks.done(
-            "writers stopped: \(Figures.grouped(figures.acknowledged)) posts acknowledged, "
+            "writers stopped: \(Figures.count(figures.acknowledged, "post")) acknowledged, "
                 + "\(Figures.grouped(figures.unknown)) of unknown outcome; the longest any waited was "
                 + "\(Figures.text(figures.longest))"
         )
         let comparison = CheckComparison(cluster: cluster, topic: topic)
         let before = try await comparison.compare(writers.acknowledged, sent: figures.sent)
-        marks.done("all \(cluster.names.count) servers have \(before.text)")
+        marks.done("all \(cluster.names.count, "server") have \(before.text)")
         try await stop()
-        try await start(then: "all started again on \(Figures.grouped(before.total)) posts")
+        try await start(then: "all started again on \(Figures.count(before.total, "post"))")
         let after = try await comparison.compare(writers.acknowledged, sent: figures.sent)
         guard after == before else {
             throw CLIError(.failed, "after the restart the servers have \(after.text), and had \(before.text)")
         }
-        marks.done("all \(cluster.names.count) servers still have \(after.text)")
+        marks.done("all \(cluster.names.count, "server") still have \(after.text)")
         try await stop()
     }
 
@@ -94,7 +95,7 @@ struct DemoStory {
             throw CLIError(.failed, "not all was loaded: \(summary.lines.joined(separator: "; "))")
         }
         let rate = Double(summary.posted) / (Figures.milliseconds(clock.now - began) / 1_000)
-        marks.done("\(summary.lines.joined(separator: "; ")); \(Figures.grouped(Int(rate))) posts a second")
+        marks.done("\(summary.lines.joined(separator: "; ")); \(Figures.count(Int(rate), "post")) a second")
     }
 
     /// Posts at each server over HTTP, and reads each post at every server.
@@ -147,7 +148,7 @@ struct DemoStory {
             )
         }
         if kills > 1 {
-            marks.done("\(kills) leaders killed: writes succeeded again within \(Figures.text(worst)) each time")
+            marks.done("\(kills, "leader") killed: writes succeeded again within \(Figures.text(worst)) each time")
         }
     }
 
@@ -168,7 +169,7 @@ struct DemoStory {
         marks.done(
             "\(kills > 1 ? "kill \(round): " : "")leader \(leader) killed with -9 under load, \(next) leads; writes "
                 + "succeed again after \(Figures.text(took)); \(leader) started again and caught up "
-                + "\(Figures.grouped(behind)) entries after \(Figures.text(clock.now - restarted))"
+                + "\(Figures.count(behind, "entry", "entries")) after \(Figures.text(clock.now - restarted))"
         )
         return took
     }

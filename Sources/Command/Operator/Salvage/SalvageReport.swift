@@ -29,8 +29,8 @@ struct SalvageReport {
 
     var summary: [String] {
         let saved =
-            "Saved: \(Self.count(tuples, "tuple")) and \(Self.count(pictures - lostPictures.count, "picture file")), "
-            + "with \(Self.count(entries, "log entry", "log entries")) after the snapshot."
+            "Saved: \(Figures.count(tuples, "tuple")) and \(Figures.count(pictures - lostPictures.count, "picture file")), "
+            + "with \(Figures.count(entries, "log entry", "log entries")) after the snapshot."
         return [saved] + (problems.isEmpty ? ["Nothing is lost."] : problems)
     }
 
@@ -41,24 +41,25 @@ struct SalvageReport {
                 losses.isFileMissing
                 ? "is missing"
                 : losses.unreadablePages > 0
-                    ? "has \(Self.count(losses.unreadablePages, "unreadable page"))" : "does not fit the snapshot"
+                    ? "has \(Figures.count(losses.unreadablePages, "unreadable page"))" : "does not fit the snapshot"
             lines.append(
-                "Lost: \(Self.count(losses.count, "old tuple")), such as posts and likes, because the tuple file \(cause)."
+                "Lost: \(Figures.count(losses.count, "old tuple")), such as posts and likes, because the tuple file \(cause)."
             )
         }
         if losses.outdated > 0 {
-            let outdated = "\(Self.count(losses.outdated, "readable tuple")) that may have been deleted or edited since"
+            let outdated =
+                "\(Figures.count(losses.outdated, "readable tuple")) that may have been deleted or edited since"
             lines.append(keepsOutdated ? "Kept: \(outdated)." : "Left out: \(outdated). See --keep-outdated.")
         }
         if !losses.refusals.isEmpty {
             lines.append(
-                "Refused: \(Self.count(losses.refusals.count, "transaction")) of the log that may have needed lost tuples."
+                "Refused: \(Figures.count(losses.refusals.count, "transaction")) of the log that may have needed lost tuples."
             )
         }
         if let logDamage { lines.append("Lost: any later writes, because \(logDamage).") }
         if !lostPictures.isEmpty {
             lines.append(
-                "Missing or damaged: \(Self.count(lostPictures.count, "picture file")). An object store, another server or a backup may have them."
+                "Missing or damaged: \(Figures.count(lostPictures.count, "picture file")). An object store, another server or a backup may have them."
             )
         }
         return lines
@@ -73,7 +74,7 @@ struct SalvageReport {
             )
         }
         if losses.count > losses.named.count {
-            lines.append("\(Self.count(losses.count - losses.named.count, "tuple")) of which no id is left")
+            lines.append("\(Figures.count(losses.count - losses.named.count, "tuple")) of which no id is left")
         }
         lines += losses.refusals.map { "transaction at log index \($0)" } + lostPictures.map { "picture \($0)" }
         return lines.joined(separator: "\n") + "\n"
@@ -88,9 +89,5 @@ struct SalvageReport {
         case .afterRestore:
             "The site starts as after a restore from a backup, and /admin lists what was undone. If it stays closed: starling admin reopen"
         }
-    }
-
-    private static func count(_ number: Int, _ one: String, _ many: String? = nil) -> String {
-        "\(Figures.grouped(number)) \(number == 1 ? one : many ?? one + "s")"
     }
 }

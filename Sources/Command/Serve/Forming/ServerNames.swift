@@ -1,6 +1,7 @@
 import Cluster
 import Foundation
 import InputFiles
+import PluralNouns
 import Raft
 import Sodium
 import ZeroMQ
@@ -88,7 +89,7 @@ struct ServerNames: Sendable {
             placements.append(place)
         }
         guard placements.count <= Configuration.maximumVoters else {
-            throw wrong("name at most \(Configuration.maximumVoters) servers, not \(placements.count)")
+            throw wrong("name at most \(Configuration.maximumVoters, "server"), not \(placements.count)")
         }
         return placements.sorted { $0.name < $1.name }
     }
@@ -116,7 +117,7 @@ struct ServerNames: Sendable {
         guard secret.count >= shortestSecret else {
             throw CLIError(
                 .wrongUsage,
-                "\(settings.origin(of: setting)): the secret has \(secret.count) characters, and needs at least \(shortestSecret): \(remedy)"
+                "\(settings.origin(of: setting)): the secret has \(secret.count, "character"), and needs at least \(shortestSecret): \(remedy)"
             )
         }
         return (Array(secret.utf8), setting)

@@ -64,7 +64,8 @@ struct FailoverReport {
                 "\(service.missingPackages.joined(separator: ", ")) must be installed: repeat `sudo starling setup`"
             ]
         }
-        let own = service.isActive ? [] : ["\(service.unit) does not run here: see `journalctl -u \(service.unit)`"]
+        let own =
+            service.isActive ? [] : ["\(service.unit) does not run here: see `sudo journalctl -u \(service.unit)`"]
         switch failover {
         case .dns: return own + (try problems(of: try NameServers(plan, hosts: hosts)))
         case .floating(let address, let isForwarded):

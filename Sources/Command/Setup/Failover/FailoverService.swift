@@ -22,7 +22,7 @@ enum FailoverService {
         throw CLIError(
             .failed,
             "`systemctl \(words.joined(separator: " "))` fails: \(result.output.trimmingCharacters(in: .newlines))\n"
-                + "`journalctl -u \(unit)` shows more")
+                + "`sudo journalctl -u \(unit)` shows more")
     }
 
     // MARK: - Packages

@@ -24,7 +24,7 @@ struct UpService: ServerService {
             if kill(server.pid, 0) != 0, await server.answers() { return }
         }
         throw CLIError(
-            .failed, "server \(server.name) does not serve after five minutes: see `journalctl -u starling-up`")
+            .failed, "server \(server.name) does not serve after five minutes: see `sudo journalctl -u starling-up`")
     }
 
     /// The supervisor's children. It passes their settings in the environment.

@@ -1,3 +1,4 @@
+import PluralNouns
 import Raft
 import TupleFiles
 import TupleSpace
@@ -41,7 +42,9 @@ struct Recovery {
             throw failure
         }
         let opening = MonotonicTime.current.since(began)
-        tell("opened the log in \((opening - loading.nanoseconds) / 1_000_000) ms: \(recovered.entries.count) entries")
+        tell(
+            "opened the log in \((opening - loading.nanoseconds) / 1_000_000) ms: \(recovered.entries.count, "entry", "entries")"
+        )
         let snapshot = SnapshotPlace(index: recovered.snapshot.index, term: recovered.snapshot.term)
         guard snapshot.index > .zero, !report.lacksState else {
             self.machine = report.lacksState ? nil : StateMachine()
@@ -59,7 +62,7 @@ struct Recovery {
         self.machine = machine
         let inFile = machine.tupleFile == nil ? "" : "; \(machine.tuplesInFile) of the tuples are in the tuple file"
         tell(
-            "loaded the snapshot at log index \(snapshot.index) in \(loading.nanoseconds / 1_000_000) ms: \(machine.tupleCount) tuples, "
-                + "\(snapshotBytes) bytes\(inFile)")
+            "loaded the snapshot at log index \(snapshot.index) in \(loading.nanoseconds / 1_000_000) ms: \(machine.tupleCount, "tuple"), "
+                + "\(snapshotBytes, "byte")\(inFile)")
     }
 }

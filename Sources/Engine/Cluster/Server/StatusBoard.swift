@@ -1,6 +1,7 @@
 import Blobs
 import ClusterStatus
 import PeerTransport
+import PluralNouns
 import Raft
 import Replica
 import Synchronization
@@ -58,6 +59,10 @@ final class StatusBoard: Sendable {
         let dropped = DropReason.allCases.map { ($0, transport.dropped($0)) }
         let node = replica.status
         let members = members(replica)
+        let consensus = replica.consensus
+        let lastTerms = (0..<min(node.last.rawValue, UInt64(ClusterStatus.shownEntries))).compactMap {
+            consensus.term(at: LogIndex(node.last.rawValue - $0))
+        }
         let seconds = activity.withLock {
             $0.look(changes: replica.counters.appliedChanges, latency: replica.counters.commitLatency, at: .current)
             return $0.seconds
@@ -70,6 +75,7 @@ final class StatusBoard: Sendable {
             status.cluster.compare(leader: node.leader)
             status.cluster.isTimeCertain = replica.clocksAgree
             status.cluster.joining = joining.map { MemberStatus($0) }
+            status.cluster.lastTerms = lastTerms
             status.cluster.recentSeconds = seconds
             status.cluster.tuples = replica.machine.tupleCount
             status.cluster.waiters = replica.machine.waiterCount
@@ -256,7 +262,7 @@ extension Notice {
         case .costlyCommand(let caller): "\(caller). See docs/administration/limits/programs.md"
         case .lastWillsRefused(let count, let space):
             "last wills could not write \(count) of their tuples, the first in the space \(space): the owner has lost the right or reached a limit. See docs/administration/limits/records.md"
-        case .sessionsExpired(let count): "\(count) silent session\(count == 1 ? "" : "s") end"
+        case .sessionsExpired(let count): "\(count, "silent session ends", "silent sessions end")"
         case .diverged(let id, let index): "the state of \(name(id)) differs at log index \(index)"
         case .configurationChanged(let index): "the members changed at log index \(index)"
         case .joined(let name): "\(name) became a member"

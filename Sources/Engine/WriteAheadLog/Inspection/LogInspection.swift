@@ -1,3 +1,4 @@
+import PluralNouns
 import Raft
 
 /// The contents of a data directory's segments, for operators. Reading them changes nothing and takes no lock. If the log is being written, its
@@ -150,9 +151,9 @@ extension LogInspection.Record {
             switch header.kind {
             case .hardState:
                 "term \(header.term), " + (header.index == 0 ? "no vote" : "voted for node \(NodeID(header.index))")
-            case .entry, .snapshot: "index \(header.index) term \(header.term) \(header.payloadLength) bytes"
+            case .entry, .snapshot: "index \(header.index) term \(header.term) \(header.payloadLength, "byte")"
             case .truncation: "from index \(header.index)"
-            case .commit: "of \(header.index) records with \(header.term) bytes"
+            case .commit: "of \(header.index, "record") with \(header.term, "byte")"
             }
         let hasCommands = header.kind == .entry && header.detail == Entry.Kind.command.rawValue
         self.init(

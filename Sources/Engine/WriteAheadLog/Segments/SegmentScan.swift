@@ -1,4 +1,5 @@
 import ByteCoding
+import PluralNouns
 import Raft
 
 /// The result of reading a segment.
@@ -50,7 +51,7 @@ struct SegmentScanner {
             lastBatchBegins: SegmentHeader.recordsBegin, end: SegmentHeader.recordsBegin, nextBatch: batch, rest: .zeros
         )
         guard bytes.count >= SegmentHeader.recordsBegin else {
-            scan.nonsense = "the file is cut short: it has \(bytes.count) bytes"
+            scan.nonsense = "the file is cut short: it has \(bytes.count, "byte")"
             return scan
         }
         while scan.end < stop, let end = readBatch(from: scan.end, stop: stop, visit) {

@@ -1,6 +1,7 @@
 import BlogModel
 import Foundation
 import IndexRuntime
+import PluralNouns
 import Synchronization
 import TupleSpace
 
@@ -52,7 +53,7 @@ final class IndexBuild: @unchecked Sendable {
             build.endPolls()
             build.saveAll()
             guard !build.isCancelled.load(ordering: .relaxed) else { return }
-            index.keeper?.tell("built the index from \(count) tuples in \(Self.milliseconds(since: began)) ms")
+            index.keeper?.tell("built the index from \(count, "tuple") in \(Self.milliseconds(since: began)) ms")
         }
         return isDone ? build : nil
     }
@@ -73,7 +74,7 @@ final class IndexBuild: @unchecked Sendable {
             let count = try build.load(tuples)
             build.setReopening(false)
             index.keeper?.tell(
-                "opened the index at log index \(head.position) in \(Self.milliseconds(since: began)) ms, and added \(count) tuples"
+                "opened the index at log index \(head.position) in \(Self.milliseconds(since: began)) ms, and added \(count, "tuple")"
             )
         }
         return isDone ? build : nil
@@ -126,7 +127,7 @@ final class IndexBuild: @unchecked Sendable {
                 count += 1
                 guard count % Self.tuplesPerLook == 0, .now - reported > Self.reportInterval else { return }
                 reported = .now
-                index.keeper?.tell("building the index: \(count) of at most \(tuples.tupleCount) tuples")
+                index.keeper?.tell("building the index: \(count) of at most \(tuples.tupleCount, "tuple")")
             }
         }
         state = loader.finish()

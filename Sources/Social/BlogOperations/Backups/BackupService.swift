@@ -4,6 +4,7 @@ import BlogJobs
 import BlogModel
 import BlogStore
 import Localization
+import PluralNouns
 import Synchronization
 import Timeouts
 import TupleSpace
@@ -166,7 +167,7 @@ package final class BackupService: BlogService {
             try await BackOff.whileBusy { try await site.remember(backup) }
             state.withLock { $0.damaged = report.damaged }
             if report.missingPictures > 0 {
-                store.warn("the backup \(report.file) lacks \(report.missingPictures) pictures that cannot be read")
+                store.warn("the backup \(report.file) lacks \(report.missingPictures, "picture") that cannot be read")
             }
             for (name, problem) in report.damaged.sorted(by: { $0.key < $1.key }) {
                 store.warn(
@@ -289,7 +290,7 @@ package final class BackupService: BlogService {
         let first = index.read { $0.accounts.all.map(\.id).min() }.map(clock.time) ?? now
         guard age.isOld, last != nil || now > first + .days(BackupAge.daysByHand) else { return }
         state.withLock { $0.warnsAt = now + .days(1) }
-        let what = age.days.map { "the last good backup is \($0) days old" } ?? "there is no backup"
+        let what = age.days.map { "the last good backup is \($0, "day") old" } ?? "there is no backup"
         store.warn("\(what): see /admin/backups")
     }
 

@@ -7,6 +7,7 @@ import IndexRuntime
 import InputFiles
 @testable import Microblog
 @testable import MicroblogFixtures
+import PluralNouns
 import Simulation
 import Synchronization
 import Testing
@@ -115,7 +116,7 @@ struct IndexFileTests {
                         if let tuple = fields.decoded, !DiskRule.standard.includes(tuple, in: space) { resident += 1 }
                     }
                 }
-                #expect(process.log.count == 1 && process.log[0].hasSuffix("and added \(resident) tuples"))
+                #expect(process.log.count == 1 && process.log[0].hasSuffix("and added \(resident, "tuple")"))
             }
             await process.stop()
             // The site's work in the background may add a setting at any time.
