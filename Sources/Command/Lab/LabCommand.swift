@@ -1,5 +1,6 @@
 import CommandArguments
 import Foundation
+import InputFiles
 import Lab
 import Localization
 import Simulation
@@ -13,7 +14,7 @@ struct LabCommand: ParsableCommand {
             Two earlier designs of this platform lost, doubled and mixed up what people wrote. Here they fail again, as small \
             models in virtual time, and then Starling's real core is given the same people, the same messages and the same \
             restarts. Six lessons then go into Raft: the real core plays each with one rule, and without it. Every run \
-            is the same. docs/lessons.md tells the whole story.
+            is the same. docs/lessons.md tells the whole story, and docs/lab-scripts.md shows how to write your own.
 
               starling lab                                      lists the failures
               starling lab recovery-duplicates                  step by step, with diagrams
@@ -21,10 +22,12 @@ struct LabCommand: ParsableCommand {
               starling lab divergence --json
               starling lab --lessons                            lists the lessons
               starling lab figure-8 --html figure-8.html        every message and log, in a browser
+              starling lab partition --script > mine.txt        a lesson as a script that you can change
+              starling lab mine.txt --html mine.html            plays your script
             """)
 
     @Argument(
-        help: ArgumentHelp("The failure or lesson to show. Without it, the failures are listed.", valueName: "name"))
+        help: ArgumentHelp("The failure or lesson to show, or the file of a script (- for standard input). Without it, the failures are listed.", valueName: "name"))
     var name: String?
     @Option(help: ArgumentHelp("Draw the diagrams into this file, as SVG.", valueName: "file"))
     var svg: String?
@@ -32,18 +35,37 @@ struct LabCommand: ParsableCommand {
     var html: String?
     @Flag(help: "List the lessons about Raft.")
     var lessons = false
+    @Flag(help: "List the names with which a script can switch rules off.")
+    var rules = false
+    @Flag(help: "Print a lesson's script, and do not play it.")
+    var script = false
     @Flag(
         help:
             "Print JSON: name, summary, setting, why, and for both earlier and starling: design, places, steps, ending, problems."
     )
     var json = false
 
+    /// The file of a student's script, if the name is not one of the lab's own.
+    private var path: String? {
+        guard let name, Scenario.named(name) == nil, Lesson.named(name) == nil else { return nil }
+        return name == "-" ? InputFile.standardInput : UserDirectories.expanded(name)
+    }
+
     func validate() throws {
         let names = Scenario.all.map(\.name).joined(separator: ", ")
         let all = names + ", " + Lesson.all.map(\.name).joined(separator: ", ")
-        if let name, Scenario.named(name) == nil, Lesson.named(name) == nil {
-            throw ValidationError("there is no \"\(name)\" in the lab: the names are \(all)")
+        if let path, !FileManager.default.fileExists(atPath: path) {
+            throw ValidationError("there is no \"\(path)\" in the lab, and no such file: the names are \(all)")
         }
+        if let path, let html, Set([path, html].map { URL(fileURLWithPath: $0).resolvingSymlinksInPath().path }).count == 1 {
+            throw ValidationError("--html would overwrite your script: name another file, such as run.html")
+        }
+        if script, name.flatMap(Lesson.named) == nil || html != nil || json {
+            throw ValidationError(
+                "--script only prints a lesson, as in `starling lab partition --script`. "
+                    + "To play a script, give its file alone: `starling lab mine.txt`")
+        }
+        if rules, name != nil { throw ValidationError("--rules lists the rules, and takes no name") }
         if html != nil, name == nil { throw ValidationError("--html shows one run: name one of \(all)") }
         if svg != nil, name.flatMap(Scenario.named) == nil {
             throw ValidationError("--svg draws one failure: name one of \(names)")
@@ -51,11 +73,9 @@ struct LabCommand: ParsableCommand {
     }
 
     func run() throws {
+        if let path { return try show(PlayedStory(scriptAt: path)) }
         if let lesson = name.flatMap(Lesson.named) {
-            let played = PlayedLesson(lesson)
-            Terminal.lines(json ? played.json.text : played.text)
-            if let html { try played.viewer.write(to: html) }
-            return
+            return script ? Terminal.lines(lesson.script) : try show(PlayedStory(lesson))
         }
         guard let scenario = name.flatMap(Scenario.named) else { return list() }
         let outcome = scenario.play()
@@ -73,9 +93,20 @@ struct LabCommand: ParsableCommand {
         }
     }
 
+    private func show(_ played: PlayedStory) throws(CLIError) {
+        Terminal.lines(json ? played.json.text : played.text)
+        if let html { try played.viewer.write(to: html) }
+    }
+
     private func list() {
         let all: [(name: String, summary: String)] =
-            lessons ? Lesson.all.map { ($0.name, $0.summary) } : Scenario.all.map { ($0.name, $0.summary) }
+            if rules {
+                KnownMutation.all.map { ($0.name, $0.layer.rawValue) }
+            } else if lessons {
+                Lesson.all.map { ($0.name, $0.summary) }
+            } else {
+                Scenario.all.map { ($0.name, $0.summary) }
+            }
         if json {
             let scenarios = all.map { scenario in
                 JSON.object([.init("name", .string(scenario.name)), .init("summary", .string(scenario.summary))])

@@ -154,6 +154,18 @@ import Testing
         #expect(runs.0.events == runs.1.events && runs.0.events > 0)
     }
 
+    @Test("The lab plays a script as Notepad saves it, and names the line of a mistake") func script() async throws {
+        let directory = try TemporaryDirectory()
+        let text = try await Program.run(["lab", "partition", "--script"], in: directory).output
+        try text.replacing("\n", with: "\r\n").write(toFile: directory.path + "/mine.txt", atomically: false, encoding: .utf16)
+        #expect(try await Program.run(["lab", "mine.txt", "--html", "./mine.txt"], in: directory).code == 2)
+        let played = try await Program.run(["lab", "mine.txt"], in: directory)
+        #expect(played.code == 0 && played.output.contains("An acknowledged write is gone"))
+        try "write x\ncrash z".write(toFile: directory.path + "/wrong.txt", atomically: false, encoding: .utf8)
+        let wrong = try await Program.run(["lab", "wrong.txt"], in: directory)
+        #expect(wrong.code == 2 && wrong.errors.contains("wrong.txt, line 2: expected a server"))
+    }
+
     @Test("The lab lists its failures, and describes one as text, as JSON and as a picture") func lab() async throws {
         struct Story: Decodable {
             struct Step: Decodable { var text: String }

@@ -14,6 +14,7 @@ MANUAL = (
     "docs/README.md",
     "docs/first-steps.md",
     "docs/lessons.md",
+    "docs/lab-scripts.md",
     "docs/tutorials",
     "docs/people",
     "docs/administration",

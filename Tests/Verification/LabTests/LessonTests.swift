@@ -5,37 +5,37 @@ import Testing
 
 @Suite("Lessons about Raft")
 struct LessonTests {
-    @Test("every invariant holds with the rule, and one breaks without it", arguments: Lesson.all.map(\.name))
+    @Test("every invariant holds with the rule, and a client is harmed without it", arguments: Lesson.all.map(\.name))
     func rule(name: String) throws {
-        let lesson = try #require(Lesson.named(name))
-        #expect(try #require(lesson.play(withRule: true)).violation == nil)
-        let broken = try #require(lesson.play(withRule: false))
-        let violation = try #require(broken.violation)
-        #expect(!violation.hasPrefix(Lesson.stuck) && broken.steps.last?.kind == .violation)
-        #expect(!violation.contains(#/\b[0-9a-f]{16}\b/#), "servers have names")
+        var runs = try #require(Lesson.named(name)).play().map(\.recording)
+        let broken = runs.remove(at: 1)
+        #expect(runs.allSatisfy { $0.violation == nil && $0.harm == nil })
+        let harm = try #require(broken.harm)
+        #expect(harm.hasPrefix(name == "snapshot" ? "A tuple is taken twice" : "An acknowledged write is gone"))
+        #expect(harm.contains("lead at the same time") == ["election", "members"].contains(name))
+        #expect(broken.steps.last?.kind == .harm)
+        #expect(!broken.steps.prefix(broken.opening).contains { $0.kind == .violation })
+        #expect(broken.violation?.contains(#/[0-9a-f]{16}/#) != true, "servers have names")
     }
 
-    @Test("the last step of a broken run shows the network as it was then")
-    func lastStep() throws {
-        let steps = try #require(Lesson.election.play(withRule: false)).steps
-        #expect(steps.last?.state.cuts == [[0, 2]])
-    }
-
-    @Test("in figure 8, a majority has the entry that is overwritten")
+    @Test("in figure 8, an entry that a majority has is overwritten, except in part (e)")
     func figureEight() throws {
-        let steps = try #require(Lesson.figureEight.play(withRule: true)).steps
-        let holders = steps.map { $0.state.servers.count { $0.log.contains { $0.words.contains("(x)") } } }
-        // The crashed server keeps it on its disk.
-        #expect(holders.max() == 3 && holders.last == 1)
+        let runs = try Lesson.figureEight.play().map(\.recording.steps)
+        let holders = runs.map { $0.map { $0.state.servers.count { $0.log.contains { $0.words.contains("(x)") } } } }
+        #expect(holders[0].max() == 3 && holders[0].last == 0 && holders[2].last == 5)
+        #expect(runs.map { $0.contains { $0.sentence.hasSuffix("is acknowledged.") } } == [false, true, true])
+        #expect(runs[2].contains { $0.sentence.hasPrefix("Server e finds no majority") })
     }
 
     @Test(
         "each lesson shows the events that its text describes",
         arguments: [
             ("snapshot", "Here is my snapshot"), ("partition", "Server a drops"), ("members", "Server a drops"),
+            ("election", "returns “left”, “right”"), ("take", "returns “job 2”"),
         ])
     func shows(name: String, words: String) throws {
-        #expect(try #require(Lesson.named(name)?.play(withRule: true)).steps.contains { $0.sentence.contains(words) })
+        let script = try ScriptParser.parse(#require(Lesson.named(name)).script)
+        #expect(script.play(keepsRules: true).steps.contains { $0.sentence.contains(words) })
     }
 
     @Test("recording changes nothing in a run", arguments: [UInt64(1), 2, 3])

@@ -6,22 +6,21 @@ package struct Lesson: Sendable {
     package let summary: String
     /// The rule in a sentence.
     package let rule: String
-    /// The name with which `starling simulate --without` leaves the rule out.
-    package let mutation: String
     package let questions: [String]
-    let script: @Sendable (SimulationOptions) -> Classroom
-
-    /// The invariant that a lesson reports if its story cannot go on.
-    static let stuck = "the lesson goes on"
+    /// The text of a `RunScript`. Both runs use it, so each `say` before the harm must be true in both.
+    package let script: String
+    /// Another course of the story, which is played with the rule.
+    var alternative: (label: String, script: String)?
 
     package static let all = [election, partition, figureEight, members, snapshot, take]
 
     package static func named(_ name: String) -> Lesson? { all.first { $0.name == name } }
 
     /// The result is always the same.
-    package func play(withRule: Bool) -> RunRecording? {
-        var options = SimulationOptions()
-        if !withRule { for known in KnownMutation.named(mutation) ?? [] { known.apply(&options) } }
-        return script(options).cluster.recording()
+    package func play() throws(ScriptMistakes) -> [(label: String, recording: RunRecording)] {
+        let story = try ScriptParser.parse(script)
+        let runs = [("With the rule", story.play(keepsRules: true)), ("Without the rule", story.play(keepsRules: false))]
+        guard let alternative else { return runs }
+        return runs + [(alternative.label, try ScriptParser.parse(alternative.script).play(keepsRules: true))]
     }
 }

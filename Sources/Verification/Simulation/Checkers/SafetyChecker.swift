@@ -216,10 +216,9 @@ struct SafetyChecker {
         guard index <= commit else {
             return report("applied <= committed", "\(id) applied \(index), committed is \(commit)")
         }
-        let expected = reference.digest(at: index)
-        if expected != digest {
+        if reference.digest(at: index) != digest {
             report(
-                "same state at the same index", "\(id) at \(index): digest \(digest), and the replay has \(expected)")
+                "same state at the same index", "after entry \(index), the state of \(id) differs from a replay of the log")
         }
     }
 

@@ -45,6 +45,8 @@ package final class SimulatedClient {
     var known: [KnownTuple] = []
     var reservations: [ReservationID] = []
     var subscription: ClientSubscription?
+    /// Whether an operation stays open after a failure, so that a script can send it again.
+    package var keepsFailedOperations = false
     var isDead = false
     var isWindingDown = false
     var operationsLeft = Int.max
@@ -139,7 +141,7 @@ package final class SimulatedClient {
         return operation.id
     }
 
-    private func send(_ index: Int, in cluster: SimulatedCluster) {
+    func send(_ index: Int, in cluster: SimulatedCluster) {
         prepare(index)
         cluster.nextAttempt += 1
         operations[index].attempt = cluster.nextAttempt
@@ -210,6 +212,7 @@ package final class SimulatedClient {
     func receive(_ reply: Reply, operation id: UInt64, attempt: UInt64, in cluster: SimulatedCluster) {
         guard !isDead, let index = operations.firstIndex(where: { $0.id == id }) else { return }
         let operation = operations[index]
+        if keepsFailedOperations, reply.isFailure { return }
         if case .failed(let failure) = reply, !operation.isSentOnce {
             switch failure.code {
             case .unsupported: return giveUp(index, in: cluster)

@@ -18,6 +18,7 @@ extension SimulatedCluster {
             swap(&inbox, &process.inbox)
             for input in inbox {
                 hand(input, to: process)
+                if haltsForLostCommit(server, process) { return }
                 noteReplies(process)
             }
             inbox.removeAll(keepingCapacity: true)
@@ -109,7 +110,7 @@ extension SimulatedCluster {
     private func finishPass(_ server: SimulatedServer, _ process: ServerProcess) {
         guard !endsForTupleFile(server, process) else { return }
         observe(server, process)
-        guard checker.violation == nil, !process.replica.effects.isEmpty else { return }
+        guard !hasEnded, !process.replica.effects.isEmpty else { return }
         swap(&process.replica.effects, &process.spareEffects)
         var performance = Performance(
             effects: process.spareEffects, replyIndices: process.replyIndices,
@@ -162,6 +163,7 @@ extension SimulatedCluster {
             }
             if case .lost = notice { checker.report("committed entries stay", "\(name(server)) notes \(notice)") }
         }
+        if performance.effects.fatal != nil { halt(server, because: "the others contradict what it has already applied") }
     }
 
     private func interrupt(_ performance: Performance, _ server: SimulatedServer, _ process: ServerProcess) {
@@ -238,7 +240,7 @@ extension SimulatedCluster {
     private func send(_ message: ReplicaEffects.PeerBytes, from server: SimulatedServer) {
         guard let to = numbers[message.to], to != server.number else { return }
         statistics.messages += 1
-        checkMessage(message, from: server, to: to)
+        if checker.violation == nil { checkMessage(message, from: server, to: to) }
         if let drops, let decoded = try? message.bytes.withUnsafeBytes({ try PeerMessage(decoding: $0) }),
             drops(decoded, server.number, to)
         {
@@ -278,7 +280,7 @@ extension SimulatedCluster {
         }
         recorder?.say(
             .client, "Server \(name(server)) responds to client \(request.client + 1): \(reply.words.prefix(120)).")
-        check(reply, to: request, at: applied, by: server)
+        if checker.violation == nil { check(reply, to: request, at: applied, by: server) }
         guard let delay = network.clientDelay(server: server.number) else { return }
         plan(
             .reply(client: request.client, operation: request.operation, attempt: request.attempt, reply), after: delay)

@@ -76,6 +76,13 @@ extension SimulatedCluster {
         client.submit(.query(query, consistency, timeout), in: self, at: server, once: once)
     }
 
+    /// Sends an open operation again, with the same number.
+    package func resend(_ operation: UInt64, by client: SimulatedClient, to server: Int) {
+        guard let index = client.operations.firstIndex(where: { $0.id == operation }) else { return }
+        client.operations[index].server = server
+        client.send(index, in: self)
+    }
+
     /// Runs until the operation has an answer.
     package func reply(
         to operation: UInt64, of client: SimulatedClient, within milliseconds: UInt64 = 10_000
@@ -145,6 +152,9 @@ extension SimulatedCluster {
     package func id(_ server: Int) -> NodeID { servers[server].id }
     /// The latest committed configuration.
     package var committedConfiguration: Configuration { checker.configuration }
+    package func areConnected(_ one: Int, _ other: Int) -> Bool {
+        !network.isBlocked(from: one, to: other) && !network.isBlocked(from: other, to: one)
+    }
     package var elections: UInt64 { statistics.elections }
 }
 

@@ -23,7 +23,7 @@ extension SimulatedCluster {
 
     /// Starts a server's process with the data on its disk.
     func start(_ server: SimulatedServer) {
-        guard server.process == nil, !server.isRetired, checker.violation == nil else { return }
+        guard server.process == nil, !server.isRetired, !hasEnded else { return }
         do {
             let process = try open(server)
             server.process = process
@@ -40,6 +40,7 @@ extension SimulatedCluster {
             planRestart(server)
         } catch {
             checker.report("a server can start after any crash", "\(name(server)): \(error)")
+            halt(server, because: "it cannot use the data on its disk")
         }
     }
 

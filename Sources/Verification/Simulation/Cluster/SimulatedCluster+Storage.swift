@@ -72,6 +72,7 @@ extension SimulatedCluster {
             planRestart(server)
         case .invalidWrite, .directory, .notLoaded, .noState, .unreadable:
             checker.report("the log takes every write", "\(name(server)): \(error)")
+            halt(server, because: "a write does not fit the log on its disk")
         }
     }
 

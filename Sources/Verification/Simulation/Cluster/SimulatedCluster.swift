@@ -58,6 +58,8 @@ package final class SimulatedCluster {
     package var drops: ((_ message: PeerMessage, _ from: Int, _ to: Int) -> Bool)?
     /// Whether clients write equal tuples on purpose. Otherwise, an equal tuple means that a command was done twice.
     package var mayRepeatTuples = false
+    /// If set, a violation does not end the run, but this number of events does. See `playOn`.
+    var lastStep: UInt64?
     var nextAttempt: UInt64 = 0
     var nextUnique: Int64 = 0
     /// Whether clients set policies and tokens in this run, and act by them. This is so in half of all runs.
@@ -138,10 +140,10 @@ package final class SimulatedCluster {
     }
 
     /// Handles the next event.
-    /// - Returns: false if there is none, or an invariant was violated.
+    /// - Returns: false if there is none, or the run has ended.
     @discardableResult
     package func advance() -> Bool {
-        guard checker.violation == nil, let (time, event) = queue.pop() else { return false }
+        guard !hasEnded, let (time, event) = queue.pop() else { return false }
         // A script may have changed something since the last event.
         recorder?.look(at: self)
         now = time
@@ -152,11 +154,11 @@ package final class SimulatedCluster {
         }
         handle(event)
         recorder?.look(at: self)
-        return checker.violation == nil
+        return !hasEnded
     }
 
     /// Runs for this much virtual time.
-    /// - Returns: false if an invariant was violated.
+    /// - Returns: false if the run has ended.
     @discardableResult
     package func run(milliseconds: UInt64) -> Bool {
         let end = now + milliseconds * 1_000_000
@@ -164,7 +166,7 @@ package final class SimulatedCluster {
             guard advance() else { return false }
         }
         now = end
-        return checker.violation == nil
+        return !hasEnded
     }
 
     /// Runs until the condition holds, and checks it after every event.

@@ -18,8 +18,7 @@ final class Recorder {
     /// The number of steps before the story, including omitted ones.
     private var preparations = 0
     private var faults = 0
-    /// Whether an invariant is broken. The recording ends there, even if a script goes on.
-    private var hasEnded = false
+    private var hasShownViolation = false
 
     func say(_ kind: RunRecording.Step.Kind, _ sentence: String) { said.append((kind, sentence)) }
 
@@ -35,13 +34,13 @@ final class Recorder {
 
     /// Makes the steps for everything that has happened since the last call.
     func look(at cluster: SimulatedCluster) {
-        guard !hasEnded else { return }
-        if let violation = cluster.violation {
+        if hasShownViolation, !cluster.playsOn { return }
+        if !hasShownViolation, let violation = cluster.violation {
             say(
                 .violation,
                 "This breaks the invariant “\(violation.invariant)”: \(Self.countingClientsFromOne(violation.details))."
             )
-            hasEnded = true
+            hasShownViolation = true
         }
         let now = reader.servers(of: cluster)
         var news = said.filter { $0.kind == .story }

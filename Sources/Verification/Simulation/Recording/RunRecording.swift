@@ -86,6 +86,8 @@ package struct RunRecording: Sendable {
             /// A lesson's own words.
             case story
             case fault, role, log, message, client, violation
+            /// A promise to a client is broken.
+            case harm
         }
 
         package var kind: Kind
@@ -102,6 +104,8 @@ package struct RunRecording: Sendable {
     package internal(set) var omitted = 0
     /// The index of the step at which the story begins. Earlier steps only prepare it.
     package internal(set) var opening = 0
-    /// The invariant that the last step violates, with details.
+    /// The invariant that was violated first, with details.
     package internal(set) var violation: String?
+    /// How a client was harmed. The run ends there.
+    package var harm: String? { steps.last { $0.kind == .harm }?.sentence }
 }

@@ -7,14 +7,18 @@ extension SimulatedCluster {
 
     /// Adds a step that explains what comes next.
     package func tell(_ sentence: String) {
-        guard violation == nil else { return }
         recorder?.look(at: self)
         recorder?.say(.story, sentence)
         recorder?.look(at: self)
     }
 
-    /// Ends the run for an invariant that only a script can check.
-    package func report(_ invariant: String, _ details: String) { checker.report(invariant, details) }
+    /// Ends the run with a step that says how a client was harmed.
+    package func end(withHarm sentence: String) {
+        recorder?.look(at: self)
+        recorder?.say(.harm, sentence)
+        recorder?.look(at: self)
+        lastStep = step
+    }
 
     /// Lets the viewer open at the next step.
     package func beginStory() {

@@ -1,0 +1,102 @@
+import Simulation
+import TupleSpace
+
+/// Sends a script's requests, tells their results, and ends the run when one of them breaks a promise.
+final class ScriptClients {
+    private static let space = "class"
+
+    private let cluster: SimulatedCluster
+    private var clients: [SimulatedClient] = []
+    private var calls: [ClientCall] = []
+    /// The calls without a response, each with the simulator's number for it.
+    private var open: [(call: Int, operation: UInt64)] = []
+    private var spellings = Set<String>()
+    private(set) var areHarmed = false
+
+    init(_ cluster: SimulatedCluster) { self.cluster = cluster }
+
+    func openSessions(_ count: Int) {
+        clients = (0..<count).map { _ in cluster.addScriptedClient() }
+        for client in clients { client.keepsFailedOperations = true }
+    }
+
+    /// - Returns: the number of the call.
+    func send(_ request: RunScript.Request, by client: Int, to server: Int) -> Int {
+        open.append((calls.count, begin(request, by: clients[client], at: server)))
+        calls.append(ClientCall(request: request, client: client, server: server, began: cluster.now))
+        return calls.count - 1
+    }
+
+    func isOpen(_ call: Int) -> Bool { open.contains { $0.call == call } }
+
+    /// Sends the latest open request again.
+    func retry(at server: Int?) {
+        guard let (call, operation) = open.last else { return cluster.tell("No request waits for its result.") }
+        if let server { calls[call].server = server }
+        cluster.resend(operation, by: clients[calls[call].client], to: calls[call].server)
+    }
+
+    func tellNoResult(of call: Int) { tell(calls[call], "has no result so far") }
+
+    func tellOpenCalls() { for (call, _) in open { tell(calls[call], "ends without a result") } }
+
+    /// Call it after every event.
+    func collectResults() {
+        for (number, operation) in open {
+            guard let reply = clients[calls[number].client].replies[operation] else { continue }
+            open.removeAll { $0.call == number }
+            finish(number, with: reply)
+        }
+    }
+
+    private func begin(_ request: RunScript.Request, by client: SimulatedClient, at server: Int) -> UInt64 {
+        let operation: TupleSpace.Operation
+        switch request {
+        case .write(let word, nil): operation = .write(space: Self.space, tuple: Tuple([value(word)]))
+        case .write(let word, let lease?):
+            operation = .writeLeased(space: Self.space, tuple: Tuple([value(word)]), leaseMilliseconds: lease)
+        case .take(let word, let blocks):
+            let template = Template([word.map { .literal(value($0)) } ?? .any])
+            operation = .take(space: Self.space, template: template, timeout: blocks ? .forever : .none, holds: false)
+        case .read:
+            let page = Page(limit: RunScript.maximumLines)
+            return cluster.begin(
+                .readAll(space: Self.space, template: Template([.any]), page: page), by: client, at: server, once: true)
+        }
+        return cluster.begin(operation, by: client, at: server, once: true)
+    }
+
+    /// The space compares bytes, and Unicode has two spellings of “é”. So a word keeps its first spelling.
+    private func value(_ word: String) -> Value { .string(spellings.insert(word).memberAfterInsert) }
+
+    private func finish(_ number: Int, with reply: Reply) {
+        let tuples: [StoredTuple]
+        switch (calls[number].request, reply) {
+        case (.write, _), (_, .noMatch): tuples = []
+        case (_, .found(let one, _)): tuples = [one]
+        case (_, .tuples(let all, _)): tuples = all
+        default: return tell(calls[number], "gets a response that does not say what it has found")
+        }
+        calls[number].found = tuples.flatMap(\.tuple.fields).compactMap { if case .string(let word) = $0 { word } else { nil } }
+        calls[number].ended = cluster.now
+        let call = calls[number]
+        let found = call.found.isEmpty ? "nothing" : call.found.map { "“\($0)”" }.joined(separator: ", ")
+        if case .write = call.request { tell(call, "is acknowledged") } else { tell(call, "returns \(found)") }
+        guard let harm = ClientPromises(calls: calls).harm(in: call) else { return }
+        areHarmed = true
+        let leaders = (0..<cluster.serverCount).filter(cluster.isLeader).map(RunScript.name)
+        let rivalry = " Servers \(leaders.joined(separator: " and ")) lead at the same time."
+        cluster.end(withHarm: leaders.count > 1 ? harm + rivalry : harm)
+    }
+
+    private func tell(_ call: ClientCall, _ outcome: String) {
+        let request =
+            switch call.request {
+            case .write(let word, _): "write of “\(word)”"
+            case .take(let word?, _): "take of “\(word)”"
+            case .take: "take"
+            case .read: "read"
+            }
+        cluster.tell("Client \(call.client + 1)’s \(request) \(call.place) \(outcome).")
+    }
+}
