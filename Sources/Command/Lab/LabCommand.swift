@@ -27,7 +27,9 @@ struct LabCommand: ParsableCommand {
             """)
 
     @Argument(
-        help: ArgumentHelp("The failure or lesson to show, or the file of a script (- for standard input). Without it, the failures are listed.", valueName: "name"))
+        help: ArgumentHelp(
+            "The failure or lesson to show, or the file of a script (- for standard input). Without it, the failures are listed.",
+            valueName: "name"))
     var name: String?
     @Option(help: ArgumentHelp("Draw the diagrams into this file, as SVG.", valueName: "file"))
     var svg: String?
@@ -57,7 +59,9 @@ struct LabCommand: ParsableCommand {
         if let path, !FileManager.default.fileExists(atPath: path) {
             throw ValidationError("there is no \"\(path)\" in the lab, and no such file: the names are \(all)")
         }
-        if let path, let html, Set([path, html].map { URL(fileURLWithPath: $0).resolvingSymlinksInPath().path }).count == 1 {
+        if let path, let html,
+            Set([path, html].map { URL(fileURLWithPath: $0).resolvingSymlinksInPath().path }).count == 1
+        {
             throw ValidationError("--html would overwrite your script: name another file, such as run.html")
         }
         if script, name.flatMap(Lesson.named) == nil || html != nil || json {

@@ -30,7 +30,9 @@ struct PlayedStory {
         self.name = String(name.split(separator: "/").last ?? "")
         let rules = script.mutations.map(\.name).joined(separator: ", ")
         summary = rules.isEmpty ? "a run with every rule" : "a run with the fault \(rules)"
-        let labels = [(script.mutations.count > 1 ? "Without the rules" : "Without the rule", false), ("With every rule", true)]
+        let labels = [
+            (script.mutations.count > 1 ? "Without the rules" : "Without the rule", false), ("With every rule", true),
+        ]
         runs = labels.dropFirst(rules.isEmpty ? 1 : 0).map { ($0.0, script.play(keepsRules: $0.1, quotesLines: true)) }
     }
 
@@ -47,10 +49,12 @@ struct PlayedStory {
     private static func story(_ recording: RunRecording) -> [String] {
         var sentences = recording.steps.filter { [.story, .violation, .harm].contains($0.kind) }.map(\.sentence)
         if recording.omitted > 0 {
-            sentences.insert("The beginning is left out: only the last \(RunRecording.maximumSteps) steps are kept.", at: 0)
+            sentences.insert(
+                "The beginning is left out: only the last \(RunRecording.maximumSteps) steps are kept.", at: 0)
         }
         guard recording.harm == nil else { return sentences }
-        let unnoticed = "An invariant is broken, but no client has seen any harm yet. Only a read or a take can show it."
+        let unnoticed =
+            "An invariant is broken, but no client has seen any harm yet. Only a read or a take can show it."
         return sentences + [recording.violation == nil ? "Every invariant has held." : unnoticed]
     }
 

@@ -157,7 +157,8 @@ import Testing
     @Test("The lab plays a script as Notepad saves it, and names the line of a mistake") func script() async throws {
         let directory = try TemporaryDirectory()
         let text = try await Program.run(["lab", "partition", "--script"], in: directory).output
-        try text.replacing("\n", with: "\r\n").write(toFile: directory.path + "/mine.txt", atomically: false, encoding: .utf16)
+        try text.replacing("\n", with: "\r\n").write(
+            toFile: directory.path + "/mine.txt", atomically: false, encoding: .utf16)
         #expect(try await Program.run(["lab", "mine.txt", "--html", "./mine.txt"], in: directory).code == 2)
         let played = try await Program.run(["lab", "mine.txt"], in: directory)
         #expect(played.code == 0 && played.output.contains("An acknowledged write is gone"))

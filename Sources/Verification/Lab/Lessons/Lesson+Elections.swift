@@ -92,44 +92,44 @@ extension Lesson {
         alternative: ("With the rule, part (e)", figureEightSafeEnding))
 
     private static let figureEightBeginning = """
-            servers 5
-            without countOlderTermCommit
-            say (a) Server a appends “x”, but only b gets it.
-            cut a b
-            begin write x at a
-            wait 20 ms
-            say (b) Server a crashes, and c and d elect e. It appends another entry at the same index, which nobody \
-            gets.
-            crash a
-            drop appends from e
-            elect e
-            wait 10 ms
-            say (c) Server e crashes, and a returns. The client asks again. Server a is elected, and copies “x” to \
-            c, but no entry of its new term.
-            crash e
-            heal
-            cut a from d
-            drop new entries from a
-            start a
-            retry
-            elect a
-            wait 100 ms
-            """
+        servers 5
+        without countOlderTermCommit
+        say (a) Server a appends “x”, but only b gets it.
+        cut a b
+        begin write x at a
+        wait 20 ms
+        say (b) Server a crashes, and c and d elect e. It appends another entry at the same index, which nobody \
+        gets.
+        crash a
+        drop appends from e
+        elect e
+        wait 10 ms
+        say (c) Server e crashes, and a returns. The client asks again. Server a is elected, and copies “x” to \
+        c, but no entry of its new term.
+        crash e
+        heal
+        cut a from d
+        drop new entries from a
+        start a
+        retry
+        elect a
+        wait 100 ms
+        """
 
     private static let figureEightSafeEnding = """
-            \(figureEightBeginning)
-            say (e) This time, the entries of a’s own term reach b and c, too. That commits them, and “x” with them.
-            heal
-            cut a from d
-            wait 100 ms
-            say Server a crashes, and e returns. But the logs of b and c now end with a later term than its own.
-            crash a
-            heal
-            start e
-            elect e
-            elect b
-            wait 100 ms
-            read at e
-            say Only a server that has “x” can be elected, so the acknowledged write is safe.
-            """
+        \(figureEightBeginning)
+        say (e) This time, the entries of a’s own term reach b and c, too. That commits them, and “x” with them.
+        heal
+        cut a from d
+        wait 100 ms
+        say Server a crashes, and e returns. But the logs of b and c now end with a later term than its own.
+        crash a
+        heal
+        start e
+        elect e
+        elect b
+        wait 100 ms
+        read at e
+        say Only a server that has “x” can be elected, so the acknowledged write is safe.
+        """
 }

@@ -19,7 +19,9 @@ package struct Lesson: Sendable {
     /// The result is always the same.
     package func play() throws(ScriptMistakes) -> [(label: String, recording: RunRecording)] {
         let story = try ScriptParser.parse(script)
-        let runs = [("With the rule", story.play(keepsRules: true)), ("Without the rule", story.play(keepsRules: false))]
+        let runs = [
+            ("With the rule", story.play(keepsRules: true)), ("Without the rule", story.play(keepsRules: false)),
+        ]
         guard let alternative else { return runs }
         return runs + [(alternative.label, try ScriptParser.parse(alternative.script).play(keepsRules: true))]
     }

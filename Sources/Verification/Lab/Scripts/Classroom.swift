@@ -69,7 +69,7 @@ final class Classroom {
         cluster.setWriteDelay(0, milliseconds: 10...10)
         for server in servers { cluster.setDistance(from: server, to: 0, milliseconds: 2) }
         candidate = 0
-        cluster.awaitLeader(among: [0], within: Self.patience)
+        cluster.run(upTo: Self.patience) { $0.appliedIndex(0) > .zero }
         clients.openSessions(script.clients)
         cluster.run(milliseconds: 100)
         candidate = nil
@@ -99,7 +99,9 @@ final class Classroom {
         case .cut(let side, let others): cluster.separate(side, from: others)
         case .drop(let loss): losses.append(loss)
         case .delay(let links, let time):
-            for from in links.from { for to in links.to { cluster.setDistance(from: from, to: to, milliseconds: time) } }
+            for from in links.from {
+                for to in links.to { cluster.setDistance(from: from, to: to, milliseconds: time) }
+            }
         case .heal:
             losses = []
             restoreSpeeds()

@@ -76,8 +76,11 @@ struct ClientPromises {
         var all: [LinearizabilityChecker<WordSpace>.Operation] = []
         for (id, call) in calls.enumerated() {
             if case .read = call.request, call.ended == nil { continue }
-            all.append(.init(input: .call(id, call.request), began: call.began + 1, ended: call.ended, output: call.found))
-            if let expiry = call.expiry { all.append(.init(input: .expire(id), began: expiry, ended: nil, output: nil)) }
+            all.append(
+                .init(input: .call(id, call.request), began: call.began + 1, ended: call.ended, output: call.found))
+            if let expiry = call.expiry {
+                all.append(.init(input: .expire(id), began: expiry, ended: nil, output: nil))
+            }
         }
         return all
     }

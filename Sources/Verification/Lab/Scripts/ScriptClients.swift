@@ -77,7 +77,9 @@ final class ScriptClients {
         case (_, .tuples(let all, _)): tuples = all
         default: return tell(calls[number], "gets a response that does not say what it has found")
         }
-        calls[number].found = tuples.flatMap(\.tuple.fields).compactMap { if case .string(let word) = $0 { word } else { nil } }
+        calls[number].found = tuples.flatMap(\.tuple.fields).compactMap {
+            if case .string(let word) = $0 { word } else { nil }
+        }
         calls[number].ended = cluster.now
         let call = calls[number]
         let found = call.found.isEmpty ? "nothing" : call.found.map { "“\($0)”" }.joined(separator: ", ")

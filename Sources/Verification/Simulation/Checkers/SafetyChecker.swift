@@ -218,7 +218,8 @@ struct SafetyChecker {
         }
         if reference.digest(at: index) != digest {
             report(
-                "same state at the same index", "after entry \(index), the state of \(id) differs from a replay of the log")
+                "same state at the same index",
+                "after entry \(index), the state of \(id) differs from a replay of the log")
         }
     }
 

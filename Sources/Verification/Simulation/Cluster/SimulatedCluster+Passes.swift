@@ -163,7 +163,9 @@ extension SimulatedCluster {
             }
             if case .lost = notice { checker.report("committed entries stay", "\(name(server)) notes \(notice)") }
         }
-        if performance.effects.fatal != nil { halt(server, because: "the others contradict what it has already applied") }
+        if performance.effects.fatal != nil {
+            halt(server, because: "the others contradict what it has already applied")
+        }
     }
 
     private func interrupt(_ performance: Performance, _ server: SimulatedServer, _ process: ServerProcess) {

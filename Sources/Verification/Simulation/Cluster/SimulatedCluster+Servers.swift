@@ -155,7 +155,8 @@ extension SimulatedCluster {
     func crash(_ server: SimulatedServer, _ loss: SimulatedFileSystem.CrashLoss) {
         guard let process = server.process else { return }
         statistics.crashes += 1
-        interruptWrites(server, process)
+        // In a story, it must not depend on chance what a crash loses.
+        if !playsOn { interruptWrites(server, process) }
         server.highestTerm = max(server.highestTerm, process.issued.hardState.term)
         server.process = nil
         server.life += 1
