@@ -12,7 +12,11 @@ extension SimulatedCluster {
         recorder?.look(at: self)
     }
 
-    package func restart(_ server: Int) { start(servers[server]) }
+    package func restart(_ server: Int) {
+        recorder?.look(at: self)
+        start(servers[server])
+        recorder?.look(at: self)
+    }
 
     package func pause(_ server: Int, milliseconds: UInt64) {
         pause(servers[server], nanoseconds: milliseconds * 1_000_000)
@@ -50,6 +54,7 @@ extension SimulatedCluster {
         servers[server].writeDelay = milliseconds.lowerBound * 1_000_000...milliseconds.upperBound * 1_000_000
     }
     package func healNetwork() {
+        recorder?.look(at: self)
         if !network.isWhole { trace.fault(now, "the network is whole") }
         network.heal()
         recorder?.look(at: self)
