@@ -148,7 +148,7 @@ let social = folder(
         module(
             "BlogActions", imports: "BlogIndexing", "BlogJobs", "BlogMedia", "BlogModel", "BlogSignIn", "BlogStore",
             "BlogText", "BlogTimelines", "ByteCoding", "Federation", "Localization", "RecordCoding", "RichText",
-            "Sodium", "Timeouts", "TupleJSON", "TupleSpace", exclude: "README.md"),
+            "Sodium", "Timeouts", "TupleJSON", "TupleSpace", "WebBasics", exclude: "README.md"),
         module(
             "BlogEvents", imports: "BlogActions", "BlogIndexing", "BlogModel", "BlogStore", "BlogText", "BlogTimelines",
             "Localization", "TupleSpace", "WebBasics", exclude: "README.md"),

@@ -266,6 +266,7 @@ struct InviteCommand: AsyncParsableCommand {
         discussion: """
               starling admin invite
               starling admin invite --people 50 --days 30 --note 'The choir'
+              starling admin invite --people 50 --group choir
               starling admin invite --role moderator
 
             It prints the code, and the link to send.
@@ -279,6 +280,8 @@ struct InviteCommand: AsyncParsableCommand {
     var days = Invitation.defaultDays
     @Option(help: ArgumentHelp("A note about who it is for. Only admins see it.", valueName: "text"))
     var note = ""
+    @Option(help: ArgumentHelp("A group that the new members join. Repeat it for more groups.", valueName: "name"))
+    var group: [String] = []
     @OptionGroup var connection: ConnectionOptions
     @Flag(help: "Print JSON.")
     var json = false
@@ -288,7 +291,9 @@ struct InviteCommand: AsyncParsableCommand {
             guard try await !microblog.accounts.confirmNoAccounts() else {
                 throw CLIError(.failed, "there are no accounts yet: starling admin user create NAME --role admin")
             }
-            let wish = Invitation(as: role, places: people, note: note)
+            var groups: [GroupID] = []
+            for name in group { groups.append(try await microblog.groups.group(named: name).id) }
+            let wish = Invitation(as: role, places: people, note: note, groups: groups)
             return try await microblog.accounts.invite(wish, days: days, byOperator: operatorName).code ?? ""
         }
         FileReaders.takeFromOthers()

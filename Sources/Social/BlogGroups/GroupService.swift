@@ -160,8 +160,13 @@ package struct GroupService: BlogService {
         }
         let (asked, added) = (people.filter(group[.left].contains), people.filter { !group[.left].contains($0) })
         try await checkRoom(for: added, in: group)
-        let parts = added.map { [steps.require(.left, $0, false)] + steps.admit($0) }
-        try await change.commit(parts + asked.map { steps.set(.askedBack, $0, true) }, "added members")
+        let parts = added.map {
+            [steps.require(.left, $0, false)] + steps.admit($0) + GroupWelcome.steps(for: $0, in: id, by: actor)
+        }
+        let requests = asked.filter { !group[.askedBack].contains($0) }.map {
+            steps.set(.askedBack, $0, true) + GroupWelcome.steps(for: $0, in: id, by: actor)
+        }
+        try await change.commit(parts + requests, "added members")
         return asked
     }
 

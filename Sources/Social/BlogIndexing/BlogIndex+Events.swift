@@ -37,6 +37,7 @@ extension BlogIndex.State {
         case BlogSpaces.settings:
             if let announcement = Announcement(event.tuple) {
                 announcements.change(announcement, isPresent: isPresent)
+                groupNotifier.change(announcement, isPresent: isPresent)
                 return .announcement(announcement.id)
             }
             change(setting: fields, id, isPresent: isPresent)
@@ -57,6 +58,7 @@ extension BlogIndex.State {
         }
         // Moderators also see the posts of users who block them.
         knownConversations.forget([account.name])
+        knownMemberships.forget(account.name)
         notifier.notifyOfOpenReports(account)
     }
 
@@ -123,7 +125,7 @@ extension BlogIndex.State {
             RecordIndexer(state: self).change(update, id, isPresent: isPresent)
         } else if RebuildRequest.layout.matches(fields) {
             rebuildRequests.change(id, isPresent: isPresent)
-        } else {
+        } else if !groupNotifier.change(setting: fields, id, isPresent: isPresent) {
             settings.change(fields, id, isPresent: isPresent)
         }
     }

@@ -14,7 +14,7 @@ extension BlogIndex {
         /// Belongs to `people`. Its place here is a part of the format.
         private let personTables = PersonTables()
         package let topics = TopicTable()
-        /// The hashtags of posts that are not public. Only their authors' profiles list them. A group's posts are also here, under its topic.
+        /// The hashtags of posts that are not public. Only their authors' profiles list them.
         let hashtagsOutsideTimelines = TopicTable()
         package let topicRights = TopicAccess()
         package let posts = PostTable()
@@ -24,6 +24,9 @@ extension BlogIndex {
         /// Posts whose tuples are in `BlogSpaces.limited`.
         package let limited = LimitedTable()
         package let members = MembersTable()
+        let groupPosts = GroupPostTable()
+        package let groupNews = GroupNewsTable()
+        let knownMemberships = KnownMemberships()
         /// Favourites, boosts, replies and what else is said about posts.
         package let marks = MarkTable()
         package let bookmarks = BookmarkTable()
@@ -95,6 +98,7 @@ extension BlogIndex.State {
     package var events: Events { Events(state: self) }
     package var federatedPosts: FederatedPosts { FederatedPosts(state: self) }
     package var follows: Follows { Follows(state: self) }
+    package var groupFeeds: GroupFeeds { GroupFeeds(state: self) }
     package var groups: Groups { Groups(state: self) }
     package var hashtags: Hashtags { Hashtags(state: self) }
     package var homeTimeline: HomeTimeline { HomeTimeline(state: self) }
@@ -128,6 +132,7 @@ extension BlogIndex.State {
     var factIndexer: FactIndexer { FactIndexer(state: self) }
     var fanOut: FanOutScheduler { FanOutScheduler(state: self) }
     var followIndexer: FollowIndexer { FollowIndexer(state: self) }
+    var groupNotifier: GroupNotifier { GroupNotifier(state: self) }
     var notifier: Notifier { Notifier(state: self) }
     var postIndexer: PostIndexer { PostIndexer(state: self) }
     var recordIndexer: RecordIndexer { RecordIndexer(state: self) }

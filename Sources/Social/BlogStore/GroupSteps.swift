@@ -14,7 +14,7 @@ package struct GroupSteps {
 
     /// Makes somebody an ordinary member. None of these steps can fail.
     package func admit(_ name: AccountName) -> [Transaction.Step] {
-        guard group.id != .everybody else { return set(.left, name, false) }
+        guard group.id != .everybody else { return set(.left, name, false) + set(.joined, name, true) }
         let stale = [GroupMark.left, .removed, .askedBack, .owner]
         return stale.flatMap { set($0, name, false) } + set(.joined, name, true) + set(TopicRight.reader, name, true)
             + (onlyOwnersPost ? [] : setPoster(name, true))

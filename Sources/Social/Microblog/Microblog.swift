@@ -207,6 +207,7 @@ package final class Microblog: Sendable {
             }
             group.addTask { await self.accounts.renewPolicies() }
             group.addTask { await self.relationships.renewFollows() }
+            group.addTask { await self.notifications.groups.beginTopicNewsAfterUpgrade() }
             group.addTask { await self.pictures.movePictures() }
             group.addTask { await self.converter?.run() }
             group.addTask { await self.screen?.recordRefusals(in: self.database) }

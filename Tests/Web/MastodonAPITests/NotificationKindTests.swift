@@ -144,6 +144,15 @@ struct NotificationKindTests {
                 let collection = try #require(list.firstMatch(of: #/collections\\?/(\d+)/#)?.1)
                 try await send(bob, "collections/\(collection)", #"{"name":"Cheats"}"#, by: "PUT")
                 return "changed a collection that includes you:"
+            case .addedToGroup:
+                let site = Microblog(store: store).site
+                for change in [TopicChange.isPrivate(true), .reader("alice", true)] {
+                    try await site.change("board", change, by: "operator")
+                }
+                return "You were added to a group"
+            case .announcement:
+                try await Microblog(store: store).announcements.publish("We **row** today", by: .operator("operator"))
+                return "We row today"
             case .moderationWarning:
                 try await write(Decision(.warning, about: "alice", by: "bob").fields, to: BlogSpaces.reports)
                 return "Read the details"

@@ -96,6 +96,22 @@ struct MailTests {
         }
     }
 
+    @Test("A missed post in a group leads to a mail that names neither")
+    func missedGroupPost() async throws {
+        try await MailingSite.use { site in
+            try await site.addAddress(of: site.bob)
+            try await site.send("/account/email/options", [("missed", "yes")], as: site.bob)
+            try await site.send("/posts", [("message", "!everybody a secret")], as: site.ada)
+            let reader = Microblog(store: site.queue.database.store)
+            let running = Task { await reader.run() }
+            defer { running.cancel() }
+            try await eventually("the index is there") { reader.view.isServing }
+            try await reader.mail.missed.announce(olderThan: .distantFuture)
+            let mails = try await site.mails()
+            #expect(mails.count == 1 && mails[0].contains("There is news for you") && !mails[0].contains("secret"))
+        }
+    }
+
     @Test("A password link works once, has the configured address, and reveals no account")
     func reset() async throws {
         try await MailingSite.use { site in

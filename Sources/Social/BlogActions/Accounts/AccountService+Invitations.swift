@@ -5,6 +5,8 @@ import TupleSpace
 
 /// Invitations: who may make them, and how people sign up with them.
 extension AccountService {
+    package var invitedGroups: InvitedGroups { InvitedGroups(database: database) }
+
     /// - Returns: the code for signing up. It is valid once, within a week.
     package func invite(as role: Account.Role, by user: SignedInUser) async throws -> String {
         try await invite(Invitation(as: role), by: user).code ?? ""
@@ -15,6 +17,7 @@ extension AccountService {
         _ draft: Invitation, days: Int = Invitation.defaultDays, by user: SignedInUser
     ) async throws -> Invitation {
         let invitation = try new(draft, days: days, by: user.name)
+        try await invitedGroups.check(draft.groups, of: user.account)
         let own = try await invitations(madeBy: user.name)
         guard own.count < Invitation.limit else {
             throw BlogError(.tooMany, "You have \(own.count) invitations. Revoke some of them first.")
@@ -27,7 +30,9 @@ extension AccountService {
     package func invite(
         _ draft: Invitation, days: Int = Invitation.defaultDays, byOperator name: AccountName
     ) async throws -> Invitation {
-        let invitation = try new(draft, days: days, by: name)
+        var invitation = try new(draft, days: days, by: name)
+        invitation.isByOperator = true
+        try await invitedGroups.check(draft.groups, of: nil)
         let steps = Self.steps(of: invitation, days: days, by: name)
         try await database.submit(BlogTransaction(steps))
         return invitation
@@ -101,9 +106,10 @@ extension AccountService {
     package func check(invitation code: String) async throws { _ = try await entrance(by: code) }
 
     /// The role that a valid invitation gives, and the guard and steps that count its use.
+    /// - Parameter newcomer: the name that the steps put into the invitation's groups.
     /// - Throws: `notAllowed` if the invitation is not valid.
     func entrance(
-        by code: String
+        by code: String, for newcomer: AccountName? = nil
     ) async throws -> (role: Account.Role, guarded: Transaction.Guard, steps: [Transaction.Step]) {
         let digest = Secret.digest(code).text
         for arity in [4, 3] {
@@ -126,10 +132,9 @@ extension AccountService {
             }
             invitation.used += 1
             let known = Template(exactly: stored.tuple.fields)
-            return (
-                invitation.role, .read(space: BlogSpaces.invitations, .init(known)),
-                [.replace(.guard, with: invitation.fields)]
-            )
+            var steps: [Transaction.Step] = [.replace(.guard, with: invitation.fields)]
+            if let newcomer { steps += try await invitedGroups.steps(toAdmit: newcomer, by: invitation) }
+            return (invitation.role, .read(space: BlogSpaces.invitations, .init(known)), steps)
         }
         throw BlogError(.notAllowed, "This invitation is no longer valid. Ask for a new one.")
     }

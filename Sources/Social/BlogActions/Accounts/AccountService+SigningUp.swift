@@ -41,7 +41,7 @@ extension AccountService {
         let hash = try await hash(password, ofNew: name)
         // Other people may use the same invitation at this moment.
         for _ in 0..<Self.entranceTries {
-            let (role, guarded, steps) = try await entrance(by: invitation)
+            let (role, guarded, steps) = try await entrance(by: invitation, for: name)
             if let account = try await add(name, hash, role, by: name, guarded: guarded, steps) { return account }
         }
         throw BlogError(.conflict, "Many people are signing up right now. Try again.")

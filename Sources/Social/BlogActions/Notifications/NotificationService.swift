@@ -7,6 +7,8 @@ package struct NotificationService: BlogService {
     let timelines: TimelineService
     let moderation: ModerationService
 
+    package var groups: GroupNews { GroupNews(database: database) }
+
     package init(database: BlogDatabase, timelines: TimelineService, moderation: ModerationService) {
         self.database = database
         self.timelines = timelines

@@ -27,6 +27,8 @@ struct ReadState {
 
     func isRead(_ notification: BlogNotification) -> Bool {
         guard notification.id > lastRead else { return true }
+        if notification.kind == .announcement { return state.announcements.isRead(notification.id.tuple, by: name) }
+        if notification.kind == .status { return state.groupFeeds.hasRead(name, notification.id.tuple) }
         guard let post = notification.post, SeenMentions.kinds.contains(notification.kind) else { return false }
         return seen.contains(notification.id)
             || hasDirects && state.conversations.unreadState(for: name).read.contains(post)

@@ -8,7 +8,7 @@ import TupleSpace
 /// The one meaning of "unread" for pages, apps, push and mail: the user's list shows the notification, and `ReadState` does not count it as read.
 package struct UnreadNotifications: BlogService {
     /// The longest time that a page waits to store what its reader has seen. Posts must stay readable while the cluster takes no writes.
-    private static let longestWrite = Duration.seconds(2)
+    static let longestWrite = Duration.seconds(2)
 
     let notifications: NotificationService
     package var database: BlogDatabase { notifications.database }

@@ -106,7 +106,9 @@ package struct AnnouncementService: BlogService {
             throw BlogError(.invalid, "A site has at most \(BlogLimits.announcements) announcements. Delete one first.")
         }
         let (now, duration) = (clock.now, days.map { TimeSpan.days($0) })
-        let new = Announcement(text: text, updated: now, end: duration.map { now + $0 })
+        var new = Announcement(text: text, updated: now, end: duration.map { now + $0 })
+        new.notifies = database.offers(.groups)
+        if new.notifies, case .user(let user) = admin { new.publisher = user.account.id }
         try await database.commit(
             [
                 .write(new.fields, to: BlogSpaces.settings, lease: duration.map { .lasting($0) } ?? .forever),
@@ -118,7 +120,8 @@ package struct AnnouncementService: BlogService {
     package func edit(_ id: TupleID, text: String, by admin: Administrator) async throws {
         let text = try Self.checked(text)
         try await change(id, "edit announcement", by: admin) { former, transaction in
-            let new = Announcement(text: text, updated: clock.now, end: former.end)
+            var new = former
+            (new.text, new.updated) = (text, clock.now)
             transaction.replace(Template(exactly: former.fields), in: BlogSpaces.settings, with: new.fields)
         }
     }

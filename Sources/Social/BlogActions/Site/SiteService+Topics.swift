@@ -103,7 +103,10 @@ extension SiteService {
             set(.reader(name, readers.contains(name)), !readers.contains(name))
         }
         let group = try await group(topic, allowing: closing + opening)
-        var steps = (closing + opening).map { Self.steps(topic, $0, in: group, by: user.name) }
+        try await beginNews(for: closing)
+        var steps = (closing + opening).map {
+            Self.steps(topic, $0, in: group, by: user.name) + welcome($0, in: group, by: .user(user))
+        }
         repeat {
             // Each transaction has a limited number of steps, and one of them checks the user's account.
             let count = min(steps.count, (Limits.steps - 1) / Self.stepsOfChange)
@@ -130,7 +133,10 @@ extension SiteService {
         case .restricted, .isPrivate: break
         }
         let group = try await group(topic, allowing: changes)
-        let steps = changes.flatMap { Self.steps(topic, $0, in: group, by: who) }
+        try await beginNews(for: changes)
+        let steps = changes.flatMap {
+            Self.steps(topic, $0, in: group, by: who) + welcome($0, in: group, by: .operator(who))
+        }
         try await database.commit(BlogTransaction(steps))
     }
 
@@ -151,6 +157,17 @@ extension SiteService {
         return group
     }
 
+    private func beginNews(for changes: [TopicChange]) async throws {
+        for case .isPrivate(true) in changes where database.offers(.groups) {
+            try await GroupNews(database: database).beginTopicNews()
+        }
+    }
+
+    private func welcome(_ change: TopicChange, in group: TopicState, by actor: Administrator) -> [Transaction.Step] {
+        guard case .reader(let name, true) = change, !group.isMember(name), database.offers(.groups) else { return [] }
+        return GroupWelcome.steps(for: name, in: group.id, by: actor)
+    }
+
     /// Refuses to give rights to a name without an account, because whoever takes that name later would get them.
     private func accountToName(_ name: AccountName, _ isSet: Bool) async throws -> AccountName? {
         let known = try await database.currentAccount(name)?.name
@@ -160,7 +177,7 @@ extension SiteService {
         return known
     }
 
-    private static let stepsOfChange = 7
+    private static let stepsOfChange = 12
 
     private static func steps(_ topic: String, _ change: TopicChange, in group: TopicState, by who: AccountName)
         -> [Transaction.Step]

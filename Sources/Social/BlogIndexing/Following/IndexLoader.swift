@@ -60,6 +60,7 @@ struct IndexLoader {
     mutating func finish() -> BlogIndex.State {
         gathered.move(to: state)
         state.fanOut.finish()
+        if !state.isReopening { state.groupNotifier.notifyOfStoredPosts() }
         follows.move(to: state)
         return state
     }

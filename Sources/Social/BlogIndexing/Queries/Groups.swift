@@ -43,7 +43,7 @@ package struct Groups {
 
     package func memberSince(_ name: AccountName, of id: GroupID) -> TupleID? {
         guard let group = self[id], group.isMember(name) else { return nil }
-        return id == .everybody ? state.accounts[name.key]?.id : group.readers[name]
+        return id == .everybody ? group[.joined].since[name] ?? state.accounts[name.key]?.id : group.readers[name]
     }
 
     /// Nil also for a direct message.
@@ -56,11 +56,8 @@ package struct Groups {
         return isInGroup ? GroupID(topic: key) : nil
     }
 
-    /// The lists with a group's posts. Those of a private topic also have outsiders' posts with its hashtag.
-    package func lists(of id: GroupID) -> [StoredList] {
-        guard id.isHashtag else { return [state.hashtagsOutsideTimelines[id.topic]?.posts].compactMap { $0 } }
-        return [state.topics[id.topic]?.posts, state.topicLists.membersPosts(under: id.topic)].compactMap { $0 }
-    }
+    /// The posts for the whole group. Direct messages and followers-only posts in a private topic are not among them.
+    package func posts(in id: GroupID) -> StoredList { state.groupPosts[state.groupPosts.number(of: id)] ?? .empty }
 
     func label(ofTopic topic: String, for reader: AccountName?) -> GroupLabel {
         let id = GroupID(topic: topic)

@@ -1,19 +1,18 @@
 import BlogModel
 import TupleSpace
 
-/// A user's home timeline. It is merged from the lists of followed people and topics when it is read, so a new post
-/// costs the same however many followers its author has.
+/// A user's home timeline. It is merged from the lists of followed people, topics and groups when it is read, so a
+/// new post costs the same however many readers it has.
 ///
 /// `page` serves requests, and `contains` serves streams. Both must apply the same tests.
 package struct HomeTimeline {
     let state: BlogIndex.State
 
-    /// The home timeline: posts and boosts by the user and by followed users, and posts in followed topics.
+    /// The home timeline: posts and boosts by the user and by followed users, and posts in followed topics and the user's groups.
     /// - Parameter withRepeats: whether to include boosts of posts that came not long before.
     package func page(of name: AccountName, withRepeats: Bool, _ page: StatusPage) -> PageIDs {
-        guard let person = state.person(name) else { return page.merge([]) }
-        let tests = HomeTests(
-            access: state.access(for: .member(name)), passesOptions: passesFollowOptions(of: name, atHome: true))
+        let person = state.person(name) ?? BlogIndex.Person(name: name)
+        let tests = homeTests(of: name)
         func isShown(_ id: TupleID) -> Bool {
             passes(id, for: person, tests) && (withRepeats || !isRepeated(id, for: person, tests))
         }
@@ -23,6 +22,7 @@ package struct HomeTimeline {
         lists +=
             followed.compactMap(state.topicLists.remotePosts(under:))
             + followed.compactMap(state.topicLists.membersPosts(under:))
+        for group in tests.groups.keys { if let posts = state.groupPosts[group] { lists.append(posts) } }
         let hidden = Set([person.muted, person.blocked].flatMap(\.keys).compactMap { state.people.number(of: $0) })
         for followed in person.followed where !hidden.contains(followed) {
             // This reads single properties, because copying a whole `Person` is expensive, and there may be thousands.
@@ -43,6 +43,7 @@ package struct HomeTimeline {
         guard limit >= 2 * page.limit, page.minID == nil, person.topics.isEmpty else { return nil }
         let written = state.posts.newest(limit, above: page.sinceID, below: page.maxID)
         let boosted = state.facts.newestBoosts(limit, above: page.sinceID, below: page.maxID)
+        let hasPrivateTopics = !state.topicRights.privateHashtags.isEmpty
         var found = PageIDs(isUpwards: false)
         var post = 0
         var boost = 0
@@ -54,7 +55,11 @@ package struct HomeTimeline {
                 isPost ? (written[post].id, written[post].value.author) : (boosted[boost].id, boosted[boost].value.by)
             if isPost { post += 1 } else { boost += 1 }
             let name = state.people.name(of: publisher)
-            guard name == person.name || person.follows(name), isShown(id) else { continue }
+            // Only posts outside the public timeline can be in a group, unless it is a private topic.
+            let mayBeInGroup = isPost && (hasPrivateTopics || written[post - 1].value.topic == .notPublic)
+            guard name == person.name || person.follows(name) || mayBeInGroup && state.groupFeeds.isInGroup(id),
+                isShown(id)
+            else { continue }
             if found.ids.last != id { found.ids.append(id) }
             if found.ids.count == page.limit { return found }
         }
@@ -97,10 +102,23 @@ package struct HomeTimeline {
         var access: ReadAccess
         /// Nil if the reader has no such options.
         var passesOptions: ((TupleID) -> Bool)?
+        var groups: KnownMemberships.Memberships
+    }
+
+    private func homeTests(of name: AccountName) -> HomeTests {
+        HomeTests(
+            access: state.access(for: .member(name)), passesOptions: passesFollowOptions(of: name, atHome: true),
+            groups: state.groupPosts.isEmpty ? [:] : state.groupFeeds.memberships(of: name))
     }
 
     private func passes(_ id: TupleID, for person: BlogIndex.Person, _ tests: HomeTests) -> Bool {
-        tests.access.allows(id) && isWanted(id, atHomeOf: person) && tests.passesOptions?(id) ?? true
+        guard let group = state.groupPosts.number(ofPost: id) else {
+            return tests.access.allows(id) && isWanted(id, atHomeOf: person) && tests.passesOptions?(id) ?? true
+        }
+        // Membership alone delivers a group's posts, so leaving an open group also ends those by followed people.
+        guard tests.groups[group] != nil else { return state.author(ofPost: id) == person.name }
+        return tests.access.allows(id) && !state.listings.isLimited(id, for: person)
+            && !state.listings.isHidden(id, from: person) && !mentionsHidden(id, by: person)
     }
 
     /// For so long, nobody needs to see a post again because somebody boosted it.
@@ -129,11 +147,12 @@ package struct HomeTimeline {
     /// Whether a new post belongs on the user's home timeline in an app. The cost does not depend on how many users they follow.
     package func contains(_ id: TupleID, by author: AccountName, of name: AccountName) -> Bool {
         if author == name { return true }
-        guard let person = state.person(name) else { return false }
-        guard person.follows(author) || isInFollowedTopic(id, of: person)
+        let person = state.person(name) ?? BlogIndex.Person(name: name)
+        guard
+            person.follows(author) || isInFollowedTopic(id, of: person)
+                || state.groupFeeds.membership(of: name, for: id) != nil
         else { return false }
-        let tests = HomeTests(
-            access: state.access(for: .member(name)), passesOptions: passesFollowOptions(of: name, atHome: true))
+        let tests = homeTests(of: name)
         return passes(id, for: person, tests) && !isRepeated(id, for: person, tests)
     }
 

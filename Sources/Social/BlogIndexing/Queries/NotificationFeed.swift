@@ -71,6 +71,9 @@ package struct NotificationFeed {
             {
                 return false
             }
+            if notification.kind.isGroupNotice, !state.groupFeeds.confirms(notification, to: person.name) {
+                return false
+            }
             if let post = notification.post {
                 guard state.posts[post] != nil, access.allows(post), isConfirmed(notification, of: post, to: person)
                 else { return false }
@@ -91,7 +94,7 @@ package struct NotificationFeed {
         guard let author, author == notification.from else { return false }
         switch notification.kind {
         case .favourite, .boost, .mention, .follow, .followRequest, .report, .quotedUpdate, .severed, .undelivered,
-            .accountNotice, .moderationWarning, .addedToCollection, .collectionUpdate:
+            .accountNotice, .moderationWarning, .addedToCollection, .collectionUpdate, .addedToGroup, .announcement:
             return true
         case .quote:
             guard let quoted = state.quoted(by: post), state.author(ofPost: quoted) == person.name else { return false }
@@ -108,12 +111,19 @@ package struct NotificationFeed {
             else { return false }
             return isLatest(edit: notification.id.tuple, of: post) && !person.notifications.hasMention(notification.id)
         case .status:
-            // The option counts only while the user follows the author: earlier servers left it in place after an unfollow.
-            guard person.follows(author), let since = state.followers.watchers(of: author)[person.name], since < post
-            else { return false }
-            return !state.threads.isReplyToOther(post)
+            return wants(post, by: author, person) && !state.threads.isReplyToOther(post)
                 && person.notifications.isFirst(notification.id, notification.kind)
         }
+    }
+
+    /// Whether the reader has asked to hear of a post. A group's post notifies only its members.
+    private func wants(_ post: TupleID, by author: AccountName, _ person: BlogIndex.Person) -> Bool {
+        if state.groupFeeds.isInGroup(post) {
+            if state.groupFeeds.notifies(person.name, of: post, by: author) { return true }
+            guard state.groupFeeds.membership(of: person.name, for: post) != nil else { return false }
+        }
+        // The option counts only while the user follows the author: earlier servers left it in place after an unfollow.
+        return person.follows(author) && state.followers.watchers(of: author)[person.name] ?? .max < post
     }
 
     /// Whether the reader's own post quotes the post that was edited. If the reader also boosted that post, or is mentioned by the edit, another
@@ -155,12 +165,12 @@ package struct NotificationFeed {
     private func action(on notification: BlogNotification, for person: BlogIndex.Person) -> NotificationPolicy.Action {
         let policy = person.attention.policies.policy(for: notification.id)
         let isLimited = state.hasLimits && !person.follows(notification.from) && state.isLimited(notification.from)
-        guard !policy.actions.isEmpty || isLimited, notification.kind.traits.contains(.obeysPolicy),
+        guard !policy.actions.isEmpty || isLimited, obeysPolicy(notification, of: person, isLimited: isLimited),
             !person.attention.accepts(notification.from)
         else { return .accept }
         let from = state.author(notification.from)
         // Moderators and admins can always write to people.
-        if notification.kind == .mention, from.role > .user { return .accept }
+        if [.mention, .status, .addedToGroup].contains(notification.kind), from.role > .user { return .accept }
         let time = state.clock.time(of: notification.id.tuple)
         var about: [NotificationPolicy.People] = []
         let follow = state.followers.follow(of: person.name, by: from.name).map { state.clock.time(of: $0) }
@@ -179,6 +189,13 @@ package struct NotificationFeed {
         }
         if isLimited { about.append(.limitedAccounts) }
         return about.map { policy[$0] }.max() ?? .accept
+    }
+
+    private func obeysPolicy(_ notification: BlogNotification, of person: BlogIndex.Person, isLimited: Bool) -> Bool {
+        guard notification.kind == .status, let post = notification.post else {
+            return notification.kind.traits.contains(.obeysPolicy) && notification.from != person.name
+        }
+        return isLimited || !person.follows(notification.from) && state.groupFeeds.isUnasked(post, by: person.name)
     }
 
     /// The oldest first.

@@ -97,6 +97,8 @@ package struct ReadAccess {
         guard let post = state.limited.limits(of: id), isMember || !post.isMembersOnly else { return false }
         // Most posts on a home timeline may be remote, and need no look at their topic.
         let mayBeInGroup = post.isMembersOnly && post.visibility != .public
+        // A shortcut, which need not read the topic's name.
+        if mayBeInGroup, let reader, state.groupFeeds.membership(of: reader.name, for: id) != nil { return true }
         if mayBeInGroup || !state.topicRights.privateHashtags.isEmpty {
             guard let topic = state.limited.topic(of: id), state.topicRules.isVisible(topic, to: reader.name) else {
                 return false

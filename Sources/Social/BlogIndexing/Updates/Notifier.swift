@@ -41,6 +41,12 @@ struct Notifier {
         state.people.withdraw(NotificationID(cause), only: kind, from: person)
     }
 
+    /// Adds or retracts the notification of a record that is about no post.
+    func set(_ kind: NotificationKind, _ id: TupleID, for name: AccountName, from: AccountName, isPresent: Bool) {
+        guard isPresent else { return retract(name, id) }
+        notify(name, .init(id: NotificationID(id), kind: kind, from: from))
+    }
+
     /// Notifies the users who boosted a post that it was edited.
     func notifyBoosters(of post: TupleID, by author: AccountName, edit: TupleID) {
         for (name, boost) in state.reactions.boosters(of: post) where boost < edit {

@@ -26,6 +26,7 @@ struct PostIndexer {
         remove(post: key)
         guard let new else { return former.map { .removed(id, by: $0, readers: readers) } }
         add(new)
+        if !new.isBackfilled { state.groupNotifier.notifyMembers(of: key, by: new.user) }
         if stays {
             // The author of the parent post stays notified, even if the new text does not name them.
             if let parent = state.parent(of: key), !new.isBackfilled, notifiedBefore.contains(parent.author) {
@@ -60,11 +61,9 @@ struct PostIndexer {
         let person = state.people.register(post.user)
         state.people.list(post: id, by: person, isPresent: true)
         if let limited = post.limited { add(limited, post) }
-        if post.visibility.isClosed
-            || !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: TopicTable.key(post.topic))
-        {
-            state.people.countClosedPosts(1, of: person)
-        }
+        let isInPrivateTopic =
+            !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: TopicTable.key(post.topic))
+        if post.visibility.isClosed || isInPrivateTopic { state.people.countClosedPosts(1, of: person) }
         // Posts that are not public are on no topic's list, and neither are those from other instances.
         let isRemote = post.limited?.remote != nil
         let isPublic = post.visibility == .public && !isRemote && !post.isMembersOnly
@@ -79,8 +78,10 @@ struct PostIndexer {
         for word in words where post.visibility != .public {
             state.hashtagsOutsideTimelines.insert(id, underWord: word)
         }
-        if post.hasGroupTopic, post.visibility != .public {
-            state.hashtagsOutsideTimelines.insert(id, underWord: post.topic)
+        if post.hasGroupTopic || isInPrivateTopic && !GroupID.isReserved(TopicTable.key(post.topic)),
+            !post.visibility.isClosed, !isRemote
+        {
+            state.groupPosts.insert(id, in: GroupID(topic: post.topic))
         }
         if post.isMembersOnly, post.visibility == .public { state.members.insert(id, under: [post.topic] + words) }
         if isRemote, post.visibility == .public { state.federation.timeline.insert(id, under: words) }
@@ -129,6 +130,10 @@ struct PostIndexer {
     }
 
     private func remove(post id: TupleID) {
+        if state.groupFeeds.isInGroup(id), let author = state.author(ofPost: id) {
+            state.groupNotifier.retract(id, by: author)
+            state.groupPosts.remove(id)
+        }
         guard let header = state.posts.remove(id) else { return }
         state.changeTracker.noteArrivalOrRemoval(of: id)
         state.previews.remove(post: id)
@@ -178,19 +183,21 @@ struct PostIndexer {
     func changeRights(by id: TupleID, _ fields: [Value], isPresent: Bool) {
         guard let (key, wasPrivate) = state.topicRights.change(fields, id, isPresent: isPresent) else { return }
         if state.topicRules.isPrivate(topic: key) != wasPrivate, !state.isReopening {
-            count(postsUnder: key, asClosed: !wasPrivate)
+            reclassify(postsUnder: key, asClosed: !wasPrivate)
         }
+        state.knownMemberships.forgetAll()
         state.knownConversations.forgetAll()
     }
 
-    /// Updates the number of closed posts of each author after a topic has become private, or public again.
-    private func count(postsUnder key: String, asClosed isClosed: Bool) {
+    /// Updates each author's number of closed posts, and the group's list, after a topic has become private, or public again.
+    private func reclassify(postsUnder key: String, asClosed isClosed: Bool) {
+        let group = GroupID(topic: key)
         let number = state.topics.number(ofKey: key)
         // A group has a list of its posts, which spares a search of all limited ones.
-        var found = GroupID.isReserved(key) ? [] : state.limited.open(inTopic: key)
-        if GroupID.isReserved(key) {
-            state.hashtagsOutsideTimelines[key]?.posts.forEach(newestFirst: true) { post in
-                if state.limited.visibility(of: post)?.isClosed == false { found.append(post) }
+        var found = group.isHashtag ? state.limited.open(inTopic: key) : []
+        if !group.isHashtag {
+            state.groups.posts(in: group).forEach(newestFirst: true) { post in
+                found.append(post)
                 return true
             }
         }
@@ -200,6 +207,8 @@ struct PostIndexer {
         }
         for post in found {
             if let header = state.posts[post] { state.people.countClosedPosts(isClosed ? 1 : -1, of: header.author) }
+            guard group.isHashtag, state.federation.posts[post] == nil else { continue }
+            if isClosed { state.groupPosts.insert(post, in: group) } else { state.groupPosts.remove(post) }
         }
     }
 

@@ -26,11 +26,11 @@ struct RecordIndexer {
         case .collected:
             state.personal.change(of: record.by) { $0.change(collected: record, id, isPresent: isPresent) }
             guard let name = record[.user].name, let collection = record[.collection].tupleID else { return }
-            notify(name, of: .addedToCollection, id, from: record.by, isPresent: isPresent)
+            state.notifier.set(.addedToCollection, id, for: name, from: record.by, isPresent: isPresent)
             // A new index loads the updates before the entries.
             if let update = state.personal.collectionMarks.updates[.init(of: collection, owner: record.by)], update > id
             {
-                notify(name, of: .collectionUpdate, update, from: record.by, isPresent: isPresent)
+                state.notifier.set(.collectionUpdate, update, for: name, from: record.by, isPresent: isPresent)
             }
         case .filter: state.personal.change(of: record.by) { $0.change(filter: record, id, isPresent: isPresent) }
         case .preferences, .furtherPreferences:
@@ -38,7 +38,9 @@ struct RecordIndexer {
         case .followOptions:
             change(watching: record, id, isPresent: isPresent)
             state.personal.change(of: record.by) { $0.change(followOptions: record, id, isPresent: isPresent) }
-        case .marker: state.people.changeAttention(of: person) { $0.change(marker: record, id, isPresent: isPresent) }
+        case .marker:
+            if GroupMarker(record) != nil { state.knownMemberships.forget(record.by) }
+            state.people.changeAttention(of: person) { $0.change(marker: record, id, isPresent: isPresent) }
         case .notificationPolicy:
             state.people.changeAttention(of: person) { $0.change(policy: record, isPresent: isPresent) }
         case .acceptedNotifications:
@@ -74,15 +76,8 @@ struct RecordIndexer {
         state.personal.changeCollectionMarks { $0.updates.set(update, id, isPresent: isPresent) }
         for (name, entry) in state.personal.members(ofCollection: update.collection, of: update.owner) where entry < id
         {
-            notify(name, of: .collectionUpdate, id, from: update.owner, isPresent: isPresent)
+            state.notifier.set(.collectionUpdate, id, for: name, from: update.owner, isPresent: isPresent)
         }
-    }
-
-    private func notify(
-        _ name: AccountName, of kind: NotificationKind, _ id: TupleID, from: AccountName, isPresent: Bool
-    ) {
-        guard isPresent else { return state.notifier.retract(name, id) }
-        state.notifier.notify(name, .init(id: NotificationID(id), kind: kind, from: from))
     }
 
     /// Applies the part of `FollowOptions` that asks for a notification of each post.

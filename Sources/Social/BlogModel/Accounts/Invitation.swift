@@ -21,6 +21,7 @@ package struct Invitation: Equatable, Sendable, Identifiable {
     /// The number of invitations that one user may have at a time.
     package static let limit = 100
     package static let defaultDays = 7
+    package static let groupLimit = 20
 
     package var id = TupleID.zero
     package var role = Account.Role.user
@@ -36,10 +37,15 @@ package struct Invitation: Equatable, Sendable, Identifiable {
     /// The host's own note, for example for whom the invitation is.
     package var note = ""
     package var end: WallTime = .epoch
+    /// The groups that newcomers join.
+    package var groups: [GroupID] = []
+    /// Operators may name any group. Only an invitation with groups stores this.
+    package var isByOperator = false
 
     package var isUsedUp: Bool { used >= places }
 
-    package init(as role: Account.Role = .user, places: Int = 1, note: String = "") {
+    package init(as role: Account.Role = .user, places: Int = 1, note: String = "", groups: [GroupID] = []) {
+        self.groups = Set(groups).subtracting([.everybody]).sorted()
         self.role = role
         self.places = places
         self.note = PostRules.plain(title: note)
@@ -64,6 +70,8 @@ package struct Invitation: Equatable, Sendable, Identifiable {
         places = entries["places"]?.int ?? 1
         used = entries["used"]?.int ?? 0
         end = entries["end"]?.time ?? .epoch
+        if case .list(let topics)? = entries["groups"] { groups = topics.compactMap(\.text).map(GroupID.init(topic:)) }
+        isByOperator = entries["operator"] == .bool(true)
     }
 
     /// Finds invitations with this number of fields: 4, or 3 for those of earlier releases.
@@ -84,6 +92,8 @@ package struct Invitation: Equatable, Sendable, Identifiable {
                 .map([
                     "places": .int(Int64(places)), "used": .int(Int64(used)),
                     "note": note.isEmpty ? nil : .string(note), "end": .time(end),
+                    "groups": groups.isEmpty ? nil : .list(groups.map { .string($0.topic) }),
+                    "operator": isByOperator && !groups.isEmpty ? .bool(true) : nil,
                 ])
             }
         }
@@ -98,6 +108,9 @@ package struct Invitation: Equatable, Sendable, Identifiable {
         }
         guard (1...Self.dayLimit).contains(days) else {
             throw BlogError(.invalid, "An invitation is valid for 1 to \(Self.dayLimit) days.")
+        }
+        guard groups.count <= Self.groupLimit else {
+            throw BlogError(.invalid, "An invitation can name at most \(Self.groupLimit) groups.")
         }
         guard note.count <= Self.noteLength, note.utf8.count <= Self.noteLength * 20 else {
             throw BlogError(.invalid, "A note has at most \(Self.noteLength) characters; this one has \(note.count).")

@@ -22,7 +22,7 @@ package struct Mailbox: Equatable, Sendable {
     package var language: String
     /// Whether a moderator or admin hears of reports and other work that waits.
     package var getsStaffMail = true
-    /// Whether the person hears of mentions and messages that they have not seen.
+    /// Whether the person hears of mentions, messages and news from groups that they have not seen.
     package var getsMissedMail = false
 
     package init(of name: AccountName, address: String, language: String) {

@@ -10,7 +10,7 @@ import Localization
     case favourite, boost, follow
     /// Somebody wants to follow the user, who approves each follower.
     case followRequest = "follow_request"
-    /// Somebody posted whose new posts the user wants to hear of.
+    /// The user wants to hear of this author's posts, or of those in the post's group.
     case status
     /// A post that the user boosted was edited.
     case update
@@ -36,6 +36,10 @@ import Localization
     case addedToCollection = "added_to_collection"
     /// A collection with the user got another name, description, topic or warning.
     case collectionUpdate = "collection_update"
+    /// See `GroupWelcome`.
+    case addedToGroup = "added_to_group"
+    /// The admins published an `Announcement`.
+    case announcement
 
     package struct Traits: OptionSet, Sendable {
         package let rawValue: UInt8
@@ -64,6 +68,8 @@ import Localization
         case .mention, .followRequest, .quote: .obeysPolicy
         case .status, .update, .quotedUpdate: []
         case .addedToCollection, .collectionUpdate: [.obeysPolicy, .needsFallback]
+        case .addedToGroup: [.obeysPolicy, .needsFallback, .mayBeOwn]
+        case .announcement: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .hasOwnRoom]
         case .poll: [.mayBeOwn, .isLate]
         case .eventChange: .ignoresPushPolicy
         case .eventReminder: [.mayBeOwn, .isLate, .ignoresPushPolicy]
@@ -74,6 +80,9 @@ import Localization
     }
 
     package static let grouped = Set(allCases.filter { $0.traits.contains(.isGrouped) })
+
+    /// Apps cannot ask for these kinds by name, so they are pushed to the devices that want to hear of posts.
+    package var isGroupNotice: Bool { self == .addedToGroup || self == .announcement }
 
     package var isAboutCollection: Bool { self == .addedToCollection || self == .collectionUpdate }
 
@@ -106,6 +115,8 @@ import Localization
         case .severed, .undelivered: Phrase("Federation")
         case .accountNotice: Phrase("Your account")
         case .moderationWarning: Phrase("Moderation")
+        case .addedToGroup: Phrase("You were added to a group")
+        case .announcement: Phrase("Announcement")
         }
     }
 
@@ -136,6 +147,8 @@ import Localization
         case .undelivered: "has a problem with another instance: see the page /notifications"
         case .accountNotice: "has a notice about their account: see the page /notifications"
         case .moderationWarning: "has a message from the moderators: see the page /account/moderation"
+        case .addedToGroup: "has a group for you: see the page /groups"
+        case .announcement: "has an announcement to read: see the page /announcements"
         }
     }
 }

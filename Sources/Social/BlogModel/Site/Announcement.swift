@@ -9,6 +9,10 @@ package struct Announcement: Equatable, Sendable {
     /// When the text was last written.
     package var updated: WallTime
     package var end: WallTime?
+    /// False if an earlier release published it. An upgrade must notify nobody.
+    package var notifies = false
+    /// The id of the admin's account, which is not notified; nil for an operator.
+    package var publisher: TupleID?
 
     package init(id: TupleID = TupleID.zero, text: String, updated: WallTime, end: WallTime? = nil) {
         self.id = id
@@ -24,7 +28,11 @@ package struct Announcement: Equatable, Sendable {
     package static let template = layout.template(last: .map)
 
     package var fields: [Value] {
-        Self.layout.fields(map: .map(["text": .string(text), "updated": .time(updated), "end": end.map { .time($0) }]))
+        Self.layout.fields(
+            map: .map([
+                "text": .string(text), "updated": .time(updated), "end": end.map { .time($0) },
+                "notifies": notifies ? .bool(true) : nil, "publisher": publisher.map { .id($0) },
+            ]))
     }
 
     /// The lease alone is not enough, because it stands still while the site is down.
@@ -37,6 +45,8 @@ extension Announcement {
             let text = entries["text"]?.text
         else { return nil }
         self.init(id: stored.id, text: text, updated: entries["updated"]?.time ?? .epoch, end: entries["end"]?.time)
+        notifies = entries["notifies"] == .bool(true)
+        publisher = entries["publisher"]?.tupleID
     }
 }
 

@@ -7,7 +7,7 @@ import Localization
 import RecordCoding
 import TupleSpace
 
-/// Tells people who have asked for it of mentions and messages that they have not seen, at most once a day.
+/// Tells people who have asked for it of mentions, messages and news from groups that they have not seen, at most once a day.
 package struct MissedMails: BlogService {
     package let database: BlogDatabase
     let unread: UnreadNotifications
@@ -29,10 +29,13 @@ package struct MissedMails: BlogService {
 
     private func announce(to mailbox: Mailbox, olderThan time: WallTime) async throws {
         var selection = NotificationSelection()
-        selection.kinds = [.mention]
+        selection.kinds = [.mention, .status, .addedToGroup, .announcement, .eventChange, .eventReminder]
         // An index that is being built may know a mention, but not yet that it was read.
         guard index.isServing, index.read({ $0.accounts.isActive(mailbox.name) }) else { return }
-        let unread = try await unread.all(of: .member(mailbox.name), only: selection).map(\.id)
+        let all = try await unread.all(of: .member(mailbox.name), only: selection)
+        let missed = index.read { state in all.filter { $0.kind != .status || state.groupFeeds.isInGroup($0.id.tuple) }
+        }
+        let (unread, areMentions) = (missed.map(\.id), missed.allSatisfy { $0.kind == .mention })
         guard let newest = unread.max() else { return }
         let marker = MailMarker.layout.template([.user: .name(mailbox.name), .kind: .string(Self.quota.kind)])
         let announced =
@@ -43,13 +46,16 @@ package struct MissedMails: BlogService {
         else { return }
         // The mail names nobody and quotes nothing, because it leaves the site.
         let letter = Letter(
-            subject: Phrase("Somebody has written to you"),
+            subject: areMentions ? Phrase("Somebody has written to you") : Phrase("There is news for you"),
             paragraphs: [
-                Phrase(
-                    "Mentions and messages that you have not seen: \(unread.count). You get at most one such mail a day."
-                )
+                areMentions
+                    ? Phrase(
+                        "Mentions and messages that you have not seen: \(unread.count). You get at most one such mail a day."
+                    )
+                    : Phrase(
+                        "Notifications that you have not seen: \(unread.count). You get at most one such mail a day.")
             ],
-            path: "/notifications/mentions",
+            path: areMentions ? "/notifications/mentions" : "/notifications",
             stopPath: "\(Self.stopPath)?user=\(mailbox.name)&code=\(try await code(of: mailbox))")
         steps += try await queue.steps(toSend: letter, to: mailbox)
         let fields = MailMarker.fields(

@@ -16,6 +16,7 @@ package enum PostSelection: Sendable {
     /// All posts that meet the conditions, or only those under a topic.
     case some(PostConditions, topic: String? = nil)
     case list(TupleID)
+    case group(GroupID)
     /// The posts that quote a post.
     case quotes(of: TupleID)
     case favourites, bookmarks
@@ -23,7 +24,7 @@ package enum PostSelection: Sendable {
     /// The place whose filters apply; nil for the reader's own collections, which are not filtered.
     package var place: PostFilter.Place? {
         switch self {
-        case .home, .homeInApps, .list: .home
+        case .home, .homeInApps, .list, .group: .home
         case .everything, .topic, .some: .public
         case .by: .account
         case .quotes: .thread
@@ -136,6 +137,7 @@ extension TimelineService {
         case .topic(let topic): return state.timelines.topic(topic, for: reader, page)
         case .some(let conditions, let topic):
             return state.timelines.posts(under: topic, with: conditions, for: reader, page)
+        case .group(let group): return state.groupFeeds.page(of: group, for: reader, page)
         case .list(let list): return state.listTimelines.posts(onList: list, of: reader.name ?? "", page)
         case .by(
             let author, let withoutReplies, let withoutBoosts, let onlyImages, let withoutSensitive, let withoutDirect,

@@ -21,6 +21,7 @@ extension Entities {
             .adding(collection(of: notice.notification))
         if let text = fallback?.text(
             of: notice.notification.kind, by: notice.account, accountNotice?.phrase ?? decision?.phrase,
+            sources.notifications.groups.notice(of: notice.notification, for: reader?.name),
             page: origin + "/notifications")
         {
             notification = notification.adding(["fallback": text])
@@ -103,9 +104,10 @@ extension Entities {
         let decision = members.first.flatMap(sources.decisions.decision)
         group = group.adding(event(accountNotice, last)).adding(warning(decision))
             .adding(members.first.map(collection(of:)) ?? [:])
-        if let kind = members.first?.kind,
+        if let latest = members.first,
             let text = fallback?.text(
-                of: kind, by: notice.accounts.first, accountNotice?.phrase ?? decision?.phrase,
+                of: latest.kind, by: notice.accounts.first, accountNotice?.phrase ?? decision?.phrase,
+                sources.notifications.groups.notice(of: latest, for: reader?.name),
                 page: origin + "/notifications")
         {
             group = group.adding(["fallback": text])

@@ -12,15 +12,17 @@ struct NotificationFallback: Sendable {
 
     /// Nil if the app knows the kind.
     /// - Parameter page: the address where the user can see the notification.
-    func text(of kind: NotificationKind, by account: Account?, _ notice: Phrase?, page: String)
+    func text(
+        of kind: NotificationKind, by account: Account?, _ notice: Phrase?, _ news: GroupNews.Notice?, page: String
+    )
         -> JSON?
     {
         guard kind.traits.contains(.needsFallback), !known.contains(kind.apiName) else { return nil }
         let name = account.map { $0.withHandle($0.displayName ?? $0.handle.text) } ?? ""
-        let label = say("This app cannot show it. Open it on the web page.")
+        let label = news?.text ?? say("This app cannot show it. Open it on the web page.")
         let link: HTML = "<a href=\"\(page)\">\(label)</a>"
         return [
-            "title": .string(HTML(text: say(notice ?? kind.title(from: name))).markup),
+            "title": .string(HTML(text: say(notice ?? news?.sentence ?? kind.title(from: name))).markup),
             "summary": .string(link.markup), "description": nil,
         ]
     }

@@ -67,7 +67,9 @@ final class PushWriter: Sendable {
         let receiver = PushReceiver(
             endpoint: endpoint, key: subscription.key, secret: subscription.secret, isStandard: subscription.isStandard)
         let bytes = text.bytes
-        guard subscription.alerts.contains(text.kind), bytes.count <= WebPush.textBytes,
+        let isAskedFor = subscription.alerts.contains(
+            notice.notification.kind.isGroupNotice ? NotificationKind.status.apiName : text.kind)
+        guard isAskedFor, bytes.count <= WebPush.textBytes,
             let message = try? keys.request(
                 bytes, named: "\(push.subscription) \(push.notification.sharedID)", to: receiver,
                 from: OutgoingURL(subscription.origin), now: clock.now.seconds)

@@ -10,7 +10,8 @@ import WebPush
 /// Checks the address and the keys with which a device subscribes.
 package struct PushSubscriber: PushSubscribing {
     /// All kinds of notifications that clients can ask for. `admin.sign_up` never occurs here.
-    static let kinds = NotificationKind.allCases.filter { !$0.isAboutEvent }.map(\.apiName) + ["admin.sign_up"]
+    static let kinds =
+        NotificationKind.allCases.filter { !$0.isAboutEvent && !$0.isGroupNotice }.map(\.apiName) + ["admin.sign_up"]
 
     private let secrets: SecretService
     private let pushTokens: PushTokens

@@ -29,13 +29,15 @@ struct PushText {
             ?? entities.sources.notifications.accountNotice(notice.notification)?.phrase
         let text =
             siteMessage.map { language($0) } ?? post.flatMap { $0.details.warning.isEmpty ? words : $0.details.warning }
-        let (field, value) = token.isEmpty ? ("path", Self.path(of: notice)) : ("access_token", token)
+        let news = entities.sources.notifications.groups.notice(of: notice.notification, for: entities.reader?.name)
+        let (field, value) = token.isEmpty ? ("path", news?.path ?? Self.path(of: notice)) : ("access_token", token)
         json = [
             field: .string(value), "preferred_locale": .string(language.code),
             "notification_id": .int(Int64(clamping: number)), "notification_type": .string(kind),
             "icon": .string(icon.utf8.count <= 400 ? icon : ""),
-            "title": .string(language(notice.notification.kind.title(from: name))),
-            "body": .string(Self.cut(text ?? notice.report?.comment ?? notice.account.shownProfile.note, to: 140)),
+            "title": .string(language(news?.sentence ?? notice.notification.kind.title(from: name))),
+            "body": .string(
+                Self.cut(news?.text ?? text ?? notice.report?.comment ?? notice.account.shownProfile.note, to: 140)),
         ]
     }
 

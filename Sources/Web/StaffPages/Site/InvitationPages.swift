@@ -32,7 +32,9 @@ final class InvitationPages: Sendable {
                 guard let role = Account.Role(rawValue: form["role"] ?? "user") else { throw Self.unknown("role") }
                 guard let places = Int(form["places"] ?? "1") else { throw Self.unknown("places") }
                 guard let days = Int(form["days"] ?? "\(Invitation.defaultDays)") else { throw Self.unknown("days") }
-                let invitation = Invitation(as: role, places: places, note: form["note"] ?? "")
+                let groups = form.all("groups").compactMap { GroupID($0) }
+                guard groups.count == form.all("groups").count else { throw Self.unknown("groups") }
+                let invitation = Invitation(as: role, places: places, note: form["note"] ?? "", groups: groups)
                 if role == .admin, user.role == .admin {
                     try await forms.confirm(user, password: form["password"], context)
                 }
@@ -68,17 +70,25 @@ final class InvitationPages: Sendable {
     private func invite(
         _ context: RequestContext, _ body: (SignedInUser, Parameters) async throws -> FlashMessage
     ) async throws -> Response {
-        try await forms.reply(
-            to: context, needs: .moderator, showing: { try await invitationsPage($0, $1, $2, context) }, body)
+        let form = try await Parameters.read(context)
+        return try await forms.reply(
+            to: context, form, needs: .moderator,
+            showing: { try await invitationsPage($0, $1, $2, context, typed: form) }, body)
     }
 
     private func invitationsPage(
-        _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome, _ context: RequestContext
+        _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome, _ context: RequestContext,
+        typed: Parameters? = nil
     ) async throws -> Response {
         let (say, isAdmin) = (viewer.say, user.role == .admin)
         let (invitations, rule) = (
             try await accounts.invitations(for: user), try await accounts.signUpRule()
         )
+        let chosen = typed?.all("groups") ?? []
+        let groups: [Choice] = accounts.invitedGroups.choices(for: user.account).map {
+            .init(value: $0.id.text, label: $0.title, isChosen: chosen.contains($0.id.text))
+        }
+        let (role, days) = (typed?["role"] ?? "user", typed?["days"].flatMap { Int($0) } ?? Invitation.defaultDays)
         let view = InvitationsView(
             frame: await frames.frame(say("Invitations"), at: "/admin/invitations", viewer),
             tabs: adminTabs.tabs(.invitations, viewer), token: viewer.formToken,
@@ -87,15 +97,22 @@ final class InvitationPages: Sendable {
                 .init(value: $0.rawValue, label: $0.label(say), isChosen: $0 == rule)
             },
             roles: Account.Role.allCases.map {
-                .init(value: $0.rawValue, label: $0.label(say), isChosen: $0 == .user)
+                .init(value: $0.rawValue, label: $0.label(say), isChosen: $0.rawValue == role)
             },
             spans: [1, Invitation.defaultDays, 30, Invitation.dayLimit].map {
-                .init(value: "\($0)", label: Self.span($0, say), isChosen: $0 == Invitation.defaultDays)
+                .init(value: "\($0)", label: Self.span($0, say), isChosen: $0 == days)
             },
+            note: typed?["note"] ?? "", places: typed?["places"] ?? "1", hasGroups: !groups.isEmpty,
+            groupChoices: groups,
             hasInvitations: !invitations.isEmpty,
             invitations: invitations.map {
                 let isGood = accounts.isGood($0)
-                return InvitationsView.Row($0, isGood: isGood, isOwn: $0.host == user.name, context.origin.baseURL, say)
+                var row = InvitationsView.Row(
+                    $0, isGood: isGood, isOwn: $0.host == user.name, context.origin.baseURL, say)
+                for (title, isJoined) in accounts.invitedGroups.shown(of: $0, to: user) {
+                    row.state += " · " + (isJoined ? say("joins \(title)") : say("can no longer join \(title)"))
+                }
+                return row
             })
         return .page(view, template: "invitations", status: outcome.status)
     }
@@ -151,6 +168,10 @@ struct InvitationsView: FramedView {
     var rules: [Choice]
     var roles: [Choice]
     var spans: [Choice]
+    var note: String
+    var places: String
+    var hasGroups: Bool
+    var groupChoices: [Choice]
     var hasInvitations: Bool
     var invitations: [Row]
     let placeLimit = Invitation.placeLimit

@@ -60,6 +60,12 @@ struct NotificationSummary: Encodable, Sendable {
             excerpt = say("Read the details")
             return
         }
+        if let news = notifications.groups.notice(of: group.latest, for: viewer.user?.name) {
+            sentenceHTML = HTML(text: say(news.sentence))
+            postURL = news.path
+            excerpt = news.text
+            return
+        }
         if let shown = relationships.collection(of: group.latest, for: viewer.user?.reader) {
             postURL = "/collections/\(shown.collection.id)"
             excerpt = shown.collection.name
@@ -155,7 +161,7 @@ extension ShownNotificationGroup {
         case .eventReminder: say("reminds you of an event:")
         case .report: say("reported:")
         // These have a sentence of their own.
-        case .severed, .undelivered, .accountNotice, .moderationWarning: ""
+        case .severed, .undelivered, .accountNotice, .moderationWarning, .addedToGroup, .announcement: ""
         }
     }
 }
@@ -166,8 +172,8 @@ extension NotificationKind {
         case .mention: "reply"
         case .favourite: "like"
         case .boost: "boost"
-        case .follow, .followRequest, .addedToCollection, .collectionUpdate: "person"
-        case .status, .update: "notifications"
+        case .follow, .followRequest, .addedToCollection, .collectionUpdate, .addedToGroup: "person"
+        case .status, .update, .announcement: "notifications"
         case .quote, .quotedUpdate: "quote"
         case .poll: "poll"
         case .eventChange, .eventReminder: "notifications"

@@ -27,7 +27,7 @@ final class UnsubscribePages: Sendable {
                 try await mail.missed.stop(for: AccountName(query["user"] ?? ""), code: query["code"] ?? "")
             } catch { return try .refused(page, error) }
             page.button = nil
-            page.paragraphs = [say("You get no more mails about mentions and messages.")]
+            page.paragraphs = [say("You get no more mails about missed notifications.")]
             return .form(page)
         }
     }
@@ -36,7 +36,7 @@ final class UnsubscribePages: Sendable {
         let viewer = try await viewers.viewer(context)
         let say = viewer.say
         return await frames.form(
-            say("Mails about mentions and messages"), viewer, action: WayBack.address(context),
+            say("Mails about missed notifications"), viewer, action: WayBack.address(context),
             button: say("Stop these mails"))
     }
 }

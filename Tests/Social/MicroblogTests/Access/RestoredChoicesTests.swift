@@ -25,6 +25,7 @@ struct RestoredChoicesTests {
         "tells what somebody has read or been told": [
             "announcement-reaction", "announcement-read", "changed collection", "cleared", "dismissed",
             "followers-only change", "mail marker", "marker", "notification-numbers", "refused-notifications",
+            "topic news",
         ],
         "pauses until its owner confirms it": ["auto-deletion", "auto-deletion time"],
         "is a text or the look of the site": ["accent", "announcement", "privacy", "site"],

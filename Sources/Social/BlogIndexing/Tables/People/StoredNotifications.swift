@@ -92,7 +92,7 @@ extension NotificationKind {
         case .mention, .favourite, .boost, .status, .update, .quote, .quotedUpdate, .poll, .eventChange, .eventReminder:
             true
         case .follow, .followRequest, .report, .severed, .undelivered, .accountNotice, .moderationWarning,
-            .addedToCollection, .collectionUpdate:
+            .addedToCollection, .collectionUpdate, .addedToGroup, .announcement:
             false
         }
     }

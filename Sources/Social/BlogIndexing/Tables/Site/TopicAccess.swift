@@ -4,10 +4,10 @@ import TupleSpace
 /// Groups, and the rights of restricted and private topics, by topic key. An open topic has no entry.
 package final class TopicAccess: IndexTable {
     @exclusivity(unchecked) private var topics: [String: TopicState] = [:]
-    /// The topics in which each user has, or has had, a part.
+    /// The topics in which each user has, or has had, a part, except the group of everybody.
     @exclusivity(unchecked) private var keysByUser: [AccountName: Set<String>] = [:]
     /// The keys of the private topics that admins made. Other groups have no public posts, so most queries need not visit them.
-    @exclusivity(unchecked) private(set) var privateHashtags: Set<String> = []
+    @exclusivity(unchecked) package private(set) var privateHashtags: Set<String> = []
 
     package subscript(key: String) -> TopicState? { topics[key] }
     package var isEmpty: Bool { topics.isEmpty }
@@ -31,7 +31,7 @@ package final class TopicAccess: IndexTable {
         topic.apply(fields, id, isPresent: isPresent)
         if !topic.isEmpty { topics[key] = topic }
         if topic.isPrivate, group.isHashtag { privateHashtags.insert(key) } else { privateHashtags.remove(key) }
-        if let user = row.user.map({ AccountName($0) }) {
+        if let user = row.user.map({ AccountName($0) }), group != .everybody {
             if topic.isKnown(to: user) {
                 keysByUser[user, default: []].insert(key)
             } else {

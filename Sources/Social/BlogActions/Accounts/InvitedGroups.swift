@@ -1,0 +1,55 @@
+import BlogIndexing
+import BlogModel
+import BlogStore
+import Localization
+import TupleSpace
+
+/// The groups that newcomers join by an invitation. Its host needs the right both when making it and when somebody uses it.
+package struct InvitedGroups: BlogService {
+    package let database: BlogDatabase
+
+    /// - Parameter host: nil for an operator.
+    private static func admits(_ group: TopicState, guestsOf host: Account?) -> Bool {
+        guard group.isGroup, group.id != .everybody, group.readers.count < GroupLimits.members else { return false }
+        guard let host, !group.isOpen else { return true }
+        return group.isOwner(host) || host.role == .admin && group.id.isHashtag
+    }
+
+    /// The groups that a user's invitation can name, by title.
+    package func choices(for host: Account) -> [GroupLabel] {
+        index.read { $0.topicRights.all.filter { Self.admits($0, guestsOf: host) }.map(\.label) }
+            .sorted { ($0.title.lowercased(), $0.id) < ($1.title.lowercased(), $1.id) }
+    }
+
+    /// The groups of an invitation that a reader may know of, and whether newcomers still join each.
+    package func shown(of invitation: Invitation, to reader: SignedInUser) -> [(title: String, isJoined: Bool)] {
+        index.read { state in
+            invitation.groups.compactMap { state.groups[$0] }.filter { $0.mayRead(reader.name) || $0.mayManage(reader) }
+                .map { ($0.label.title, Self.admits($0, by: invitation, in: state)) }
+        }
+    }
+
+    /// This needs no index.
+    func check(_ ids: [GroupID], of host: Account?) async throws {
+        for id in ids {
+            try database.require(.groups)
+            guard Self.admits(try await database.topicState(id), guestsOf: host) else {
+                throw BlogError(
+                    .invalid, "One of these groups is full or gone, or you cannot add people to it. Leave it out.")
+            }
+        }
+    }
+
+    func steps(toAdmit name: AccountName, by invitation: Invitation) async throws -> [Transaction.Step] {
+        guard !invitation.groups.isEmpty else { return [] }
+        try await database.catchUp(.linearizable)
+        return index.read { state in
+            invitation.groups.compactMap { state.groups[$0] }.filter { Self.admits($0, by: invitation, in: state) }
+                .flatMap { GroupSteps($0).admit(name) }
+        }
+    }
+
+    private static func admits(_ group: TopicState, by invitation: Invitation, in state: BlogIndex.State) -> Bool {
+        admits(group, guestsOf: invitation.isByOperator ? nil : state.author(invitation.host))
+    }
+}

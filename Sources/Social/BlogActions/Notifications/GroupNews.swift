@@ -1,0 +1,141 @@
+import BlogIndexing
+import BlogModel
+import BlogStore
+import Localization
+import RecordCoding
+import RichText
+import Timeouts
+import TupleSpace
+import WebBasics
+
+/// What members have read in their groups, and what they want to hear of.
+package struct GroupNews: BlogService {
+    package let database: BlogDatabase
+
+    /// The highest unread count.
+    package static let unreadLimit = 100
+    /// One write removes at most so many records that are no longer needed.
+    private static let removalLimit = 100
+
+    // MARK: - Choosing notifications
+
+    package func alerts(in group: GroupID, of name: AccountName) -> GroupAlerts {
+        index.read { $0.groupNews.choice(of: name, in: group).alerts }
+    }
+
+    package func setAlerts(_ alerts: GroupAlerts, in group: GroupID, as user: SignedInUser) async throws {
+        try database.require(.groups)
+        // The user may have joined, or made the last choice, at another server.
+        try await database.catchUp(.linearizable)
+        let name = user.name
+        guard index.read({ $0.groups.isMember(name, of: group) }) else { throw BlogError.noGroup }
+        let (former, deleted) = index.read { state in
+            (
+                state.groupNews.choice(of: name, in: group),
+                state.groupNews.groups(chosenBy: name).filter { state.groups[$0] == nil }
+            )
+        }
+        var steps: [Transaction.Step] = ([group] + deleted.prefix(Self.removalLimit)).map {
+            .takeIfAny(space: BlogSpaces.settings, .init(GroupChoice.template(of: name, in: $0)))
+        }
+        steps.append(.write(former.fields(changingTo: alerts, of: name, in: group), to: BlogSpaces.settings))
+        try await database.commit(BlogTransaction(for: user, steps).essential)
+    }
+
+    // MARK: - Unread posts
+
+    package func unread(in group: GroupID, of name: AccountName) -> Int {
+        index.read { $0.groupFeeds.unread(in: group, of: name, upTo: Self.unreadLimit) }
+    }
+
+    /// The number of groups with unread posts. Every page asks for it.
+    package func unreadGroups(of name: AccountName) -> Int { index.read { $0.groupFeeds.unreadGroups(of: name) } }
+
+    /// Notes that the user has seen a group's page. If the write fails, the posts stay unread, and the reader still gets the page.
+    package func markRead(_ group: GroupID, upTo post: TupleID, as user: SignedInUser) async {
+        let steps = index.read { Self.steps(toRead: group, upTo: post, by: user.name, in: $0) }
+        guard !steps.isEmpty else { return }
+        let writing = Task { try await database.commit(BlogTransaction(as: user, steps)) }
+        _ = try? await writing.value(within: UnreadNotifications.longestWrite)
+    }
+
+    private static func steps(
+        toRead group: GroupID, upTo post: TupleID, by name: AccountName, in state: BlogIndex.State
+    ) -> [Transaction.Step] {
+        guard state.groupFeeds.unread(in: group, of: name, upTo: 1) > 0,
+            let newest = state.groups.posts(in: group).newest
+        else { return [] }
+        let last = min(post, newest)
+        var obsolete: [PersonalRecord] = []
+        for record in state.people.records(.marker, of: name).values {
+            guard let marker = GroupMarker(record) else { continue }
+            if marker.group == group, marker.lastRead >= last { return [] }
+            if marker.group == group || !state.groups.isMember(name, of: marker.group) { obsolete.append(record) }
+        }
+        // Another device may have written the same record.
+        let new = GroupMarker.record(of: name, in: group, lastRead: last)
+        let removals: [Transaction.Step] = ([new] + obsolete.prefix(removalLimit)).map {
+            .takeIfAny(space: $0.kind.space, .init(exactly: $0.fields))
+        }
+        return removals + [new.written]
+    }
+
+    // MARK: - Notifications
+
+    /// The content of a notification about an announcement or a new membership.
+    package struct Notice: Sendable {
+        package let sentence: Phrase
+        /// The beginning of the announcement, or the group's title.
+        package let text: String
+        /// The page that shows it.
+        package let path: String
+    }
+
+    /// Nil for other kinds of notifications.
+    package func notice(of notification: BlogNotification, for name: AccountName?) -> Notice? {
+        guard notification.kind.isGroupNotice, let name else { return nil }
+        if let announcement = index.read({ $0.groupFeeds.announcement(notification.id, for: name) }) {
+            let text = FormattedText(markdownSource: announcement.text).visibleText.clipped(to: 200)
+            return Notice(sentence: Phrase("Announcement"), text: text, path: "/announcements")
+        }
+        return index.read { state in
+            guard let group = state.groupFeeds.group(welcoming: name, by: notification.id) else { return nil }
+            let sentence =
+                if !group.isMember(name) {
+                    Phrase("You are invited back to a group")
+                } else if notification.from == name {
+                    Phrase("You were added to a group")
+                } else {
+                    Phrase("@\(notification.from) added you to a group")
+                }
+            let path = group.mayRead(name) ? "/groups/" + PercentCoding.encode(group.id.text) : "/groups"
+            return Notice(sentence: sentence, text: group.label.title, path: path)
+        }
+    }
+
+    // MARK: - Private topics
+
+    /// Waits for the upgrade, and then lets the private topics of earlier releases notify.
+    package func beginTopicNewsAfterUpgrade() async {
+        while !Task.isCancelled {
+            if index.isServing, database.offers(.groups) {
+                guard index.read({ $0.groupNews.topicsSince == nil && !$0.topicRights.privateHashtags.isEmpty }) else {
+                    return
+                }
+                await log.attempt(to: "begin the notifications of private topics") { try await beginTopicNews() }
+            }
+            // No event tells that the last server has been upgraded.
+            await Task.pause(for: .seconds(1))
+        }
+    }
+
+    /// Writes the `TopicNewsMark`, unless it exists.
+    func beginTopicNews() async throws {
+        let layout = TopicNewsMark.layout
+        let steps: [Transaction.Step] = [
+            .absent(space: layout.space, .init(layout.template())),
+            .write(layout.fields(time: .time(clock.now)), to: layout.space),
+        ]
+        try await database.commitUnlessChanged(BlogTransaction(steps))
+    }
+}

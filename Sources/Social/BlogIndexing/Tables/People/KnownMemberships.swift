@@ -1,0 +1,30 @@
+import BlogModel
+import TupleSpace
+
+/// Remembers the groups of readers, because each page needs them. Any change of a group, an account or a group's marker must clear it.
+final class KnownMemberships: IndexTable {
+    struct Membership {
+        let group: GroupID
+        /// Later posts are news to the member.
+        let since: TupleID
+        var lastRead: TupleID
+    }
+
+    typealias Memberships = [GroupPostTable.Number: Membership]
+
+    /// The most readers. The table starts again when it is full.
+    private static let limit = 5_000
+
+    @exclusivity(unchecked) private var known: [AccountName: Memberships] = [:]
+
+    func memberships(of name: AccountName, or find: () -> Memberships) -> Memberships {
+        if let memberships = known[name] { return memberships }
+        if known.count >= Self.limit { forgetAll() }
+        let memberships = find()
+        known[name] = memberships
+        return memberships
+    }
+
+    func forget(_ name: AccountName) { known[name] = nil }
+    func forgetAll() { known = [:] }
+}
