@@ -16,6 +16,7 @@ import costly
 import delayed
 import failover
 import first_clients
+import groups
 import idle
 import large
 import live
@@ -135,6 +136,7 @@ MODES: dict[str, tuple[Parse, Run]] = {
     "pages": (pages.parse, pages.run),
     "readers": (readers.parse, readers.run),
     "timelines": (timelines.parse, timelines.run),
+    "groups": (groups.parse, groups.run),
     "search": (search.parse, search.run),
     "idle": (idle.parse, idle.run),
     "profiles": (profiles.parse, profiles.run),

@@ -59,6 +59,18 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     return parser.parse_args(arguments)
 
 
+def sign_in(port: int, name: str) -> str:
+    """The reader's cookies."""
+    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=30)
+    form = urllib.parse.urlencode({"name": name, "password": PASSWORD})
+    connection.request("POST", "/login", form, {"Content-Type": "application/x-www-form-urlencoded"})
+    response = connection.getresponse()
+    connection.close()
+    if response.status != http.HTTPStatus.SEE_OTHER:
+        raise Failure(f"signing in failed with status {response.status}")
+    return "; ".join(cookie.partition(";")[0] for cookie in response.headers.get_all("Set-Cookie", []))
+
+
 class Side:
     """Three servers of one program, with posts, and a reader who follows 500 people."""
 
@@ -71,21 +83,10 @@ class Side:
         self.leader = self.cluster.leader()
         self.url = f"http://127.0.0.1:{self.cluster.http_port(self.leader)}"
         self.token = account(options, self.cluster, self.url)
-        self.cookie = self.sign_in()
+        self.cookie = sign_in(self.cluster.http_port(self.leader), "alice")
         for number in range(500):
             found = ask(f"{self.url}/api/v1/accounts/lookup?acct=user{number}", token=self.token)
             ask(f"{self.url}/api/v1/accounts/{found['id']}/follow", {}, self.token)
-
-    def sign_in(self) -> str:
-        """The reader's cookies."""
-        connection = http.client.HTTPConnection("127.0.0.1", self.cluster.http_port(self.leader), timeout=30)
-        form = urllib.parse.urlencode({"name": "alice", "password": PASSWORD})
-        connection.request("POST", "/login", form, {"Content-Type": "application/x-www-form-urlencoded"})
-        response = connection.getresponse()
-        connection.close()
-        if response.status != http.HTTPStatus.SEE_OTHER:
-            raise Failure(f"signing in failed with status {response.status}")
-        return "; ".join(cookie.partition(";")[0] for cookie in response.headers.get_all("Set-Cookie", []))
 
     def pin(self) -> None:
         for name, server in self.cluster.servers.items():

@@ -177,7 +177,8 @@ extension SiteService {
         return known
     }
 
-    private static let stepsOfChange = 12
+    /// The most steps of one change.
+    private static let stepsOfChange = 10
 
     private static func steps(_ topic: String, _ change: TopicChange, in group: TopicState, by who: AccountName)
         -> [Transaction.Step]
