@@ -214,6 +214,9 @@ let web = folder(
             "LinkPreviews", imports: "Federation", "Microblog", "OutgoingHTTP", "RichText", "ServerLogging",
             "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
         module(
+            "GroupPages", imports: "HTMLTemplates", "HTTPMessages", "HTTPServer", "Localization", "Microblog",
+            "MicroblogHTTP", "TupleSpace", "WebBasics", "WebPages", exclude: "README.md"),
+        module(
             "StaffPages", imports: "AccountArchives", "ClusterStatus", "Federation", "HTMLTemplates", "HTTPMessages",
             "HTTPServer", "InputFiles", "Localization", "Microblog", "MicroblogHTTP", "Pictures", "Queues", "Raft",
             "RichText", "SMTP", "Sodium", "TupleAPI", "TupleJSON", "TupleSpace", "WebBasics", "WebPages",

@@ -4,6 +4,9 @@
 static const unsigned char starling_css[] = {
 #embed "Assets/starling.css"
 };
+static const unsigned char groups_css[] = {
+#embed "Assets/groups.css"
+};
 static const unsigned char menus_css[] = {
 #embed "Assets/menus.css"
 };
@@ -214,6 +217,7 @@ static const unsigned char sample_posts_json[] = {
 
 const struct web_resource web_assets[] = {
     {"starling.css", starling_css, sizeof starling_css},
+    {"groups.css", groups_css, sizeof groups_css},
     {"menus.css", menus_css, sizeof menus_css},
     {"menu.svg", menu_svg, sizeof menu_svg},
     {"composer.css", composer_css, sizeof composer_css},

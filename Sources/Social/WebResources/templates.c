@@ -160,6 +160,42 @@ static const unsigned char layout_mustache[] = {
 static const unsigned char list_mustache[] = {
 #embed "Templates/list.mustache"
 };
+static const unsigned char admingroups_mustache[] = {
+#embed "Templates/admingroups.mustache"
+};
+static const unsigned char group_mustache[] = {
+#embed "Templates/group.mustache"
+};
+static const unsigned char groupadding_mustache[] = {
+#embed "Templates/groupadding.mustache"
+};
+static const unsigned char groupfields_mustache[] = {
+#embed "Templates/groupfields.mustache"
+};
+static const unsigned char grouphead_mustache[] = {
+#embed "Templates/grouphead.mustache"
+};
+static const unsigned char groupmembers_mustache[] = {
+#embed "Templates/groupmembers.mustache"
+};
+static const unsigned char grouppager_mustache[] = {
+#embed "Templates/grouppager.mustache"
+};
+static const unsigned char groups_mustache[] = {
+#embed "Templates/groups.mustache"
+};
+static const unsigned char groupsearch_mustache[] = {
+#embed "Templates/groupsearch.mustache"
+};
+static const unsigned char groupsettings_mustache[] = {
+#embed "Templates/groupsettings.mustache"
+};
+static const unsigned char newgroup_mustache[] = {
+#embed "Templates/newgroup.mustache"
+};
+static const unsigned char postlist_mustache[] = {
+#embed "Templates/postlist.mustache"
+};
 static const unsigned char listfields_mustache[] = {
 #embed "Templates/listfields.mustache"
 };
@@ -335,6 +371,18 @@ const struct web_resource web_templates[] = {
     {"invitations.mustache", invitations_mustache, sizeof invitations_mustache},
     {"layout.mustache", layout_mustache, sizeof layout_mustache},
     {"list.mustache", list_mustache, sizeof list_mustache},
+    {"admingroups.mustache", admingroups_mustache, sizeof admingroups_mustache},
+    {"group.mustache", group_mustache, sizeof group_mustache},
+    {"groupadding.mustache", groupadding_mustache, sizeof groupadding_mustache},
+    {"groupfields.mustache", groupfields_mustache, sizeof groupfields_mustache},
+    {"grouphead.mustache", grouphead_mustache, sizeof grouphead_mustache},
+    {"groupmembers.mustache", groupmembers_mustache, sizeof groupmembers_mustache},
+    {"grouppager.mustache", grouppager_mustache, sizeof grouppager_mustache},
+    {"groups.mustache", groups_mustache, sizeof groups_mustache},
+    {"groupsearch.mustache", groupsearch_mustache, sizeof groupsearch_mustache},
+    {"groupsettings.mustache", groupsettings_mustache, sizeof groupsettings_mustache},
+    {"newgroup.mustache", newgroup_mustache, sizeof newgroup_mustache},
+    {"postlist.mustache", postlist_mustache, sizeof postlist_mustache},
     {"listfields.mustache", listfields_mustache, sizeof listfields_mustache},
     {"lists.mustache", lists_mustache, sizeof lists_mustache},
     {"mailbox.mustache", mailbox_mustache, sizeof mailbox_mustache},

@@ -3,6 +3,7 @@ import StarlingSockets
 import FederationHTTP
 import HTTPServer
 import MicroblogHTTP
+import GroupPages
 import HTTPMessages
 import LegacyClients
 import LinkPreviews
@@ -148,6 +149,7 @@ package struct GatewayServer: Sendable {
             passwords: passwords, tuples: tuples, setupSecret: configuration.setupSecret ?? Secret().text,
             caches: caches)
         let pages = WebPages(microblog: microblog, parts: parts).makeRoutes()
+        let groupPages = GroupPages(microblog: microblog, parts: parts).makeRoutes()
         let staffPages = StaffPages(microblog: microblog, parts: parts).makeRoutes()
         operations = OperationsRoutes(
             cluster: cluster, microblog: microblog, metrics: metrics, openRequests: openRequests, push: push,
@@ -158,7 +160,7 @@ package struct GatewayServer: Sendable {
             heartbeat: configuration.heartbeat, caches: caches)
         var routes = Routes()
         for table in [
-            tuples.routes, operations.routes, request.routes, pages, staffPages, mastodon.routes, federation.routes,
+            tuples.routes, operations.routes, request.routes, pages, groupPages, staffPages, mastodon.routes, federation.routes,
         ] {
             routes.add(table)
         }

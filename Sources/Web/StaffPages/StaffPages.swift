@@ -110,6 +110,10 @@ package struct StaffPages {
             pictures: microblog.pictures, site: microblog.site, limits: parts.limits, webSessions: parts.webSessions,
             viewers: parts.viewers, frames: parts.frames, forms: parts.forms, adminTabs: adminTabs
         ).addRoutes(to: &routes)
+        GroupRulePages(
+            groups: microblog.groups, viewers: parts.viewers, frames: parts.frames, forms: parts.forms,
+            adminTabs: adminTabs
+        ).addRoutes(to: &routes)
         AccessPages(
             access: microblog.access, viewers: parts.viewers, frames: parts.frames, forms: parts.forms,
             adminTabs: adminTabs

@@ -27,11 +27,11 @@ package final class PageParts: Sendable {
     package let errorPages: ErrorPages
     let settingsFrames: SettingsFrames
     let postLists: PostLists
-    let timelineViews: TimelineViews
+    package let timelineViews: TimelineViews
     let remoteUsers: RemoteUsers
     let personViews: PersonViews
     let peopleLists: PeopleLists
-    let postForms: PostForms
+    package let postForms: PostForms
     let messageRecipients: MessageRecipients
     let signInForms: SignInForms
     package let setupSecret: SetupSecret
@@ -86,7 +86,7 @@ package final class PageParts: Sendable {
         peopleLists = PeopleLists(
             clock: microblog.clock, relationships: microblog.relationships, timelines: microblog.timelines)
         postForms = PostForms(
-            accounts: microblog.accounts, clock: microblog.clock, posts: microblog.posts, site: microblog.site)
+            accounts: microblog.accounts, clock: microblog.clock, groups: microblog.groups, posts: microblog.posts, site: microblog.site)
         messageRecipients = MessageRecipients(
             accounts: microblog.accounts, federation: microblog.federation, timelines: microblog.timelines)
         signInForms = SignInForms(

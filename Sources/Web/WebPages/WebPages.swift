@@ -158,7 +158,7 @@ package struct WebPages {
         ).addRoutes(to: &routes)
         ScheduledPostPages(
             accounts: microblog.accounts, clock: microblog.clock, pictures: microblog.pictures, posts: microblog.posts,
-            viewers: parts.viewers, frames: parts.frames, forms: parts.forms
+            viewers: parts.viewers, frames: parts.frames, forms: parts.forms, formReaders: parts.postForms.readers
         ).addRoutes(to: &routes)
         ReadersRoutes(forms: parts.forms, formReaders: parts.postForms.readers).addRoutes(to: &routes)
         SharingRoutes().addRoutes(to: &routes)

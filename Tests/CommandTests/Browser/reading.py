@@ -123,7 +123,7 @@ def reach_everything(page):
             page.get_by_text("All settings").click()
         page.locator(".sections").get_by_text("Filters").click()
         expect(page.get_by_role("heading", level=1)).to_have_text("Filters")
-    expect(page.locator(".bar span")).to_have_text(["Home", "Everyone", "New post", "Notifications", "Messages"])
+    expect(page.locator(".bar span")).to_have_text(["Home", "Groups", "Everyone", "New post", "Notifications", "Messages"])
     page.emulate_media(color_scheme="dark")
     for path in ("/notifications", "/directory"):
         page.goto(HERE + path)

@@ -44,7 +44,7 @@ struct FormReadersTests {
                 #expect(page.contains(Self.committee) && !page.contains("Everybody can read this"), "\(path)")
             }
             let page = try await club.bob.page("/tags/committee")
-            #expect(page.contains("selected>Readers of #committee<") && page.contains("Readers of #committee</span>"))
+            #expect(page.contains("selected>Readers of #committee<") && page.contains("Readers of #committee</a>"))
             #expect(try await !club.carol.page("/compose?topic=committee").contains("of #committee"))
 
             let later = ["message": "later", "time": "2099-01-01T08:00", "zone": "UTC+00:00"]

@@ -27,6 +27,7 @@ extension AdminPage {
         case .spam: say("Spam")
         case .people: say("People")
         case .invitations: say("Invitations")
+        case .groups: say("Groups")
         case .access: say("Visitors")
         case .secondFactors: say("Second factors")
         case .topics: say("Topics")

@@ -27,5 +27,5 @@ extension AccountService {
     func renderer(of text: String) -> TextHTML { TextHTML(people: people(mentionedIn: text)) }
 
     /// A text with its links as HTML. Posts already know the people whom they mention: see `PostView`.
-    func withLinks(_ text: String) -> HTML { renderer(of: text).html(ofPlain: text) }
+    package func withLinks(_ text: String) -> HTML { renderer(of: text).html(ofPlain: text) }
 }

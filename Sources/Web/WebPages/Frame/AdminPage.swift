@@ -5,6 +5,7 @@ package enum AdminPage: String, CaseIterable {
     case spam = "/admin/spam"
     case people = "/admin/people"
     case invitations = "/admin/invitations"
+    case groups = "/admin/groups"
     case access = "/admin/access"
     case secondFactors = "/admin/second-factors"
     case log = "/admin/log"

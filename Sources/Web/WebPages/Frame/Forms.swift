@@ -97,7 +97,7 @@ package final class Forms: Sendable {
         let texts = ["message", "comment", "note", "display_name", "title", "description", "rules", "contact", "about"]
         // A filter has several words.
         let words = sent.values.map(\.name).filter { $0.hasSuffix("[keyword]") }
-        let typed = (texts + ["topic", "readers", "posters", "reason"] + words).filter { sent[$0]?.isEmpty == false }
+        let typed = (texts + ["topic", "readers", "posters", "reason", "names"] + words).filter { sent[$0]?.isEmpty == false }
         guard !typed.isEmpty else { return nil }
         let say = viewer.say
         let left = typed + ["token", "password", "old"]
@@ -155,7 +155,7 @@ package final class Forms: Sendable {
     ///   - form: the form, if it was read already.
     ///   - place: the id of that element; nil for the button itself, whose id is its address.
     ///   - body: returns what happened.
-    func pressed(
+    package func pressed(
         _ context: RequestContext, _ form: Parameters? = nil, at place: String? = nil,
         _ body: (SignedInUser, Parameters, Language) async throws -> FlashMessage
     ) async throws -> Response {

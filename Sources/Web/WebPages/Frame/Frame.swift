@@ -19,7 +19,7 @@ package struct Frame: Encodable, Sendable {
     }
 
     package enum Place: Sendable {
-        case home, everyone, explore, compose, notifications, messages, bookmarks, likes, lists
+        case home, groups, everyone, explore, compose, notifications, messages, bookmarks, likes, lists
     }
 
     /// The signed-in user.
@@ -71,7 +71,7 @@ package struct Frame: Encodable, Sendable {
     var isUnlisted = false
     /// Whether the page needs `settings.css`.
     var hasSettingsStyle: Bool
-    /// The main links. Phones show them in the bar at the bottom, which has room for five.
+    /// The main links. Phones show them in the bar at the bottom, which has room for six.
     var tabs: [Tab]
     /// Further links. Phones show the first one at the top, and the others in the user's menu.
     var moreTabs: [Tab]
@@ -95,6 +95,8 @@ package struct Frame: Encodable, Sendable {
     var scheme: String?
     /// Whether no tab leads to this page. Phones then have a Back button.
     var isInner = false
+    /// The page to which that button leads if the browser knows no former one.
+    package var parentURL = "/home"
     /// Whether the page names the servers. Members need not know of them.
     var showsServers = true
 }
@@ -105,6 +107,11 @@ package protocol FramedView: Encodable, Sendable {
 }
 
 extension Frame {
+    /// Lets the tab "New post" open another form than the empty one.
+    package mutating func leadNewPost(to address: String) {
+        if let index = tabs.firstIndex(where: { $0.url == "/compose" }) { tabs[index].url = address }
+    }
+
     static func staleBanner(_ say: Language) -> String {
         say(
             "This server cannot reach a majority of the cluster. What you see may be old, and nothing can be posted here until enough servers are back."

@@ -104,14 +104,20 @@ package final class Frames: Sendable {
         var messages = tab(.messages, "/messages", "message", say("Messages"))
         messages.news = Self.badge(timelines.unreadConversations(of: user), say)
         messages.id = "mail"
+        var groups = tab(.groups, "/groups", "group", say("Groups"))
+        groups.news = Self.badge(unreadGroups(of: user), say)
+        groups.id = "groups"
         let more = [
             explore, tab(.bookmarks, "/bookmarks", "bookmark", say("Bookmarks")),
             tab(.likes, "/favourites", "like", say("Likes")), tab(.lists, "/lists", "list", say("Lists")),
         ]
-        return ([tab(.home, "/home", "home", say("Home")), everyone, compose, notifications, messages], more)
+        return ([tab(.home, "/home", "home", say("Home")), groups, everyone, compose, notifications, messages], more)
     }
 
-    private static func badge(_ news: Int, _ say: Language) -> String? {
+    /// The number of the user's groups that have unread posts.
+    func unreadGroups(of user: SignedInUser) -> Int { notifications.groups.unreadGroups(of: user.name) }
+
+    package static func badge(_ news: Int, _ say: Language) -> String? {
         news == 0 ? nil : news < 100 ? say.number(news) : "99+"
     }
 

@@ -42,6 +42,7 @@ enum WayBack {
         let parts = path.split(separator: "/")
         switch parts.first {
         case "posts" where parts.count > 2: return "/posts/\(parts[1])"
+        case "groups" where parts.count > 2: return "/groups/\(parts[1])"
         case "account", "admin", "lists", "moderation", "notifications", "messages", "scheduled", "cluster":
             return "/\(parts[0])"
         default: return "/"

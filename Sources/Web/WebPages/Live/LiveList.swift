@@ -8,6 +8,8 @@ enum LiveList: Sendable {
     case home
     /// One of the reader's lists of people.
     case people(TupleID)
+    /// The posts of the group with this topic.
+    case group(String)
     /// The second value is the tab of a person's page.
     case timeline(Timeline, PersonTab? = nil)
     case conversation(TupleID)
@@ -22,6 +24,7 @@ enum LiveList: Sendable {
         switch self {
         case .home: "list=home"
         case .people(let list): "list=\(list)"
+        case .group(let topic): "group=\(PercentCoding.encode(topic))"
         case .timeline(.everyone, _): "list=everyone"
         case .timeline(.topic(let name), _): "topic=\(PercentCoding.encode(name))"
         case .timeline(.user(let name), let tab):
@@ -37,6 +40,7 @@ enum LiveList: Sendable {
         switch selection {
         case .home: self = .home
         case .list(let list): self = .people(list)
+        case .group(let topic): self = .group(topic)
         default: return nil
         }
     }
@@ -44,7 +48,7 @@ enum LiveList: Sendable {
     /// Returns nil if the query names no list.
     /// - Throws: 400 for queries that no page sends.
     init?(_ query: [String: String]) throws(APIError) {
-        let names = ["list", "topic", "person", "post", "messages"]
+        let names = ["list", "group", "topic", "person", "post", "messages"]
         let named = names.compactMap { name in query[name].map { (name, $0) } }
         guard let (name, value) = named.first else { return nil }
         guard named.count == 1 else { throw .malformed("one of \(named.map(\.0)) can be given") }
@@ -55,6 +59,7 @@ enum LiveList: Sendable {
         case ("messages", _):
             guard let id = UInt64(value) else { throw .malformed("'messages' is a conversation's id") }
             self = .messages(id)
+        case ("group", _): self = .group(value)
         case ("topic", _): self = .timeline(.topic(value))
         case ("person", _): self = .timeline(.user(AccountName(value)), query["tab"].flatMap(PersonTab.init))
         case ("post", _):
@@ -82,6 +87,7 @@ enum LiveList: Sendable {
         return switch self {
         case .home: try await timelines.countNewer(than: newest, in: .homeInApps, for: reader)
         case .people(let list): try await timelines.countNewer(than: newest, in: .list(list), for: reader)
+        case .group(let topic): try await timelines.countNewer(than: newest, in: .group(topic), for: reader)
         case .timeline(let timeline, let tab):
             try await timelines.countNewer(
                 than: newest, in: tab?.selection(of: timeline) ?? timeline.selection, for: reader)

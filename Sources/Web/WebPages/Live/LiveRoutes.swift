@@ -44,12 +44,13 @@ final class LiveRoutes: Sendable {
     }
 
     private func live(_ context: RequestContext) async throws -> Response {
-        let query = try context.query(allowing: "list", "topic", "person", "tab", "post", "messages", "from")
+        let query = try context.query(allowing: "list", "group", "topic", "person", "tab", "post", "messages", "from")
         let list = try LiveList(query)
         guard let newest = TupleID(query["from"] ?? "0") else { throw APIError.malformed("'from' is a post's id") }
         let user = try await viewers.viewer(context).user
         if user == nil, case .people = list { throw BlogError(.signedOut, "You are signed out.") }
         if user == nil, case .home = list { throw BlogError(.signedOut, "You are signed out.") }
+        if user == nil, case .group = list { throw BlogError(.signedOut, "You are signed out.") }
         var response = Response(
             status: .ok,
             headers: [
@@ -152,7 +153,7 @@ final class LiveRoutes: Sendable {
         }
     }
 
-    /// Counts the posts that are newer than the newest on the page, the unread notifications, conversations and
+    /// Counts the posts that are newer than the newest on the page, the unread notifications, conversations, groups and
     /// announcements, and for moderators the open reports.
     private func news(_ list: LiveList?, after newest: TupleID, for user: SignedInUser?) async throws -> JSON {
         var news: [JSON.Member] = []
@@ -168,6 +169,8 @@ final class LiveRoutes: Sendable {
             // Most people have no unread messages, and every event has this member.
             let messages = timelines.unreadConversations(of: user)
             if messages > 0 { news.append(.init("messages", .count(messages))) }
+            let groups = frames.unreadGroups(of: user)
+            if groups > 0 { news.append(.init("groups", .count(groups))) }
             let unread = announcements.counts(for: user.name).unread
             if unread > 0 { news.append(.init("announcements", .count(unread))) }
         }

@@ -65,6 +65,7 @@ final class ComposePages: Sendable {
                 if quoted.original.post.visibility == .private { audience = audience ?? PostAudience(.private) }
                 staysHere = staysHere || quoted.original.post.details.isMembersOnly
             }
+            if GroupID.isReserved(form.topic) { audience = audience ?? .wholeGroup(viewer) }
             form.audiences = (audience ?? PostAudience(of: viewer)).choices(
                 isPrivate: isPrivate, staysHere: staysHere, viewer)
             // With this key, the form makes only one post, even if both servers receive it.

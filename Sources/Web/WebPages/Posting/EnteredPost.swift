@@ -46,6 +46,8 @@ struct EnteredPost: Sendable {
     var isMembersOnly: Bool
     /// The option that the author chose for the audience.
     let option: String
+    /// The group that this option names.
+    let group: GroupID?
     /// Nil for the forms of earlier releases.
     let shownReaders: ShownReaders?
     /// Nil if the form does not say it, as in earlier versions.
@@ -78,7 +80,11 @@ struct EnteredPost: Sendable {
         message = PostRules.plain(message: value("message"))
         parts = (2...Self.threadLength).compactMap { Part($0, form) }
         answers = TupleID(value("answers"))
-        let audience = PostAudience(value: value("visibility")) ?? PostAudience(of: viewer)
+        let chosen = value("visibility")
+        group = GroupOption.id(of: chosen)
+        var audience = PostAudience(value: chosen) ?? PostAudience(of: viewer)
+        // A post for a group whose id is damaged must not get the default readers.
+        if GroupOption.isGroup(chosen) { audience = group == nil ? PostAudience(.direct) : .wholeGroup(viewer) }
         option = audience.value
         shownReaders = form["readers"].map(ShownReaders.init)
         visibility = audience.visibility
@@ -142,6 +148,7 @@ struct EnteredPost: Sendable {
         if let quoted { fields.append("quote \(quoted.original.id)") }
         fields += poll.fields
         if isMembersOnly { fields.append("members") }
+        if let group { fields.append("group \(group.text)") }
         if let to { fields.append(to) }
         if schedule.isSet { fields.append("at \(schedule.text)") }
         if isProcessing { fields.append("processing") }

@@ -31,11 +31,13 @@ final class FormReaders: Sendable {
     private static let editOption = "edit"
 
     private let accounts: AccountService
+    private let groups: GroupService
     private let posts: PostService
     private let site: SiteService
 
-    init(accounts: AccountService, posts: PostService, site: SiteService) {
+    init(accounts: AccountService, groups: GroupService, posts: PostService, site: SiteService) {
         self.accounts = accounts
+        self.groups = groups
         self.posts = posts
         self.site = site
     }
@@ -46,6 +48,8 @@ final class FormReaders: Sendable {
     /// - Parameter origin: given for a form that was sent. The script copies its lines into a form that may have other
     ///   options, so it gets those of all.
     func added(to form: PostFormView, _ viewer: Viewer, sentTo origin: RequestOrigin? = nil) async -> PostFormView {
+        var form = form
+        form.offer(groupOptions(of: form, viewer))
         guard let user = viewer.user else { return form }
         let (say, isMessage) = (viewer.say, form.recipients != nil)
         let hasOptions = !isMessage && form.edited == nil
@@ -66,7 +70,7 @@ final class FormReaders: Sendable {
                     guard readers != former else { continue }
                     former = readers
                     shown.add(readers, for: form.edited == nil ? option.value : Self.editOption, isMessage: isMessage)
-                    let rights = audience.privateTopic.flatMap { site.rights(of: $0, for: user.name) }
+                    let rights = readers.hashtag.flatMap { site.rights(of: $0, for: user.name) }
                     (line.label, line.icon) = (readers.shortLabel(say), readers.icon)
                     line.text = readers.sentence(topicReaders: rights?.readers, isMessage: isMessage, say)
                 }
@@ -75,9 +79,15 @@ final class FormReaders: Sendable {
             }
         }
         view.shown = shown.text
-        var form = form
+        if form.hasGroups || origin != nil && hasOptions { view.lines += GroupOption.lines(chosen: form.chosenGroup, say) }
         form.show(view)
         return form
+    }
+
+    /// A server of an earlier release would give such a post the default readers, so the options wait for the upgrade.
+    private func groupOptions(of form: PostFormView, _ viewer: Viewer) -> [GroupOption] {
+        guard let user = viewer.user, form.canChooseGroup || form.hasGroups, site.offers(.groups) else { return form.groups }
+        return GroupOption.all(groups.groups(of: user).filter(\.mayPost), keeping: form.chosenGroup, viewer.say)
     }
 
     /// For each option, the audiences of the form's posts.
@@ -127,8 +137,9 @@ final class FormReaders: Sendable {
         return threads
     }
 
-    private func named(_ audience: Audience, _ user: SignedInUser) -> NamedAudience {
-        NamedAudience(audience, by: user.name) { accounts.account(named: $0)?.handle }
+    func named(_ audience: Audience, _ user: SignedInUser) -> NamedAudience {
+        let group = audience.group.flatMap { try? groups.group($0, for: user).label }
+        return NamedAudience(audience, in: group, by: user.name) { accounts.account(named: $0)?.handle }
     }
 
     // MARK: - Checking
@@ -136,13 +147,17 @@ final class FormReaders: Sendable {
     /// The audience of a form's next post. The later posts of its thread are checked before the first one is posted.
     /// - Throws: `BlogError.otherReaders` if the form showed others. Forms of earlier releases show none, and pass.
     func confirmedAudience(of draft: Draft, _ entered: EnteredPost, by user: SignedInUser) async throws -> Audience? {
-        guard entered.shownReaders != nil || !entered.parts.isEmpty else { return nil }
+        guard entered.shownReaders != nil || entered.group != nil || !entered.parts.isEmpty else { return nil }
         let parts =
             entered.place == 0
             ? entered.parts.map { entered.origin.withLocalNames($0.text, isMarkdown: entered.isMarkdown) } : []
         let first = try await posts.audience(of: draft, as: user)
         let thread = try await threads(from: [.success(first)], of: draft, followedBy: parts, user)[0].map {
             try $0.get()
+        }
+        if let group = entered.group {
+            guard thread.allSatisfy({ $0.group == group }) else { throw BlogError.noGroup }
+            return first
         }
         for (index, audience) in thread.enumerated() {
             let isShown = entered.shownReaders?.include(

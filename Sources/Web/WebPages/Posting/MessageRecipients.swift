@@ -5,7 +5,7 @@ import MicroblogHTTP
 import TupleSpace
 
 /// Finds the people and the conversation to which a private message goes.
-final class MessageRecipients: Sendable {
+package final class MessageRecipients: Sendable {
     private let accounts: AccountService
     private let federation: FederationService
     private let timelines: TimelineService
@@ -38,7 +38,7 @@ final class MessageRecipients: Sendable {
     }
 
     /// The names in the field of recipients, without their `@`.
-    static func words(in text: String) -> [String] {
+    package static func words(in text: String) -> [String] {
         text.split { $0.isWhitespace || ",;，、；".contains($0) }.map { String($0.drop { $0 == "@" || $0 == "＠" }) }
     }
 

@@ -6,7 +6,7 @@ import MicroblogHTTP
 import Pictures
 import TupleSpace
 
-struct PostFormView: Encodable, Sendable {
+package struct PostFormView: Encodable, Sendable {
     /// The people to whom a private message goes.
     struct Recipients: Encodable, Sendable {
         /// Their user names, separated by spaces.
@@ -70,6 +70,11 @@ struct PostFormView: Encodable, Sendable {
     var messageProblem = false
     var warning = ""
     var audiences: [PostAudience.Option]
+    /// The groups among which the author can choose. A choice takes the place of the topic.
+    private(set) var groups: [GroupOption] = []
+    private(set) var hasGroups = false
+    /// Whether the topic is a group's id, which the author neither sees nor changes.
+    private(set) var isInGroup = false
     /// See `FormReaders`. Nil if the site has no accounts.
     private(set) var readers: ReadersView?
     /// The options of the post's language.
@@ -109,7 +114,7 @@ struct PostFormView: Encodable, Sendable {
     let pictureLimit = "\(PictureFile.byteLimit >> 20) MB"
     var topicNames: [String] = []
     /// Whether posts for followers stay on this instance, because the author does not approve followers.
-    let hasOpenFollowers: Bool
+    private(set) var hasOpenFollowers: Bool
     /// Whether the form says that direct posts can go to other instances.
     var sendsDirectPosts: Bool
     var messageLimit: Int
@@ -155,6 +160,7 @@ struct PostFormView: Encodable, Sendable {
         inReplyTo = entered.answers?.description
         warning = entered.warning
         audiences = entered.audience.choices(viewer)
+        offer(entered.group.map { [GroupOption(chosen: $0, viewer.say)] } ?? [])
         // An author who was signed out gets no new readers. The earlier ones still hold.
         readers = entered.shownReaders.map { ReadersView(shown: $0.text) }
         if let to = entered.to {
@@ -175,6 +181,21 @@ struct PostFormView: Encodable, Sendable {
         pictureFields = PictureField.all(describedBy: entered.descriptions, besides: entered.pictures.count)
         hasWarning = !warning.isEmpty
         hasPictures = !entered.descriptions.isEmpty
+    }
+
+    /// Whether the post has no place yet, so that it can go to any of the author's groups.
+    var canChooseGroup: Bool { topic.isEmpty && inReplyTo == nil && quoted == nil && edited == nil && recipients == nil }
+
+    var chosenGroup: GroupOption? { groups.first(where: \.isChosen) }
+
+    /// Sets the groups in the menu of audiences. Call this after the topic and the other audiences are set.
+    mutating func offer(_ groups: [GroupOption]) {
+        self.groups = groups
+        hasGroups = !groups.isEmpty
+        isInGroup = GroupID.isReserved(topic)
+        if isInGroup { hasOpenFollowers = false }
+        guard chosenGroup != nil else { return }
+        for index in audiences.indices { audiences[index].isChosen = false }
     }
 
     /// Adds the readers, and names each option after them. Of the options that then mean the same, one stays visible.

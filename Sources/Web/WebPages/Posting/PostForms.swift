@@ -1,22 +1,34 @@
 import HTMLTemplates
 import Localization
 import Microblog
+import MicroblogHTTP
 import TupleSpace
 
 /// The values with which the post form begins.
-final class PostForms: Sendable {
+package final class PostForms: Sendable {
     let readers: FormReaders
     private let accounts: AccountService
     private let clock: BlogClock
+    private let groups: GroupService
     private let posts: PostService
     private let site: SiteService
 
-    init(accounts: AccountService, clock: BlogClock, posts: PostService, site: SiteService) {
+    init(accounts: AccountService, clock: BlogClock, groups: GroupService, posts: PostService, site: SiteService) {
         self.accounts = accounts
         self.clock = clock
+        self.groups = groups
         self.posts = posts
         self.site = site
-        readers = FormReaders(accounts: accounts, posts: posts, site: site)
+        readers = FormReaders(accounts: accounts, groups: groups, posts: posts, site: site)
+    }
+
+    /// The form on a group's page, which has no other audience.
+    package func form(in group: BlogGroup, _ viewer: Viewer) async -> PostFormView {
+        var form = PostFormView(back: PagePath.group(group.id), viewer: viewer)
+        form.topic = group.id.topic
+        form.question = viewer.say("Write to the group")
+        form.audiences = PostAudience.wholeGroup(viewer).choices(viewer).filter(\.isChosen)
+        return await readers.added(to: form, viewer)
     }
 
     /// The form for a reply, or nil if the viewer is not signed in or may not reply.
@@ -32,6 +44,11 @@ final class PostForms: Sendable {
             isPrivate: post.visibility == .direct, staysHere: post.details.isMembersOnly, viewer)
         form.question = viewer.say("Reply to \(author.distinctName)")
         continueConversation(of: status, in: &form, viewer)
+        if let id = post.group?.id, !id.isHashtag, (try? groups.group(id, for: user))?.mayPost != true {
+            form.topic = ""
+            form.audiences = PostAudience(.direct).choices(isPrivate: true, viewer)
+            form.notice = viewer.say("You cannot post in this group, so your reply is a private message.")
+        }
         if post.visibility == .direct {
             form.sendsDirectPosts = false
             form.notice = RemoteUsers.noticeOfOtherAdmins(for: [author] + post.mentioned, viewer.say)

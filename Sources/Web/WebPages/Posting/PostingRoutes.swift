@@ -140,12 +140,13 @@ final class PostingRoutes: Sendable {
             let (id, visibility) = try await post(first, viewer)
             // The microblog may have given the first post fewer readers than the form asked for.
             entered.visibility = visibility
+            let published = entered
             var last = id
             while let rest = entered.rest(after: last) {
                 entered = rest
                 last = try await post(rest, viewer).id
             }
-            return try await posted(id, first, context, viewer)
+            return try await posted(id, published, context, viewer)
         } catch let problem as PostError {
             return await refusedPosts.refused(entered, [problem], viewer)
         } catch let failure as Failure {
@@ -215,7 +216,7 @@ final class PostingRoutes: Sendable {
         let origin = entered.origin
         var draft = Draft(
             message: origin.withLocalNames(entered.text, isMarkdown: entered.isMarkdown),
-            topic: entered.topic.isEmpty ? nil : entered.topic,
+            topic: entered.group?.topic ?? (entered.topic.isEmpty ? nil : entered.topic),
             answers: entered.answers)
         draft.visibility = entered.visibility
         draft.details.isMembersOnly = entered.audience.isMembersOnly

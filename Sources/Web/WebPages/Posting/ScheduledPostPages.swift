@@ -16,10 +16,11 @@ final class ScheduledPostPages: Sendable {
     private let viewers: Viewers
     private let frames: Frames
     private let forms: Forms
+    private let formReaders: FormReaders
 
     init(
         accounts: AccountService, clock: BlogClock, pictures: PictureService, posts: PostService, viewers: Viewers,
-        frames: Frames, forms: Forms
+        frames: Frames, forms: Forms, formReaders: FormReaders
     ) {
         self.accounts = accounts
         self.clock = clock
@@ -28,6 +29,7 @@ final class ScheduledPostPages: Sendable {
         self.viewers = viewers
         self.frames = frames
         self.forms = forms
+        self.formReaders = formReaders
     }
 
     func addRoutes(to routes: inout Routes) {
@@ -64,9 +66,7 @@ final class ScheduledPostPages: Sendable {
             let (draft, details) = (later.draft, later.draft.details)
             let failure = records[later.id]?.problem
             let isProcessing = records[later.id]?.isProcessing == true && failure == nil
-            let readers = NamedAudience(self.posts.audience(of: later), by: user.name) {
-                accounts.account(named: $0)?.handle
-            }
+            let readers = formReaders.named(self.posts.audience(of: later), user)
             return ScheduledView.Post(
                 id: later.id.description, iso: Timestamp.iso8601(later.time),
                 readable: Timestamp.readable(later.time),

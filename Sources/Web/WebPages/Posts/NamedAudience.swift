@@ -2,21 +2,27 @@ import Localization
 import Microblog
 
 /// An audience in the words of the pages.
-struct NamedAudience: Equatable, Sendable {
+package struct NamedAudience: Equatable, Sendable {
     private static let shownPeople = 20
     private static let shownTopicReaders = 6
 
     let audience: Audience
     /// The handles of `audience.people`, without the author.
     let handles: [AccountName]
+    /// Nil for a private topic, which people know by its hashtag.
+    private let group: GroupLabel?
 
-    init(_ audience: Audience, by author: AccountName, handle: (AccountName) -> AccountName?) {
+    /// - Parameter label: that of the audience's group, if the viewer may know it.
+    init(_ audience: Audience, in label: GroupLabel?, by author: AccountName, handle: (AccountName) -> AccountName?) {
         self.audience = audience
+        group = audience.group.flatMap { $0.isHashtag ? nil : label ?? GroupLabel(id: $0, title: "", isOpen: false) }
         handles = audience.people.filter { $0 != author }.map { handle($0) ?? $0 }
     }
 
     var isLimited: Bool { audience.visibility.isClosed || audience.isMembersOnly || audience.privateTopic != nil }
-    var icon: String { isLimited ? "lock" : "everyone" }
+    var icon: String { isLimited ? GroupLabel.icon(isOpen: group?.isOpen == true) : "everyone" }
+    /// The private topic, unless it is a group's id.
+    var hashtag: String? { group == nil ? audience.privateTopic : nil }
 
     /// The text of an option in the post form.
     func shortLabel(_ say: Language) -> String { label(people: "", say) }
@@ -30,6 +36,7 @@ struct NamedAudience: Equatable, Sendable {
     }
 
     private func label(people: String, _ say: Language) -> String {
+        if let group { return group.audience(say) }
         let label = PostAudience(audience.visibility, isMembersOnly: audience.isMembersOnly).label(say) + people
         guard let topic = audience.privateTopic.map({ "#\($0)" }) else { return label }
         return switch audience.visibility {
@@ -42,6 +49,7 @@ struct NamedAudience: Equatable, Sendable {
     /// Tells the author who will read a post.
     /// - Parameter topicReaders: those of the private topic, if the author may know them.
     func sentence(topicReaders: [AccountName]?, isMessage: Bool, _ say: Language) -> String {
+        if let group { return group.sentence(say) }
         let topic = audience.privateTopic.map { "#\($0)" }
         guard audience.visibility.isClosed else {
             guard let topic else {
@@ -65,7 +73,7 @@ struct NamedAudience: Equatable, Sendable {
         return audience.isMembersOnly ? sentence + " " + say("It stays on this site.") : sentence
     }
 
-    private static func list(_ handles: [AccountName], upTo limit: Int, _ say: Language) -> String {
+    package static func list(_ handles: [AccountName], upTo limit: Int, _ say: Language) -> String {
         let shown = handles.prefix(limit).map { "@\($0)" }.joined(separator: ", ")
         return handles.count > limit ? say("\(shown) and \(handles.count - limit) others") : shown
     }

@@ -42,6 +42,9 @@ struct PostAudience: Equatable, Sendable {
         self.init(.ofAnswer(to: post, by: viewer), isMembersOnly: post.details.isMembersOnly || isUsual)
     }
 
+    /// The choice that reaches all members of a group, whatever the author's default is.
+    static func wholeGroup(_ viewer: Viewer) -> PostAudience { PostAudience(.public, isMembersOnly: viewer.access != .open) }
+
     var value: String { (isMembersOnly ? Self.prefix : "") + visibility.rawValue }
 
     func label(_ say: Language) -> String {

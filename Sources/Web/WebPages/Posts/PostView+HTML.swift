@@ -30,7 +30,7 @@ extension PostView {
         html +=
             " <a class=\"when\" href=\"\(path)\"><time datetime=\"\(iso)\" title=\"\(readable)\">\(relative)</time></a></div>"
         if isMain { html += " <time class=\"full\" datetime=\"\(iso)\">\(readable)</time>" }
-        if let audience { html += " <span class=\"audience\">\(Self.icon(audienceIcon))\(audience)</span>" }
+        if let audience { html += " \(Self.anchor(groupURL, "audience", "\(Self.icon(audienceIcon))\(audience)"))" }
         html += "</header>\n<div class=\"content\"\(language.map { " lang=\"\($0)\"" } ?? "") id=\"of-\(id)\">"
         if let filtered { html += "<details class=\"warned\"><summary\(pageLanguage)>\(filtered)</summary>" }
         if let warning {

@@ -139,6 +139,8 @@ package struct PostView: Sendable {
     var relative: String
     /// The people who can read the post, or nil if everybody can.
     var audience: String?
+    /// The page of the post's group, if the reader can open it.
+    var groupURL: String?
     var isPublic: Bool
     /// The icon beside them: a lock if not everybody can.
     var audienceIcon: String
@@ -262,7 +264,7 @@ package struct PostView: Sendable {
         relative = source.times.age
         edited = source.times.edited.map { Timestamp.readable($0) }
         language = post.details.language
-        let readers = NamedAudience(post.audience, by: account.name) { name in
+        let readers = NamedAudience(post.audience, in: post.group, by: account.name) { name in
             post.mentioned.first { $0.name == name }?.handle
         }
         // On a closed site, every post is for members.
@@ -270,6 +272,7 @@ package struct PostView: Sendable {
         isPublic = readers.audience == Audience(.public)
         audience = isPublic || readers.audience == defaultAudience ? nil : readers.label(say)
         audienceIcon = readers.icon
+        groupURL = post.group.flatMap { $0.title.isEmpty ? nil : PagePath.group($0.id) }
         warning = post.details.warning.isEmpty ? nil : post.details.warning
         filtered = filters.flatMap { status.filterTitle(in: $0) }.map { say("Filtered: \($0)") }
         pictures = post.pictures.map(Picture.init)
@@ -358,9 +361,9 @@ package struct PostView: Sendable {
     /// Buttons in the menu.
     var more: [Mark] = []
 
-    /// Whether the text has the topic as a hashtag, or there is no topic.
+    /// Whether the text has the topic as a hashtag, or there is no topic to show.
     private static func names(_ topic: String, in text: String) -> Bool {
-        guard !topic.isEmpty, topic != Post.noTopic else { return true }
+        guard !topic.isEmpty, topic != Post.noTopic, !GroupID.isReserved(topic) else { return true }
         guard let first = text.utf8.firstIndex(of: UInt8(ascii: "#")) else { return false }
         return text[first...].lowercased().contains("#\(topic.lowercased())")
     }

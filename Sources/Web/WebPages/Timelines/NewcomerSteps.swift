@@ -22,8 +22,6 @@ struct NewcomerView: Encodable, Sendable {
     var suggestions: Suggestions?
     /// The page for people who come from another instance; nil if this site does not federate.
     var movingURL: String?
-    /// Whether the site is so small that the user can follow everybody at once.
-    var canFollowAll = false
     /// A step that takes place on another page.
     var step: Step?
 
@@ -81,6 +79,7 @@ final class NewcomerSteps: Sendable {
     }
 
     func addRoutes(to routes: inout Routes) {
+        // Pages of earlier releases have a button for this.
         routes.on(.post, "/account/steps/follows/all") { [self] context in
             let (_, viewer, user) = try await forms.submitted(context)
             let (people, say) = (everybody(for: user), viewer.say)
@@ -113,7 +112,6 @@ final class NewcomerSteps: Sendable {
         }
         if !skipped.contains(.follows), accounts.counts(of: user.name).following < Self.enoughFollowed {
             view.suggestions = peopleLists.suggestions(viewer, back: "/home#follow")
-            view.canFollowAll = everybody(for: user).count > 1
         }
         if viewer.isFederated { view.movingURL = SettingsPage.moving.rawValue }
         view.step = await nextStep(of: user, viewer)
@@ -125,13 +123,10 @@ final class NewcomerSteps: Sendable {
         guard viewer.hasAccounts, clock.time(of: user.account.id) + Self.newcomerPeriod > clock.now
         else { return nil }
         if !skipped.contains(.recovery), let step = await recoveryStep(of: user, say) { return step }
-        // Notifications matter once somebody follows people.
-        guard !skipped.contains(.notifications), accounts.counts(of: user.name).following > 0 else {
-            return nil
-        }
+        guard !skipped.contains(.notifications) else { return nil }
         return .init(
             id: NewcomerStep.notifications.rawValue, heading: say("Hear when somebody answers"),
-            text: say("This device can notify you of mentions and messages."),
+            text: say("This device can notify you of mentions, messages and your groups’ posts."),
             links: [.init(name: say("Set up notifications"), url: SettingsPage.devices.rawValue + "#push")])
     }
 

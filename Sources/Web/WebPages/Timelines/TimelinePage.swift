@@ -2,11 +2,11 @@ import Microblog
 import TupleSpace
 
 /// A part of a timeline. Its neighbours begin exactly at its bounds, even if all its posts are deleted or filtered.
-struct TimelinePage {
+package struct TimelinePage {
     let statuses: [Status]
-    let isNewest: Bool
+    package let isNewest: Bool
     let hasOlder: Bool
-    let newest: TupleID?
+    package let newest: TupleID?
     let oldest: TupleID?
 
     init(

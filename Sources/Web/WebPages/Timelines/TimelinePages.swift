@@ -100,6 +100,9 @@ final class TimelinePages: Sendable {
     private func timeline(_ timeline: Timeline, _ context: RequestContext, _ tab: PersonTab? = nil) async throws
         -> Response
     {
+        if case .topic(let topic) = timeline, GroupID.isReserved(topic) {
+            return .redirect(PagePath.group(GroupID(topic: topic)))
+        }
         let wanted = try context.statusPage()
         let viewer = try await viewers.viewer(context)
         let (reader, say) = (viewer.user?.reader, viewer.say)

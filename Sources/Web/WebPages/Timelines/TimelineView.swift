@@ -2,7 +2,7 @@ import HTMLTemplates
 import Microblog
 import TupleSpace
 
-struct TimelineView: FramedView {
+package struct TimelineView: FramedView {
     struct Entry: Encodable, Sendable {
         var name: String
         var url: String
@@ -14,7 +14,7 @@ struct TimelineView: FramedView {
         var tabs: [PageTab]
     }
 
-    var frame: Frame
+    package var frame: Frame
     var scopes: Scopes?
     var heading: String
     var subheading: String?

@@ -5,7 +5,7 @@ import MicroblogHTTP
 import TupleSpace
 
 /// Makes the parts that pages with a timeline share.
-final class TimelineViews: Sendable {
+package final class TimelineViews: Sendable {
     private let relationships: RelationshipService
     private let timelines: TimelineService
     private let frames: Frames
@@ -23,12 +23,22 @@ final class TimelineViews: Sendable {
         _ selection: PostSelection, _ heading: String, at path: String, _ place: Frame.Place?,
         _ context: RequestContext, _ viewer: Viewer
     ) async throws -> TimelineView {
-        let found = try await TimelinePage(selection, try context.statusPage(), timelines, viewer.user?.reader)
+        let found = try await page(of: selection, context, viewer)
+        let frame = await frames.frame(heading, at: path, viewer, place: place)
+        return try await view(found, of: selection, in: frame, context, viewer)
+    }
+
+    package func page(of selection: PostSelection, _ context: RequestContext, _ viewer: Viewer) async throws -> TimelinePage {
+        try await TimelinePage(selection, try context.statusPage(), timelines, viewer.user?.reader)
+    }
+
+    package func view(
+        _ found: TimelinePage, of selection: PostSelection, in frame: Frame, _ context: RequestContext, _ viewer: Viewer
+    ) async throws -> TimelineView {
         var statuses = found.statuses
         if case .home = selection { statuses.removeAll { !viewer.preferences.showsOnHome($0, to: viewer.user?.name) } }
         var view = TimelineView(
-            frame: await frames.frame(heading, at: path, viewer, place: place), heading: heading, emptyText: "",
-            path: path, page: found,
+            frame: frame, heading: frame.title, emptyText: "", path: frame.path, page: found,
             posts: try await postLists.html(
                 statuses, back: WayBack.address(context), viewer, in: selection.place))
         if found.isNewest, let live = LiveList(selection) { view.stream = live.address(from: found.newest) }

@@ -55,7 +55,7 @@ export const listen = (address, kinds, hear) => {
   return again;
 };
 
-const [bell, mail] = ["news", "mail"].map((id) => document.getElementById(id));
+const [bell, mail, groupsTab] = ["news", "mail", "groups"].map((id) => document.getElementById(id));
 const { title } = document;
 
 const short = (number) => number > 99 ? "99+" : String(number);
@@ -80,7 +80,7 @@ let shown = 0;
 let renewed = "";
 
 const hear = ({ data }) => {
-  const { posts, notifications, reports, announcements, messages = 0 } = JSON.parse(data);
+  const { posts, notifications, reports, announcements, messages = 0, groups = 0 } = JSON.parse(data);
   const list = document.querySelector("[data-stream]");
   const { activeElement } = document;
   const isIdle = !document.hidden && !activeElement.closest(".timeline");
@@ -100,6 +100,7 @@ const hear = ({ data }) => {
   if (!bell) return;
   count(bell, notifications);
   count(mail, messages);
+  count(groupsTab, groups);
   offerAnnouncements(announcements);
   if (reports !== undefined) for (const place of all('.you summary, .you a[href="/moderation"]')) count(place, reports);
   document.title = notifications ? `(${short(notifications)}) ${title}` : title;

@@ -3,11 +3,11 @@ import { textBoxes } from "./names.js";
 
 // Keeps the line that names a post's readers up to date. Only the server decides who they are: see `FormReaders`.
 
-// The fields on which the readers depend. A text stays in the browser unless it may have a name or a hashtag.
+// The fields on which the readers depend. A text stays in the browser unless it may have a name, a hashtag or a group.
 const readersQuery = (form) => {
   const query = new URLSearchParams([...new FormData(form)].filter(([name]) => /^(token|answers|quote|to|topic|markdown)$/.test(name)));
   for (const { name, value } of textBoxes(form)) {
-    if (/[@#&＠＃]/.test(value)) query.set(name, value);
+    if (/[@#&＠＃]|[!！]\S/.test(value)) query.set(name, value);
     else if (name !== "message" && value.trim()) query.set(name, "-");
   }
   return String(query);
@@ -19,7 +19,7 @@ export const showReaders = (form, response) => {
   // Screen readers would read the same text again.
   if (!own || !sent?.textContent || own.innerHTML === sent.innerHTML) return;
   own.replaceChildren(...sent.childNodes);
-  const options = all("[name=visibility] option", form);
+  const options = all("[name=visibility] > option", form);
   for (const option of options) option.text = own.querySelector(`[data-for=${option.value}]`)?.dataset.label || option.text;
   // In a private topic, several options mean the same.
   for (const option of options) {

@@ -1,0 +1,47 @@
+import Localization
+import Microblog
+import MicroblogHTTP
+import WebPages
+
+/// The fields of the forms that create and change a group.
+struct GroupFields: Encodable, Sendable {
+    let title: String
+    let description: String
+    let isOpen: Bool
+    let onlyOwnersPost: Bool
+    /// The built-in group has a fixed title, and is always open.
+    let isBuiltIn: Bool
+    let staysPrivate: Bool
+    let titleProblem: String?
+    let descriptionProblem: String?
+
+    /// - Parameters:
+    ///   - group: nil for a new group.
+    ///   - refused: the settings that the user has just sent in vain.
+    init(_ group: BlogGroup?, refused: GroupSettings?, _ say: Language) {
+        let settings = refused ?? group?.settings ?? GroupSettings(title: "")
+        title = settings.title
+        description = settings.description
+        isOpen = settings.isOpen
+        onlyOwnersPost = settings.onlyOwnersPost
+        isBuiltIn = group?.id == .everybody
+        staysPrivate = group?.settings.isOpen == false
+        titleProblem = refused?.titleProblem.map { say($0) }
+        descriptionProblem = refused?.descriptionProblem.map { say($0) }
+    }
+
+    /// The problem above the form; nil if a field shows one.
+    func otherProblem(of outcome: FormOutcome) -> String? {
+        titleProblem == nil && descriptionProblem == nil ? outcome.problem : nil
+    }
+}
+
+extension GroupSettings {
+    /// The settings after a form. Fields that the form lacks keep their values.
+    func changed(by form: Parameters) -> GroupSettings {
+        GroupSettings(
+            title: form["title"] ?? title, description: form["description"].map(PostRules.plain(message:)) ?? description,
+            isOpen: form["access"].map { $0 == "open" } ?? isOpen,
+            onlyOwnersPost: form["posting"].map { $0 == "owners" } ?? onlyOwnersPost)
+    }
+}

@@ -1,0 +1,151 @@
+import HTTPMessages
+import HTTPServer
+import Localization
+import Microblog
+import MicroblogHTTP
+import WebPages
+
+/// The forms with which owners create, change and delete a group, and members join, leave and choose notifications.
+final class GroupSettingsPages: Sendable {
+    private static let newPath = "/groups/new"
+
+    private let groups: GroupService
+    private let news: GroupNews
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let flash: FlashCookies
+    private let heads: GroupHeads
+
+    init(groups: GroupService, news: GroupNews, viewers: Viewers, frames: Frames, forms: Forms, flash: FlashCookies, heads: GroupHeads) {
+        self.groups = groups
+        self.news = news
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.flash = flash
+        self.heads = heads
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, Self.newPath, needs: .user) { [self] _, viewer, user in
+            guard try await groups.mayCreate(user) else { return .redirect("/groups") }
+            return await newPage(viewer, .none, sent: nil)
+        }
+        routes.on(.post, Self.newPath) { [self] in try await create($0) }
+        viewers.onPage(&routes, GroupPage.settings.pattern, needs: .user) { [self] in try await page($0, $1, $2, .none) }
+        routes.on(.post, GroupPage.settings.pattern) { [self] in try await change($0) }
+        routes.on(.post, "/groups/:id/notifications") { [self] in try await chooseAlerts($0) }
+        onButton(&routes, "join") { [groups] group, user, say in
+            try await groups.join(group.id, as: user)
+            return FlashMessage(say("You have joined “\(group.label.shownTitle(say))”."), address: PagePath.group(group.id))
+        }
+        onButton(&routes, "leave") { [groups] group, user, say in
+            try await groups.leave(group.id, as: user)
+            return FlashMessage(say("You have left “\(group.label.shownTitle(say))”."))
+        }
+        onButton(&routes, "delete") { [groups] group, user, say in
+            try await groups.delete(group.id, by: .user(user))
+            return FlashMessage(say("The group is deleted."))
+        }
+    }
+
+    /// Adds the route of a button that leads to the list of groups, unless its notice names another page.
+    private func onButton(
+        _ routes: inout Routes, _ name: String,
+        _ action: @escaping @Sendable (BlogGroup, SignedInUser, Language) async throws -> FlashMessage
+    ) {
+        routes.on(.post, "/groups/:id/\(name)") { [self] context in
+            let (_, viewer, user) = try await forms.submitted(context)
+            let notice = try await action(try heads.group(context, for: user), user, viewer.say)
+            return try await flash.send(notice, with: .redirect("/groups"), to: user, context)
+        }
+    }
+
+    private func create(_ context: RequestContext) async throws -> Response {
+        let (form, say) = (try await Parameters.read(context), context.language)
+        let settings = GroupSettings(title: "").changed(by: form)
+        return try await forms.reply(to: context, form, showing: { await newPage($0, $2, sent: settings) }) { user, _ in
+            // A form that is sent again must not make a second group.
+            let same = groups.groups(of: user).first {
+                $0.mayChangeMembers && $0.memberCount == 1 && $0.settings == settings
+            }
+            let id = if let same { same.id } else { try await groups.create(settings, by: .user(user)) }
+            return FlashMessage(say("The group is ready. Now add people."), address: GroupPage.adding.path(id))
+        }
+    }
+
+    private func change(_ context: RequestContext) async throws -> Response {
+        let (form, say) = (try await Parameters.read(context), context.language)
+        return try await forms.answer(context, form, showing: { try await page(context, $0, $1, $2, sent: form) }) { user, _ in
+            let group = try heads.group(context, for: user)
+            try await groups.change(group.id, to: group.settings.changed(by: form), by: .user(user))
+            return say("Saved")
+        }
+    }
+
+    private func chooseAlerts(_ context: RequestContext) async throws -> Response {
+        try await forms.answer(context, showing: { try await page(context, $0, $1, $2) }) { user, form in
+            let (group, say) = (try heads.group(context, for: user), context.language)
+            guard let alerts = GroupAlerts(rawValue: form["alerts"] ?? "") else {
+                throw APIError.malformed("'alerts' is one of \(GroupAlerts.allCases.map(\.rawValue))")
+            }
+            try await news.setAlerts(alerts, in: group.id.topic, as: user)
+            return say("Saved")
+        }
+    }
+
+    private func newPage(_ viewer: Viewer, _ outcome: FormOutcome, sent: GroupSettings?) async -> Response {
+        let fields = GroupFields(nil, refused: sent, viewer.say)
+        let view = NewGroupView(
+            frame: await frames.frame(viewer.say("New group"), at: Self.newPath, viewer, place: .groups),
+            problem: fields.otherProblem(of: outcome), fields: fields)
+        return .page(view, template: "newgroup", status: outcome.status)
+    }
+
+    private func page(
+        _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome, sent: Parameters? = nil
+    ) async throws -> Response {
+        let (group, say) = (try heads.group(context, for: user), viewer.say)
+        let fields = group.mayManage ? GroupFields(group, refused: sent.map(group.settings.changed), say) : nil
+        let chosen = news.alerts(in: group.id.topic, of: user.name)
+        let view = GroupSettingsView(
+            frame: await heads.frame(of: group, on: .settings, viewer), head: heads.head(of: group, on: .settings, say),
+            problem: fields.map { $0.otherProblem(of: outcome) } ?? outcome.problem, isMember: group.isMember,
+            alerts: GroupAlerts.allCases.map { Choice(value: $0.rawValue, label: $0.label(say), isChosen: $0 == chosen) },
+            shortName: group.mayPost ? group.name : nil, fields: fields, mayDelete: group.mayChangeMembers,
+            passesOn: group.isOwner && group.mayChangeMembers)
+        return .page(view, template: "groupsettings", status: outcome.status)
+    }
+}
+
+struct NewGroupView: FramedView {
+    var frame: Frame
+    var problem: String?
+    var fields: GroupFields
+}
+
+struct GroupSettingsView: FramedView {
+    var frame: Frame
+    var head: GroupHead
+    var problem: String?
+    var isMember: Bool
+    var alerts: [Choice]
+    /// The word with which apps post in the group; nil if the viewer may not post.
+    var shortName: String?
+    /// Nil if the viewer may not change the group.
+    var fields: GroupFields?
+    var mayDelete: Bool
+    /// Whether the group may need a new owner if the viewer leaves.
+    var passesOn: Bool
+}
+
+extension GroupAlerts {
+    fileprivate func label(_ say: Language) -> String {
+        switch self {
+        case .all: say("All posts")
+        case .owners: say("Only the owners’ posts")
+        case .nothing: say("No posts")
+        }
+    }
+}

@@ -1,0 +1,62 @@
+import HTTPMessages
+import HTTPServer
+import Localization
+import Microblog
+import MicroblogHTTP
+import TupleSpace
+import WebPages
+
+/// A group's posts, below its next events and the post form. Opening the newest ones marks all as read.
+final class GroupTimelinePages: Sendable {
+    private let news: GroupNews
+    private let viewers: Viewers
+    private let heads: GroupHeads
+    private let timelineViews: TimelineViews
+    private let postForms: PostForms
+
+    init(news: GroupNews, viewers: Viewers, heads: GroupHeads, timelineViews: TimelineViews, postForms: PostForms) {
+        self.news = news
+        self.viewers = viewers
+        self.heads = heads
+        self.timelineViews = timelineViews
+        self.postForms = postForms
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, GroupPage.posts.pattern, needs: .user) { [self] in
+            .page(try await view($0, $1, $2), template: "group")
+        }
+    }
+
+    private func view(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser) async throws -> GroupView {
+        let (group, say) = (try heads.group(context, for: user), viewer.say)
+        let topic = group.id.topic
+        let page = group.mayRead ? try await timelineViews.page(of: .group(topic), context, viewer) : nil
+        let unread = news.unread(in: topic, of: user.name)
+        if let page, page.isNewest, let newest = page.newest, context.request.method == .get {
+            await news.markRead(topic, upTo: newest, as: user)
+        }
+        // The frame counts the unread groups, so it is made after that.
+        var view = GroupView(
+            frame: await heads.frame(of: group, on: .posts, viewer), head: heads.head(of: group, on: .posts, say))
+        guard let page else { return view }
+        view.timeline = try await timelineViews.view(page, of: .group(topic), in: view.frame, context, viewer)
+        guard page.isNewest else { return view }
+        view.unreadPosts = Frames.badge(unread, say)
+        view.isReadOnly = group.isMember && !group.mayPost
+        if group.mayPost { view.form = await postForms.form(in: group, viewer) }
+        return view
+    }
+}
+
+struct GroupView: FramedView {
+    var frame: Frame
+    var head: GroupHead
+    /// Nil if the viewer may know of the group, but not read it.
+    var timeline: TimelineView?
+    var form: PostFormView?
+    /// Whether the viewer is a member who may not post.
+    var isReadOnly = false
+    /// The number of posts that were unread until now, or nil if there were none.
+    var unreadPosts: String?
+}

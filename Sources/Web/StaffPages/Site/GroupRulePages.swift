@@ -1,0 +1,51 @@
+import HTTPMessages
+import HTTPServer
+import Localization
+import Microblog
+import MicroblogHTTP
+import WebPages
+
+/// The page where admins choose who can create groups.
+final class GroupRulePages: Sendable {
+    private let groups: GroupService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+    private let adminTabs: AdminTabs
+
+    init(groups: GroupService, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs) {
+        self.groups = groups
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+        self.adminTabs = adminTabs
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        let path = AdminPage.groups.rawValue
+        viewers.onPage(&routes, path, needs: .admin) { [self] in try await page($1, $2, .none) }
+        routes.on(.post, path) { [self] context in
+            try await forms.answer(context, needs: .admin, showing: page) { user, form in
+                try await groups.setMembersMayCreate(form.flag("members"), by: .user(user))
+                let say = context.language
+                return say("Saved")
+            }
+        }
+    }
+
+    private func page(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
+        let view = GroupRuleView(
+            frame: await frames.frame(viewer.say("Groups"), at: AdminPage.groups.rawValue, viewer),
+            tabs: adminTabs.tabs(.groups, viewer), token: viewer.formToken, problem: outcome.problem,
+            membersMayCreate: try await groups.membersMayCreate())
+        return .page(view, template: "admingroups", status: outcome.status)
+    }
+}
+
+struct GroupRuleView: FramedView {
+    var frame: Frame
+    var tabs: [PageTab]
+    var token: String
+    var problem: String?
+    var membersMayCreate: Bool
+}
