@@ -37,6 +37,11 @@ struct BrowserTests {
         try await run("club.py", servers: 3) { ["http://\($0.httpAddress("b"))"] }
     }
 
+    @Test("in its first week, a club founds a group, invites members, talks, and learns who comes to an event")
+    func firstWeek() async throws {
+        try await run("first_week.py", servers: 3) { ["http://\($0.httpAddress("b"))"] }
+    }
+
     @Test("a reader opens posts by click and key, answers notifications in place, and reaches every menu")
     func reading() async throws {
         try await run("reading.py", servers: 1) { _ in [] }

@@ -26,7 +26,7 @@ def join(page, invitation):
     expect(page.locator("#password")).to_have_attribute("type", "text")
     check_access(page, "the sign-up")
     page.get_by_role("button", name="Create account").click()
-    page.get_by_role("button", name="Follow everybody here").click()
+    page.locator("[id='/users/bob/follow']").click()
     expect(note(page, 1)).to_be_visible()
     expect(page.get_by_role("link", name="Add a passkey")).to_be_visible()
     page.get_by_role("button", name="Hide this").click()

@@ -27,6 +27,7 @@ class Page(HTMLParser):
         self.words, self.controls = [], []
         # For each open element, the list that collects its text, and whether it is hidden.
         self.open, self.fields, self.action, self.article = [], {}, "", []
+        self.html = html
         self.feed(html)
         self.text = " ".join(self.words)
 

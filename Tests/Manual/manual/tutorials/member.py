@@ -14,9 +14,9 @@ GREETING = "Hello! I am new, and I row on Saturdays. #rowing"
 
 def join(maria, _bob):
     maria.press("Create account", name="maria_gomez", password=PASSWORD)
-    for label in ("Home", "Save", "Follow"):
+    for label in ("Home", "Save", "Groups"):
         maria.find(label)
-    maria.press("Follow everybody here")
+    maria.press("Follow")
     maria.expect("Who rows tomorrow?")
     maria.expect("First steps")
     maria.find("Add a passkey")

@@ -1,0 +1,159 @@
+"""A club's first week, on phones: groups, an invitation, posts, an event, and a member who leaves.
+
+Ada is the admin. Bob uses another server and dark colours. Cy has no JavaScript, and uses the keyboard.
+Arguments: the secret of the first account, the addresses of two servers, and optionally a prefix for screenshots.
+"""
+
+import datetime
+import re
+import sys
+
+from playwright.sync_api import expect, sync_playwright
+
+from browsing import PASSWORD, PATIENCE, check_access, launch, say, set_up
+
+SECRET, HERE, THERE = sys.argv[1:4]
+PHONE = {"width": 360, "height": 780}
+
+
+def inspect(page, name):
+    for prefix in sys.argv[4:]:
+        page.screenshot(path=f"{prefix}{name}.png")
+    check_access(page, name)
+    assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"], name
+
+
+def go(page, role, name):
+    """Presses a link or a button that leads to another page, by keyboard."""
+    with page.expect_navigation():
+        page.locator("main").get_by_role(role, name=name).press("Enter")
+
+
+def open_group(page, title, tab=None):
+    page.goto("/groups")
+    go(page, "link", title)
+    if tab:
+        go(page, "link", tab)
+
+
+def shown(page, text):
+    return page.locator("article .message", has_text=text)
+
+
+def found(ada):
+    set_up(ada, HERE, SECRET, "ada")
+    open_group(ada, "Everybody")
+    say(ada, "Welcome! The boathouse opens at eight.")
+    expect(shown(ada, "Welcome!")).to_be_visible()
+    ada.goto("/groups")
+    go(ada, "link", "New group")
+    ada.get_by_label("Name of the group").fill("Row " * 20)
+    ada.get_by_label("What it is for").fill("Training and races of the eight")
+    go(ada, "button", "Create")
+    expect(ada.locator("#title[aria-invalid]")).to_be_focused()
+    inspect(ada, "new")
+    ada.get_by_label("Name of the group").fill("Racing crew")
+    go(ada, "button", "Create")
+    go(ada, "link", "Done")
+    expect(ada.locator(".group-head")).to_contain_text("Training and races")
+    say(ada, "The key is under the mat")
+    expect(shown(ada, "under the mat")).to_be_visible()
+
+
+def invite(ada, newcomer, name, *groups):
+    ada.goto("/admin/invitations")
+    for group in groups:
+        ada.get_by_role("checkbox", name=group).check()
+    go(ada, "button", "Create an invitation")
+    newcomer.goto(re.search(r"/signup\?invitation=[\w-]+", ada.content())[0])
+    newcomer.get_by_label("User name").fill(name)
+    newcomer.get_by_label("Password", exact=True).fill(PASSWORD)
+    go(newcomer, "button", "Create account")
+    expect(shown(newcomer, "Welcome!")).to_be_visible()
+    expect(shown(newcomer, "under the mat")).to_have_count(len(groups))
+
+
+def add(ada, cy):
+    open_group(ada, "Racing crew", "Members")
+    assert cy.goto(ada.url).status == 404
+    go(ada, "link", "Add people")
+    ada.get_by_role("button", name=re.compile("Add.*cy")).click()
+    expect(ada.get_by_role("button", name=re.compile("Remove.*cy"))).to_be_focused()
+    inspect(ada, "add")
+    go(ada, "link", "Members")
+    inspect(ada, "members")
+    cy.goto("/notifications")
+    expect(cy.locator("main")).to_contain_text("Racing crew")
+
+
+def talk(bob, cy):
+    inspect(bob, "home")
+    cy.goto("/home")
+    cy.locator("#visibility").select_option(label="Group: Racing crew")
+    expect(cy.locator(".readers p:visible")).to_have_text(re.compile("Only the group.s members"))
+    say(cy, "Who has my oar?")
+    expect(bob.locator("#groups .badge")).to_have_text("1")
+    bob.locator("#groups").click()
+    expect(bob.locator(".rows li").first).to_contain_text("cy: Who has my oar?")
+    inspect(bob, "list")
+    go(bob, "link", "Racing crew")
+    expect(bob.locator("#groups .badge")).to_have_count(0)
+    bob.get_by_role("link", name="New post").click()
+    expect(bob.locator("h1")).to_have_text("New post")
+    say(bob, "It is on the trailer")
+    expect(bob.locator("article", has_text="on the trailer").locator(".audience")).to_have_text("Group: Racing crew")
+    open_group(bob, "Racing crew", "Settings")
+    bob.get_by_label("Only the owners").check()
+    go(bob, "button", "Save")
+    inspect(bob, "settings")
+    say(cy, "Found it")
+    expect(bob.locator("#groups .badge")).to_have_text("1")
+    bob.goto("/notifications")
+    expect(bob.locator("main")).not_to_contain_text("Found it")
+
+
+def meet(ada, bob, cy):
+    open_group(ada, "Racing crew", "New event")
+    start = datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=3)
+    for label, value in (("Title", "First training"), ("Begins", f"{start:%Y-%m-%d}T18:00"), ("Place", "Boathouse")):
+        ada.get_by_label(label, exact=True).fill(value)
+    inspect(ada, "event")
+    go(ada, "button", "Post the event")
+    for member, name, answer in ((bob, "bob", "^Coming"), (cy, "cy", "^Maybe")):
+        member.goto("/notifications")
+        member.get_by_role("button", name=re.compile(answer)).press("Enter")
+        expect(member.locator(".poll.event")).to_contain_text(name)
+    open_group(bob, "Racing crew")
+    inspect(bob, "group")
+    ada.reload()
+    go(ada, "link", "All answers")
+    expect(ada.locator("main")).to_contain_text(re.compile("Coming.*bob.*Maybe.*cy", re.DOTALL))
+
+
+def leave(ada, cy):
+    open_group(cy, "Racing crew", "Settings")
+    cy.locator("summary", has_text="Leave the group").press("Enter")
+    go(cy, "button", "Leave the group")
+    open_group(ada, "Racing crew", "Members")
+    go(ada, "link", "Add people")
+    ada.get_by_role("button", name=re.compile("Add.*cy")).click()
+    expect(ada.locator(".told")).to_contain_text("Invited back: @cy")
+    cy.goto("/home")
+    expect(shown(cy, "under the mat")).to_have_count(0)
+
+
+with sync_playwright() as playwright:
+    browser = launch(playwright)
+    admin = browser.new_page(base_url=HERE, viewport=PHONE)
+    rower = browser.new_page(base_url=THERE, viewport=PHONE, color_scheme="dark")
+    cox = browser.new_page(base_url=HERE, viewport=PHONE, java_script_enabled=False)
+    for person in (admin, rower, cox):
+        person.set_default_timeout(PATIENCE)
+    found(admin)
+    invite(admin, rower, "bob", "Racing crew")
+    invite(admin, cox, "cy")
+    add(admin, cox)
+    talk(rower, cox)
+    meet(admin, rower, cox)
+    leave(admin, cox)
+print("all is well")
