@@ -12,6 +12,19 @@ extension GroupService {
         shown(to: user) { state in state.groups.ids(of: user.name).compactMap { state.groups[$0] } }
     }
 
+    /// The groups in which the user may post. Every post form asks, so this spares the work of `BlogGroup.name`.
+    package func labels(postableBy user: SignedInUser) -> [GroupLabel] {
+        let labels = index.read { state in
+            state.groups.ids(of: user.name).compactMap { state.groups[$0].flatMap { $0.mayPost(user) ? $0.label : nil } }
+        }
+        return labels.sorted { ($0.name, $0.id) < ($1.name, $1.id) }
+    }
+
+    /// Nil unless the user may know of the group.
+    package func label(of id: GroupID, for user: SignedInUser) -> GroupLabel? {
+        index.read { $0.groups[id].flatMap { $0.isVisible(to: user) ? $0.label : nil } }
+    }
+
     /// The groups that the user may know of without being a member.
     package func otherGroups(for user: SignedInUser) -> [BlogGroup] {
         shown(to: user) { $0.topicRights.all.filter { !$0.isMember(user.name) } }

@@ -14,11 +14,13 @@ struct GroupFields: Encodable, Sendable {
     let staysPrivate: Bool
     let titleProblem: String?
     let descriptionProblem: String?
+    /// The problem above the form; nil if a field shows one.
+    let otherProblem: String?
 
     /// - Parameters:
     ///   - group: nil for a new group.
     ///   - refused: the settings that the user has just sent in vain.
-    init(_ group: BlogGroup?, refused: GroupSettings?, _ say: Language) {
+    init(_ group: BlogGroup?, refused: GroupSettings?, _ outcome: FormOutcome, _ say: Language) {
         let settings = refused ?? group?.settings ?? GroupSettings(title: "")
         title = settings.title
         description = settings.description
@@ -26,13 +28,10 @@ struct GroupFields: Encodable, Sendable {
         onlyOwnersPost = settings.onlyOwnersPost
         isBuiltIn = group?.id == .everybody
         staysPrivate = group?.settings.isOpen == false
-        titleProblem = refused?.titleProblem.map { say($0) }
+        let isReserved = outcome.problem == say(BlogError.reservedGroupTitle)
+        titleProblem = isReserved ? outcome.problem : refused?.titleProblem.map { say($0) }
         descriptionProblem = refused?.descriptionProblem.map { say($0) }
-    }
-
-    /// The problem above the form; nil if a field shows one.
-    func otherProblem(of outcome: FormOutcome) -> String? {
-        titleProblem == nil && descriptionProblem == nil ? outcome.problem : nil
+        otherProblem = titleProblem == nil && descriptionProblem == nil ? outcome.problem : nil
     }
 }
 

@@ -34,7 +34,8 @@ final class GroupListPages: Sendable {
                 .filter { window.matches($0.label.shownTitle(say)) }
             let view = GroupListView(
                 frame: await frames.frame(say("Groups"), at: "/groups", viewer, place: .groups),
-                mayCreate: try await groups.mayCreate(user),
+                // The list must work without a majority.
+                mayCreate: (try? await groups.mayCreate(user)) ?? false,
                 hasSearch: own.count + others.count > ListWindow.size, sought: window.sought,
                 own: try await entries(own.filter { window.matches($0.label.shownTitle(say)) }, user, say),
                 others: window.shown(of: found).map { GroupCard($0, say) }, hasOthers: !found.isEmpty,
@@ -46,9 +47,9 @@ final class GroupListPages: Sendable {
     private func entries(_ own: [BlogGroup], _ user: SignedInUser, _ say: Language) async throws -> [GroupListView.Entry] {
         var entries: [(newest: TupleID, entry: GroupListView.Entry)] = []
         for group in own {
-            let newest = try await timelines.statuses(.group(group.id.topic), StatusPage(limit: 1), for: user.reader).statuses.first
+            let newest = try await timelines.statuses(.group(group.id), StatusPage(limit: 1), for: user.reader).statuses.first
             let entry = GroupListView.Entry(
-                card: GroupCard(group, say), unread: Frames.badge(news.unread(in: group.id.topic, of: user.name), say),
+                card: GroupCard(group, say), unread: Frames.badge(news.unread(in: group.id, of: user.name), say),
                 last: newest.map { lastPost($0, say) })
             entries.append((newest?.id ?? .zero, entry))
         }

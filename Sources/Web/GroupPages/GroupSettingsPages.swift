@@ -64,7 +64,8 @@ final class GroupSettingsPages: Sendable {
 
     private func create(_ context: RequestContext) async throws -> Response {
         let (form, say) = (try await Parameters.read(context), context.language)
-        let settings = GroupSettings(title: "").changed(by: form)
+        var settings = GroupSettings(title: "").changed(by: form)
+        settings.title = settings.plainTitle
         return try await forms.reply(to: context, form, showing: { await newPage($0, $2, sent: settings) }) { user, _ in
             // A form that is sent again must not make a second group.
             let same = groups.groups(of: user).first {
@@ -90,16 +91,16 @@ final class GroupSettingsPages: Sendable {
             guard let alerts = GroupAlerts(rawValue: form["alerts"] ?? "") else {
                 throw APIError.malformed("'alerts' is one of \(GroupAlerts.allCases.map(\.rawValue))")
             }
-            try await news.setAlerts(alerts, in: group.id.topic, as: user)
+            try await news.setAlerts(alerts, in: group.id, as: user)
             return say("Saved")
         }
     }
 
     private func newPage(_ viewer: Viewer, _ outcome: FormOutcome, sent: GroupSettings?) async -> Response {
-        let fields = GroupFields(nil, refused: sent, viewer.say)
+        let fields = GroupFields(nil, refused: sent, outcome, viewer.say)
         let view = NewGroupView(
             frame: await frames.frame(viewer.say("New group"), at: Self.newPath, viewer, place: .groups),
-            problem: fields.otherProblem(of: outcome), fields: fields)
+            problem: fields.otherProblem, fields: fields)
         return .page(view, template: "newgroup", status: outcome.status)
     }
 
@@ -107,11 +108,11 @@ final class GroupSettingsPages: Sendable {
         _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome, sent: Parameters? = nil
     ) async throws -> Response {
         let (group, say) = (try heads.group(context, for: user), viewer.say)
-        let fields = group.mayManage ? GroupFields(group, refused: sent.map(group.settings.changed), say) : nil
-        let chosen = news.alerts(in: group.id.topic, of: user.name)
+        let fields = group.mayManage ? GroupFields(group, refused: sent.map(group.settings.changed), outcome, say) : nil
+        let chosen = news.alerts(in: group.id, of: user.name)
         let view = GroupSettingsView(
             frame: await heads.frame(of: group, on: .settings, viewer), head: heads.head(of: group, on: .settings, say),
-            problem: fields.map { $0.otherProblem(of: outcome) } ?? outcome.problem, isMember: group.isMember,
+            problem: fields == nil ? outcome.problem : fields?.otherProblem, isMember: group.isMember,
             alerts: GroupAlerts.allCases.map { Choice(value: $0.rawValue, label: $0.label(say), isChosen: $0 == chosen) },
             shortName: group.mayPost ? group.name : nil, fields: fields, mayDelete: group.mayChangeMembers,
             passesOn: group.isOwner && group.mayChangeMembers)

@@ -30,17 +30,16 @@ final class GroupTimelinePages: Sendable {
 
     private func view(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser) async throws -> GroupView {
         let (group, say) = (try heads.group(context, for: user), viewer.say)
-        let topic = group.id.topic
-        let page = group.mayRead ? try await timelineViews.page(of: .group(topic), context, viewer) : nil
-        let unread = news.unread(in: topic, of: user.name)
+        let page = group.mayRead ? try await timelineViews.page(of: .group(group.id), context, viewer) : nil
+        let unread = news.unread(in: group.id, of: user.name)
         if let page, page.isNewest, let newest = page.newest, context.request.method == .get {
-            await news.markRead(topic, upTo: newest, as: user)
+            await news.markRead(group.id, upTo: newest, as: user)
         }
         // The frame counts the unread groups, so it is made after that.
         var view = GroupView(
             frame: await heads.frame(of: group, on: .posts, viewer), head: heads.head(of: group, on: .posts, say))
         guard let page else { return view }
-        view.timeline = try await timelineViews.view(page, of: .group(topic), in: view.frame, context, viewer)
+        view.timeline = try await timelineViews.view(page, of: .group(group.id), in: view.frame, context, viewer)
         guard page.isNewest else { return view }
         view.unreadPosts = Frames.badge(unread, say)
         view.isReadOnly = group.isMember && !group.mayPost

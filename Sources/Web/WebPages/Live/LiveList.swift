@@ -8,8 +8,7 @@ enum LiveList: Sendable {
     case home
     /// One of the reader's lists of people.
     case people(TupleID)
-    /// The posts of the group with this topic.
-    case group(String)
+    case group(GroupID)
     /// The second value is the tab of a person's page.
     case timeline(Timeline, PersonTab? = nil)
     case conversation(TupleID)
@@ -24,7 +23,7 @@ enum LiveList: Sendable {
         switch self {
         case .home: "list=home"
         case .people(let list): "list=\(list)"
-        case .group(let topic): "group=\(PercentCoding.encode(topic))"
+        case .group(let id): "group=\(PercentCoding.encode(id.text))"
         case .timeline(.everyone, _): "list=everyone"
         case .timeline(.topic(let name), _): "topic=\(PercentCoding.encode(name))"
         case .timeline(.user(let name), let tab):
@@ -40,7 +39,7 @@ enum LiveList: Sendable {
         switch selection {
         case .home: self = .home
         case .list(let list): self = .people(list)
-        case .group(let topic): self = .group(topic)
+        case .group(let id): self = .group(id)
         default: return nil
         }
     }
@@ -59,7 +58,9 @@ enum LiveList: Sendable {
         case ("messages", _):
             guard let id = UInt64(value) else { throw .malformed("'messages' is a conversation's id") }
             self = .messages(id)
-        case ("group", _): self = .group(value)
+        case ("group", _):
+            guard let id = GroupID(value) else { throw .malformed("'group' is a group's id") }
+            self = .group(id)
         case ("topic", _): self = .timeline(.topic(value))
         case ("person", _): self = .timeline(.user(AccountName(value)), query["tab"].flatMap(PersonTab.init))
         case ("post", _):
@@ -87,7 +88,7 @@ enum LiveList: Sendable {
         return switch self {
         case .home: try await timelines.countNewer(than: newest, in: .homeInApps, for: reader)
         case .people(let list): try await timelines.countNewer(than: newest, in: .list(list), for: reader)
-        case .group(let topic): try await timelines.countNewer(than: newest, in: .group(topic), for: reader)
+        case .group(let id): try await timelines.countNewer(than: newest, in: .group(id), for: reader)
         case .timeline(let timeline, let tab):
             try await timelines.countNewer(
                 than: newest, in: tab?.selection(of: timeline) ?? timeline.selection, for: reader)

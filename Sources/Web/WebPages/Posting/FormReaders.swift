@@ -87,7 +87,7 @@ final class FormReaders: Sendable {
     /// A server of an earlier release would give such a post the default readers, so the options wait for the upgrade.
     private func groupOptions(of form: PostFormView, _ viewer: Viewer) -> [GroupOption] {
         guard let user = viewer.user, form.canChooseGroup || form.hasGroups, site.offers(.groups) else { return form.groups }
-        return GroupOption.all(groups.groups(of: user).filter(\.mayPost), keeping: form.chosenGroup, viewer.say)
+        return GroupOption.all(groups.labels(postableBy: user), keeping: form.chosenGroup, viewer.say)
     }
 
     /// For each option, the audiences of the form's posts.
@@ -138,7 +138,7 @@ final class FormReaders: Sendable {
     }
 
     func named(_ audience: Audience, _ user: SignedInUser) -> NamedAudience {
-        let group = audience.group.flatMap { try? groups.group($0, for: user).label }
+        let group = audience.group.flatMap { groups.label(of: $0, for: user) }
         return NamedAudience(audience, in: group, by: user.name) { accounts.account(named: $0)?.handle }
     }
 

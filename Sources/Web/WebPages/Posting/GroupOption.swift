@@ -30,13 +30,13 @@ struct GroupOption: Encodable, Sendable {
         value.firstIndex(of: ":").flatMap { GroupID(String(value[$0...].dropFirst())) }
     }
 
-    static func all(_ groups: [BlogGroup], keeping chosen: GroupOption?, _ say: Language) -> [GroupOption] {
+    static func all(_ groups: [GroupLabel], keeping chosen: GroupOption?, _ say: Language) -> [GroupOption] {
         let chosenID = chosen.flatMap { id(of: $0.value) }
-        let titles = Dictionary(groups.map { ($0.label.shownTitle(say), 1) }, uniquingKeysWith: +)
+        let titles = Dictionary(groups.map { ($0.shownTitle(say), 1) }, uniquingKeysWith: +)
         let options = groups.map { group in
-            let suffix = titles[group.label.shownTitle(say)] == 1 ? "" : " (\(group.name))"
+            let suffix = titles[group.shownTitle(say)] == 1 ? "" : " (!\(GroupNames.long(group.name, of: group.id)))"
             return GroupOption(
-                group.id, isOpen: group.settings.isOpen, label: group.label.audience(say) + suffix,
+                group.id, isOpen: group.isOpen, label: group.audience(say) + suffix,
                 isChosen: group.id == chosenID)
         }
         guard let chosen, !options.contains(where: \.isChosen) else { return options }

@@ -15,7 +15,7 @@ package struct NamedAudience: Equatable, Sendable {
     /// - Parameter label: that of the audience's group, if the viewer may know it.
     init(_ audience: Audience, in label: GroupLabel?, by author: AccountName, handle: (AccountName) -> AccountName?) {
         self.audience = audience
-        group = audience.group.flatMap { $0.isHashtag ? nil : label ?? GroupLabel(id: $0, title: "", isOpen: false) }
+        group = audience.group.flatMap { $0.isHashtag ? nil : label ?? GroupLabel(id: $0) }
         handles = audience.people.filter { $0 != author }.map { handle($0) ?? $0 }
     }
 
