@@ -222,10 +222,10 @@ let web = folder(
             "RichText", "SMTP", "Sodium", "TupleAPI", "TupleJSON", "TupleSpace", "WebBasics", "WebPages",
             exclude: "README.md"),
         module(
-            "Gateways", imports: "Certificates", "ClusterStatus", "FederationHTTP", "HTTPMessages", "HTTPServer",
-            "InputFiles", "LegacyClients", "LinkPreviews", "MastodonAPI", "Microblog", "MicroblogHTTP", "OutgoingHTTP",
-            "Queues", "Raft", "ServerLogging", "StaffPages", "StarlingSockets", "TupleAPI", "TupleJSON", "TupleSpace",
-            "WebPages", exclude: "README.md"),
+            "Gateways", imports: "Certificates", "ClusterStatus", "FederationHTTP", "GroupPages", "HTTPMessages",
+            "HTTPServer", "InputFiles", "LegacyClients", "LinkPreviews", "MastodonAPI", "Microblog", "MicroblogHTTP",
+            "OutgoingHTTP", "Queues", "Raft", "ServerLogging", "StaffPages", "StarlingSockets", "TupleAPI", "TupleJSON",
+            "TupleSpace", "WebPages", exclude: "README.md"),
     ])
 
 /// The simulator and the models that check the engine.

@@ -160,7 +160,8 @@ package struct GatewayServer: Sendable {
             heartbeat: configuration.heartbeat, caches: caches)
         var routes = Routes()
         for table in [
-            tuples.routes, operations.routes, request.routes, pages, groupPages, staffPages, mastodon.routes, federation.routes,
+            tuples.routes, operations.routes, request.routes, pages, groupPages, staffPages, mastodon.routes,
+            federation.routes,
         ] {
             routes.add(table)
         }

@@ -31,7 +31,8 @@ final class GroupAddingPages: Sendable {
                 let names = MessageRecipients.words(in: form["names"] ?? "").filter { !$0.isEmpty }
                     .map { context.origin.localName($0) ?? AccountName($0) }.filter { seen.insert($0.key).inserted }
                 guard !names.isEmpty else { throw BlogError(.invalid, "Enter at least one name.") }
-                return FlashMessage(try await add(names, to: id, by: user, context.language), address: GroupPage.members.path(id))
+                return FlashMessage(
+                    try await add(names, to: id, by: user, context.language), address: GroupPage.members.path(id))
             }
         }
         routes.on(.post, pattern + "/:user") { [self] context in
@@ -45,18 +46,23 @@ final class GroupAddingPages: Sendable {
     }
 
     /// - Returns: the sentences that say what happened.
-    private func add(_ names: [AccountName], to id: GroupID, by user: SignedInUser, _ say: Language) async throws -> String {
+    private func add(_ names: [AccountName], to id: GroupID, by user: SignedInUser, _ say: Language) async throws
+        -> String
+    {
         func list(_ names: [AccountName]) -> String { NamedAudience.list(names, upTo: 5, say) }
         let asked = try await groups.add(names, to: id, by: .user(user))
         let added = names.filter { name in !asked.contains { $0.key == name.key } }
         var sentences = added.isEmpty ? [] : [say("Now in the group: \(list(added)).")]
         if !asked.isEmpty {
-            sentences.append(say("Invited back: \(list(asked)). People who have left decide themselves whether to return."))
+            sentences.append(
+                say("Invited back: \(list(asked)). People who have left decide themselves whether to return."))
         }
         return sentences.joined(separator: " ")
     }
 
-    private func page(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
+    private func page(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome)
+        async throws -> Response
+    {
         let group = try heads.group(context, for: user)
         guard group.mayChangeMembers else { throw BlogError(.notAllowed, "You cannot add people to this group.") }
         let window = try ListWindow(context, at: GroupPage.adding.path(group.id))
@@ -70,7 +76,8 @@ final class GroupAddingPages: Sendable {
         // Members stay in the list, so that no button moves while the owner goes through it.
         let people = window.shown(of: found).filter { $0.remote == nil && $0.name != user.name }
         let view = GroupPeopleView(
-            frame: await heads.frame(of: group, on: .adding, viewer), head: heads.head(of: group, on: .adding, viewer.say),
+            frame: await heads.frame(of: group, on: .adding, viewer),
+            head: heads.head(of: group, on: .adding, viewer.say),
             problem: outcome.problem, mayChange: true, sought: window.sought, back: window.address,
             people: people.map { .init($0, as: members[$0.name], for: user) }, pager: window.pager(count: found.count))
         return .page(view, template: "groupadding", status: outcome.status)

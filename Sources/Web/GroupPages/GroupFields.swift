@@ -39,7 +39,8 @@ extension GroupSettings {
     /// The settings after a form. Fields that the form lacks keep their values.
     func changed(by form: Parameters) -> GroupSettings {
         GroupSettings(
-            title: form["title"] ?? title, description: form["description"].map(PostRules.plain(message:)) ?? description,
+            title: form["title"] ?? title,
+            description: form["description"].map(PostRules.plain(message:)) ?? description,
             isOpen: form["access"].map { $0 == "open" } ?? isOpen,
             onlyOwnersPost: form["posting"].map { $0 == "owners" } ?? onlyOwnersPost)
     }

@@ -45,7 +45,8 @@ final class GroupHeads: Sendable {
     }
 
     func frame(of group: BlogGroup, on page: GroupPage, _ viewer: Viewer) async -> Frame {
-        var frame = await frames.frame(group.label.shownTitle(viewer.say), at: page.path(group.id), viewer, place: .groups)
+        var frame = await frames.frame(
+            group.label.shownTitle(viewer.say), at: page.path(group.id), viewer, place: .groups)
         frame.parentURL = "/groups"
         // Somebody who presses "New post" in a group does not expect a public post.
         if group.mayPost { frame.leadNewPost(to: "/compose?topic=\(PercentCoding.encode(group.id.topic))") }

@@ -16,7 +16,10 @@ final class GroupListPages: Sendable {
     private let viewers: Viewers
     private let frames: Frames
 
-    init(clock: BlogClock, groups: GroupService, news: GroupNews, timelines: TimelineService, viewers: Viewers, frames: Frames) {
+    init(
+        clock: BlogClock, groups: GroupService, news: GroupNews, timelines: TimelineService, viewers: Viewers,
+        frames: Frames
+    ) {
         self.clock = clock
         self.groups = groups
         self.news = news
@@ -44,10 +47,13 @@ final class GroupListPages: Sendable {
         }
     }
 
-    private func entries(_ own: [BlogGroup], _ user: SignedInUser, _ say: Language) async throws -> [GroupListView.Entry] {
+    private func entries(_ own: [BlogGroup], _ user: SignedInUser, _ say: Language) async throws -> [GroupListView
+        .Entry]
+    {
         var entries: [(newest: TupleID, entry: GroupListView.Entry)] = []
         for group in own {
-            let newest = try await timelines.statuses(.group(group.id), StatusPage(limit: 1), for: user.reader).statuses.first
+            let newest = try await timelines.statuses(.group(group.id), StatusPage(limit: 1), for: user.reader).statuses
+                .first
             let entry = GroupListView.Entry(
                 card: GroupCard(group, say), unread: Frames.badge(news.unread(in: group.id, of: user.name), say),
                 last: newest.map { lastPost($0, say) })

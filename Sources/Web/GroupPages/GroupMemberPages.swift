@@ -31,7 +31,9 @@ final class GroupMemberPages: Sendable {
     }
 
     /// - Returns: a sentence that says what happened.
-    private func give(_ role: String?, to name: AccountName, in id: GroupID, by user: SignedInUser, _ say: Language) async throws -> String {
+    private func give(_ role: String?, to name: AccountName, in id: GroupID, by user: SignedInUser, _ say: Language)
+        async throws -> String
+    {
         let handle = "@\(name)"
         switch role {
         case "owner":
@@ -47,14 +49,17 @@ final class GroupMemberPages: Sendable {
         }
     }
 
-    private func page(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
+    private func page(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome)
+        async throws -> Response
+    {
         let group = try heads.group(context, for: user)
         let window = try ListWindow(context, at: GroupPage.members.path(group.id))
         let found = try groups.members(of: group.id, for: user).filter {
             window.matches("\($0.account.name) \($0.account.plainName)")
         }
         let view = GroupPeopleView(
-            frame: await heads.frame(of: group, on: .members, viewer), head: heads.head(of: group, on: .members, viewer.say),
+            frame: await heads.frame(of: group, on: .members, viewer),
+            head: heads.head(of: group, on: .members, viewer.say),
             problem: outcome.problem, mayChange: group.mayChangeMembers, sought: window.sought, back: window.address,
             people: window.shown(of: found).map { .init($0.account, as: $0, for: user) },
             pager: window.pager(count: found.count))

@@ -17,7 +17,10 @@ final class GroupSettingsPages: Sendable {
     private let flash: FlashCookies
     private let heads: GroupHeads
 
-    init(groups: GroupService, news: GroupNews, viewers: Viewers, frames: Frames, forms: Forms, flash: FlashCookies, heads: GroupHeads) {
+    init(
+        groups: GroupService, news: GroupNews, viewers: Viewers, frames: Frames, forms: Forms, flash: FlashCookies,
+        heads: GroupHeads
+    ) {
         self.groups = groups
         self.news = news
         self.viewers = viewers
@@ -33,12 +36,14 @@ final class GroupSettingsPages: Sendable {
             return await newPage(viewer, .none, sent: nil)
         }
         routes.on(.post, Self.newPath) { [self] in try await create($0) }
-        viewers.onPage(&routes, GroupPage.settings.pattern, needs: .user) { [self] in try await page($0, $1, $2, .none) }
+        viewers.onPage(&routes, GroupPage.settings.pattern, needs: .user) { [self] in try await page($0, $1, $2, .none)
+        }
         routes.on(.post, GroupPage.settings.pattern) { [self] in try await change($0) }
         routes.on(.post, "/groups/:id/notifications") { [self] in try await chooseAlerts($0) }
         onButton(&routes, "join") { [groups] group, user, say in
             try await groups.join(group.id, as: user)
-            return FlashMessage(say("You have joined “\(group.label.shownTitle(say))”."), address: PagePath.group(group.id))
+            return FlashMessage(
+                say("You have joined “\(group.label.shownTitle(say))”."), address: PagePath.group(group.id))
         }
         onButton(&routes, "leave") { [groups] group, user, say in
             try await groups.leave(group.id, as: user)
@@ -78,7 +83,8 @@ final class GroupSettingsPages: Sendable {
 
     private func change(_ context: RequestContext) async throws -> Response {
         let (form, say) = (try await Parameters.read(context), context.language)
-        return try await forms.answer(context, form, showing: { try await page(context, $0, $1, $2, sent: form) }) { user, _ in
+        return try await forms.answer(context, form, showing: { try await page(context, $0, $1, $2, sent: form) }) {
+            user, _ in
             let group = try heads.group(context, for: user)
             try await groups.change(group.id, to: group.settings.changed(by: form), by: .user(user))
             return say("Saved")
@@ -105,7 +111,8 @@ final class GroupSettingsPages: Sendable {
     }
 
     private func page(
-        _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome, sent: Parameters? = nil
+        _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome,
+        sent: Parameters? = nil
     ) async throws -> Response {
         let (group, say) = (try heads.group(context, for: user), viewer.say)
         let fields = group.mayManage ? GroupFields(group, refused: sent.map(group.settings.changed), outcome, say) : nil
@@ -113,7 +120,9 @@ final class GroupSettingsPages: Sendable {
         let view = GroupSettingsView(
             frame: await heads.frame(of: group, on: .settings, viewer), head: heads.head(of: group, on: .settings, say),
             problem: fields == nil ? outcome.problem : fields?.otherProblem, isMember: group.isMember,
-            alerts: GroupAlerts.allCases.map { Choice(value: $0.rawValue, label: $0.label(say), isChosen: $0 == chosen) },
+            alerts: GroupAlerts.allCases.map {
+                Choice(value: $0.rawValue, label: $0.label(say), isChosen: $0 == chosen)
+            },
             shortName: group.mayPost ? group.name : nil, fields: fields, mayDelete: group.mayChangeMembers,
             passesOn: group.isOwner && group.mayChangeMembers)
         return .page(view, template: "groupsettings", status: outcome.status)

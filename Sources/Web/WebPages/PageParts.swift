@@ -86,7 +86,8 @@ package final class PageParts: Sendable {
         peopleLists = PeopleLists(
             clock: microblog.clock, relationships: microblog.relationships, timelines: microblog.timelines)
         postForms = PostForms(
-            accounts: microblog.accounts, clock: microblog.clock, groups: microblog.groups, posts: microblog.posts, site: microblog.site)
+            accounts: microblog.accounts, clock: microblog.clock, groups: microblog.groups, posts: microblog.posts,
+            site: microblog.site)
         messageRecipients = MessageRecipients(
             accounts: microblog.accounts, federation: microblog.federation, timelines: microblog.timelines)
         signInForms = SignInForms(

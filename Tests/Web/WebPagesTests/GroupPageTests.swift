@@ -10,7 +10,9 @@ extension Club.Member {
     }
 
     /// - Returns: the path of the group's page.
-    fileprivate func found(_ title: String, access: String = "private", with names: String? = nil) async throws -> String {
+    fileprivate func found(_ title: String, access: String = "private", with names: String? = nil) async throws
+        -> String
+    {
         try await submit("/groups/new", ["title": title, "access": access])
         let path = String(try #require(browser.ledTo.firstMatch(of: #/^\/groups\/\w+/#)?.0))
         if let names { try #require(try await submit(path + "/add", ["names": names]).status == 200) }
@@ -27,7 +29,8 @@ struct GroupPageTests {
         try await Club.use { club in
             let path = try await club.alice.found("Choir <3", with: "@Bob,")
             #expect(try await club.alice.page("/home").contains("value=\"\(option(of: path))\">Group: Choir &lt;3<"))
-            try await club.alice.submit("/posts", ["message": "Sing", "part2": "Louder", "visibility": option(of: path), "readers": ""])
+            try await club.alice.submit(
+                "/posts", ["message": "Sing", "part2": "Louder", "visibility": option(of: path), "readers": ""])
             let home = try await club.bob.page("/home")
             #expect(home.contains("Louder") && home.contains("class=\"audience\" href=\"\(path)\""))
             #expect(!home.contains("class=\"topic\"") && home.contains("Groups</span> <strong class=\"badge\">1<"))
@@ -50,7 +53,9 @@ struct GroupPageTests {
                     #expect(reply.status == 404 && !reply.body.contains("Choir"), "\(group)\(page)")
                     #expect(try await club.visitor.get(group + page).status == 303)
                 }
-                for form in ["join", "leave", "delete", "settings", "notifications", "add", "add/carol", "members/alice"] {
+                for form in [
+                    "join", "leave", "delete", "settings", "notifications", "add", "add/carol", "members/alice",
+                ] {
                     #expect(try await club.carol.submit("\(group)/\(form)").status == 404, "\(group)/\(form)")
                 }
             }
@@ -78,9 +83,11 @@ struct GroupPageTests {
         try await Club.use { club in
             let (path, long) = (try await club.alice.found("Choir"), String(repeating: "la", count: 300))
             for address in ["/groups/new", path + "/settings"] {
-                let reply = try await club.alice.submit(address, ["title": " ", "description": long, "posting": "owners"])
+                let reply = try await club.alice.submit(
+                    address, ["title": " ", "description": long, "posting": "owners"])
                 #expect(reply.status == 422 && reply.body.contains(long + "</textarea>"))
-                #expect(reply.body.contains("id=\"title-problem\"") && reply.body.contains("id=\"description-problem\""))
+                #expect(
+                    reply.body.contains("id=\"title-problem\"") && reply.body.contains("id=\"description-problem\""))
                 #expect(reply.body.contains("name=\"posting\" value=\"owners\" checked"))
             }
             let reply = try await club.alice.submit(path + "/add", ["names": "bob nobody"])

@@ -97,7 +97,9 @@ package final class Forms: Sendable {
         let texts = ["message", "comment", "note", "display_name", "title", "description", "rules", "contact", "about"]
         // A filter has several words.
         let words = sent.values.map(\.name).filter { $0.hasSuffix("[keyword]") }
-        let typed = (texts + ["topic", "readers", "posters", "reason", "names"] + words).filter { sent[$0]?.isEmpty == false }
+        let typed = (texts + ["topic", "readers", "posters", "reason", "names"] + words).filter {
+            sent[$0]?.isEmpty == false
+        }
         guard !typed.isEmpty else { return nil }
         let say = viewer.say
         let left = typed + ["token", "password", "old"]

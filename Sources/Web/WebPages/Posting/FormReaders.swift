@@ -79,14 +79,18 @@ final class FormReaders: Sendable {
             }
         }
         view.shown = shown.text
-        if form.hasGroups || origin != nil && hasOptions { view.lines += GroupOption.lines(chosen: form.chosenGroup, say) }
+        if form.hasGroups || origin != nil && hasOptions {
+            view.lines += GroupOption.lines(chosen: form.chosenGroup, say)
+        }
         form.show(view)
         return form
     }
 
     /// A server of an earlier release would give such a post the default readers, so the options wait for the upgrade.
     private func groupOptions(of form: PostFormView, _ viewer: Viewer) -> [GroupOption] {
-        guard let user = viewer.user, form.canChooseGroup || form.hasGroups, site.offers(.groups) else { return form.groups }
+        guard let user = viewer.user, form.canChooseGroup || form.hasGroups, site.offers(.groups) else {
+            return form.groups
+        }
         return GroupOption.all(groups.labels(postableBy: user), keeping: form.chosenGroup, viewer.say)
     }
 

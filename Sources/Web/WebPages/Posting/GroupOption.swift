@@ -48,7 +48,8 @@ struct GroupOption: Encodable, Sendable {
             ReadersView.Line(
                 option: kind, label: "", isOther: chosen?.value.hasPrefix(kind) != true,
                 icon: GroupLabel.icon(isOpen: isOpen),
-                text: isOpen ? say("Only members of this site can read this.") : say("Only the group’s members can read this."))
+                text: isOpen
+                    ? say("Only members of this site can read this.") : say("Only the group’s members can read this."))
         }
     }
 }

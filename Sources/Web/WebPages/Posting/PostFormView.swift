@@ -184,7 +184,9 @@ package struct PostFormView: Encodable, Sendable {
     }
 
     /// Whether the post has no place yet, so that it can go to any of the author's groups.
-    var canChooseGroup: Bool { topic.isEmpty && inReplyTo == nil && quoted == nil && edited == nil && recipients == nil }
+    var canChooseGroup: Bool {
+        topic.isEmpty && inReplyTo == nil && quoted == nil && edited == nil && recipients == nil
+    }
 
     var chosenGroup: GroupOption? { groups.first(where: \.isChosen) }
 

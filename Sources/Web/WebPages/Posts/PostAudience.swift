@@ -43,7 +43,9 @@ struct PostAudience: Equatable, Sendable {
     }
 
     /// The choice that reaches all members of a group, whatever the author's default is.
-    static func wholeGroup(_ viewer: Viewer) -> PostAudience { PostAudience(.public, isMembersOnly: viewer.access != .open) }
+    static func wholeGroup(_ viewer: Viewer) -> PostAudience {
+        PostAudience(.public, isMembersOnly: viewer.access != .open)
+    }
 
     var value: String { (isMembersOnly ? Self.prefix : "") + visibility.rawValue }
 

@@ -28,7 +28,9 @@ package final class TimelineViews: Sendable {
         return try await view(found, of: selection, in: frame, context, viewer)
     }
 
-    package func page(of selection: PostSelection, _ context: RequestContext, _ viewer: Viewer) async throws -> TimelinePage {
+    package func page(of selection: PostSelection, _ context: RequestContext, _ viewer: Viewer) async throws
+        -> TimelinePage
+    {
         try await TimelinePage(selection, try context.statusPage(), timelines, viewer.user?.reader)
     }
 
