@@ -97,9 +97,9 @@ PARTS = {
     "writes": Part(["--only starling,etcd-tls,bare --seconds 1 --repeats 3"], matrix_tables),
     "failover": Part(["failover --kills 10 --transfers 10 --restarts 2"], failover_tables),
     "live": Part(["live --rounds 4"], live_tables),
-    "timelines": Part(["timelines --nginx --seconds 1 --repeats 3"], timeline_tables),
+    "timelines": Part(["timelines --nginx --seconds 2 --repeats 3"], timeline_tables),
     "queue": Part(["queue --only starling,nats --windows 2x1,32x4,128x16 --seconds 1 --repeats 3"], matrix_tables),
     "idle": Part(["idle --seconds 8 --repeats 1"], idle_tables),
     "workers": Part([f"workers --only {','.join(WORKERS)} --jobs 1000 --repeats 1"], worker_tables),
-    "large": Part([f"large --posts {posts} --memory-limit 2048 --seconds 1" for posts in (30_000, 300_000)], large_tables),
+    "large": Part(["large --posts 300000 --memory-limit 2048 --seconds 1"], large_tables),
 }
