@@ -145,7 +145,7 @@ const watchReading = () => {
       resumeReading();
     }
     // The tab of the present page, and the link above older posts, lead to the newest ones.
-    if (target.closest(".bar [aria-current], .pager a:not([rel])") && !event.ctrlKey && !event.metaKey) tabMemory.set("newest", "yes");
+    if (target.closest(`.bar [href="${location.pathname}"], .pager a:not([rel])`) && !event.ctrlKey && !event.metaKey) tabMemory.set("newest", "yes");
   }, true);
 };
 
