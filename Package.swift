@@ -105,7 +105,7 @@ let social = folder(
     [
         cModule(
             "WebResources", exclude: "Assets", "Languages", "Sample", "Templates", "Viewer", "common-passwords.txt",
-            "openapi.json", "sample-people.json", "sample-posts.json"),
+            "openapi.json", "sample-groups.json", "sample-people.json", "sample-posts.json"),
         module("Pictures", imports: "CSandbox", "CVips", "InputFiles", "Semaphores", "StarlingThreads", "Zlib"),
         module("WebPush", imports: "Base64Coding", "OutgoingHTTP", "Sodium", "StarlingCrypto"),
         module(

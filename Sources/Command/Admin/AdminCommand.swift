@@ -2,7 +2,7 @@ import CommandArguments
 
 struct AdminCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "admin", abstract: "Manage accounts, topics, invitations, tokens and policies.",
+        commandName: "admin", abstract: "Manage accounts, groups, topics, invitations, tokens and policies.",
         discussion: """
               starling admin user create alice --role admin        the first account
               starling admin site --name 'Elm Street' --rule 'Be kind.'
@@ -21,7 +21,7 @@ struct AdminCommand: ParsableCommand {
             """,
         subcommands: [
             UserCommand.self, SiteCommand.self, FederationCommand.self, SpamCommand.self, TopicRightsCommand.self,
-            InviteCommand.self,
+            AdminGroupCommand.self, InviteCommand.self,
             SignUpCommand.self, AppealCommand.self, AccessCommand.self,
             AnnouncementCommand.self, MailCommand.self, UsageCommand.self, AuditCommand.self,
             SecondFactorCommand.self, ReplaceSecretsCommand.self, ReopenCommand.self, RebuildIndexCommand.self,

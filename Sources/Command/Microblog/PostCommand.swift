@@ -14,6 +14,7 @@ struct PostCommand: AsyncParsableCommand {
         discussion: """
               starling post --user alice --topic distsys "Consensus is agreement with witnesses"
               fortune | starling post --topic wisdom --split -
+              starling post --group choir 'We begin at seven.'
 
             The default topic is the first #word of the message, or `general`. The message `-` is read from standard \
             input. With --split a long message becomes several numbered posts.
@@ -24,6 +25,8 @@ struct PostCommand: AsyncParsableCommand {
     var user: String?
     @Option(help: ArgumentHelp("The topic: no spaces, no slashes.", valueName: "name"))
     var topic: String?
+    @Option(help: ArgumentHelp("Post in one of your groups. A !name in the message does the same.", valueName: "name"))
+    var group: String?
     @Flag(help: "Split a message that is too long into numbered posts.")
     var split = false
     @Flag(inversion: .prefixedNo, help: "Let only signed-in members read the post. The site sets the default.")
@@ -34,6 +37,12 @@ struct PostCommand: AsyncParsableCommand {
         help: "The message, at most \(PostRules.messageLength.upperBound, "character") unless the site allows more.")
     var message: String
 
+    func validate() throws {
+        guard group == nil || topic == nil && membersOnly != false else {
+            throw ValidationError("a post in a group takes neither --topic nor --no-members-only")
+        }
+    }
+
     func run() async throws {
         let settings = try connection.settings([.user: user])
         let author = try Self.author(settings)
@@ -43,13 +52,27 @@ struct PostCommand: AsyncParsableCommand {
         let messages = split ? MessageSplitter(characters: limit).split(text) : [text]
         for message in messages { try PostRules.check(user: author, topic: topic, message: message, limit: limit) }
         let token = try ClusterAddress.shownToken(settings)
+        if let group {
+            let web = try await webClient(of: author, token: token, isForGroup: true)
+            return try await post(messages, by: author, under: web.group(named: group).id.topic, through: web)
+        }
+        // The site chooses among the hashtags itself, because only it knows which topics are private.
+        let chosenTopic = self.topic == nil && messages.count == 1 ? nil : topic
         try await ClusterAddress(settings).withClient { client in
             let blog = PostStore(store: client, postLength: limit)
+            if !token.isEmpty, try await namesGroup(text, under: topic, by: author, blog, token: token) {
+                guard messages.count == 1 else {
+                    throw CLIError(.wrongUsage, "the text names a group: give --group, so that all its parts go there")
+                }
+                let web = try await webClient(of: author, token: token, isForGroup: true)
+                return try await post(messages, by: author, under: chosenTopic, through: web)
+            }
             if self.topic == nil, messages.count > 1, !token.isEmpty {
                 try await blog.checkDefaultTopic(of: text, user: author)
             }
             if try await isForMembers(client, hasToken: !token.isEmpty) {
-                return try await postForMembers(messages, by: author, under: topic, token: token)
+                let web = try await webClient(of: author, token: token, isForGroup: false)
+                return try await post(messages, by: author, under: chosenTopic, through: web)
             }
             for message in messages {
                 show(try await blog.post(user: author, topic: topic, message: message), author, topic)
@@ -70,14 +93,21 @@ struct PostCommand: AsyncParsableCommand {
         }
     }
 
-    /// Posts through the Mastodon API, because only servers can write members-only posts.
-    private func postForMembers(_ messages: [String], by author: String, under topic: String, token: String)
-        async throws
-    {
+    private func namesGroup(_ text: String, under topic: String, by author: String, _ blog: PostStore, token: String) async throws -> Bool {
+        let words = Set(GroupWords.all(in: "\(topic) \(text)"))
+        guard !words.isEmpty else { return false }
+        if try await blog.namesGroup(words, user: author, topic: topic) { return true }
+        // Only the pages know the open groups that the author has not joined. A program's token does not work there.
+        let known = (try? await WebClient.find(connection, nil, token: token).groups()) ?? []
+        return !Set(words.map { GroupWords.key($0) }).isDisjoint(with: known.filter(\.settings.isOpen).map { GroupWords.key($0.name) })
+    }
+
+    /// A client that is signed in as the author.
+    private func webClient(of author: String, token: String, isForGroup: Bool) async throws -> WebClient {
         let web = try await WebClient.find(connection, nil, token: token)
         let needsLogin = CLIError(
             .notPermitted,
-            "a members-only post needs `starling login` as \(author); --no-members-only makes a public post")
+            isForGroup ? "a post in a group needs `starling login` as \(author)" : "a members-only post needs `starling login` as \(author); --no-members-only makes a public post")
         do {
             let name = try await web.ask("/api/v1/accounts/verify_credentials").member("acct")
             guard name?.lowercased() == author.lowercased() else { throw needsLogin }
@@ -86,14 +116,19 @@ struct PostCommand: AsyncParsableCommand {
         guard try await web.ask("/api/v2/instance")["configuration"]?["statuses"]?["local_only"]?.isTrue == true else {
             throw CLIError(.failed, "members-only posts work once all servers of this site have been updated")
         }
+        return web
+    }
+
+    /// Posts through the Mastodon API, because only servers can write posts for members or a group.
+    private func post(_ messages: [String], by author: String, under topic: String?, through web: WebClient) async throws {
         for message in messages {
-            // The site chooses among the hashtags itself, because only it knows which topics are private.
-            let named = self.topic == nil && messages.count == 1 ? JSON.null : .string(topic)
-            let fields: JSON = ["status": .string(message), "topic": named, "visibility": "public", "local_only": true]
+            let fields: JSON = ["status": .string(message), "topic": .text(topic), "visibility": "public", "local_only": true]
             let status = try await web.ask("/api/v1/statuses", [], "POST", fields: fields)
-            let (id, topic) = (status.member("id") ?? "", status.member("topic") ?? topic)
+            let (id, topic) = (status.member("id") ?? "", status.member("topic") ?? "")
             if json {
                 Terminal.json(["id": .string(id), "user": .string(author), "topic": .string(topic), "local_only": true])
+            } else if GroupID.isReserved(topic), let title = status["group"]?.member("title") {
+                Terminal.line("posted in \(title.harmless()) as \(author): id \(id)")
             } else {
                 Terminal.line("posted for members under \(topic) as \(author): id \(id)")
             }

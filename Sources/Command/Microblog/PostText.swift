@@ -17,6 +17,8 @@ struct PostText {
     var visibility = Visibility.public
     var isMembersOnly = false
     var time: WallTime
+    /// The group, if the post's topic is only its id.
+    var group: JSON?
 
     init(_ post: Post, _ clock: BlogClock) {
         self.post = post
@@ -35,12 +37,23 @@ struct PostText {
         warning = status.member("spoiler_text") ?? ""
         visibility = status.member("visibility").flatMap(Visibility.init) ?? .public
         isMembersOnly = status["local_only"]?.isTrue == true
+        if GroupID.isReserved(post.topic) { group = status["group"] }
+    }
+
+    /// Prints one page of a list.
+    static func show(_ posts: [PostText], hasOlder: Bool, _ warnings: WarningOptions, asJSON json: Bool) {
+        if json { return Terminal.json(["posts": .array(posts.map(\.json)), "more": .bool(hasOlder)]) }
+        if posts.isEmpty { return Terminal.line("no posts") }
+        for post in posts { post.show(warnings) }
+        if hasOlder, let last = posts.last { Terminal.line("older: --before \(last.post.id)") }
     }
 
     func show(_ warnings: WarningOptions, indent: String = "") {
         let audience =
             (visibility == .public ? "" : "  \(visibility.rawValue)") + (isMembersOnly ? "  members only" : "")
-        Terminal.line("\(indent)\(Self.text(time))  \(post.user) in \(post.topic)  (\(post.id))\(audience)")
+        let place = group?.member("title").map { $0.isEmpty ? "a former group" : "the group \($0.harmless())" }
+        let head = "\(Self.text(time))  \(post.user) in \(place ?? post.topic)  (\(post.id))"
+        Terminal.line(indent + head + (place == nil ? audience : ""))
         if !warning.isEmpty {
             show("Content warning: \(warning)\(warnings.open ? "" : " (--open shows the text)")", indent)
         }
@@ -56,11 +69,12 @@ struct PostText {
     }
 
     var json: JSON {
-        [
+        let members: JSON = [
             "id": .string(post.id.description), "time": .string(Self.text(time)), "user": .name(post.user),
             "topic": .string(post.topic), "message": .string(post.message), "warning": .string(warning),
             "visibility": .string(visibility.rawValue), "local_only": .bool(isMembersOnly),
         ]
+        return group.map { members.adding(["group": $0]) } ?? members
     }
 
     static func text(_ time: WallTime) -> String {

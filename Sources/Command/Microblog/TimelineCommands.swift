@@ -69,10 +69,7 @@ struct TimelineOptions: ParsableArguments {
         }
         let own = try await ownPosts(timeline, before, connection, consistency)
         let (posts, hasOlder) = own ?? (page.posts.map { PostText($0, clock) }, page.hasOlder)
-        if json { return Terminal.json(["posts": .array(posts.map(\.json)), "more": .bool(hasOlder)]) }
-        if posts.isEmpty { return Terminal.line("no posts") }
-        for post in posts { post.show(warnings) }
-        if hasOlder, let last = posts.last { Terminal.line("older: --before \(last.post.id)") }
+        PostText.show(posts, hasOlder: hasOlder, warnings, asJSON: json)
     }
 
     /// The posts that the page shows to a signed-in user: including content warnings and posts for a limited audience, but without blocked people.

@@ -96,13 +96,19 @@ struct WebClient: Sendable {
             path =
                 "accounts/\(try await ask("/api/v1/accounts/lookup", [("acct", name.text)]).member("id") ?? "")/statuses"
         }
+        return try await posts(at: "/api/v1/\(path)", before: before, limit: limit, consistency)
+    }
+
+    func posts(
+        at path: String, before: TupleID?, limit: Int, _ consistency: Consistency
+    ) async throws -> (posts: [PostText], hasOlder: Bool) {
         var (posts, last) = ([PostText](), before)
         // One more post than wanted shows whether there are older ones.
         while posts.count <= limit {
             var query = [("limit", String(min(40, limit + 1 - posts.count))), ("exclude_reblogs", "true")]
             if consistency != .local { query.append(("consistency", "linearizable")) }
             if let last { query.append(("max_id", last.description)) }
-            let page = try await ask("/api/v1/\(path)", query).elements
+            let page = try await ask(path, query).elements
             guard !page.isEmpty else { break }
             posts += page.map { PostText($0) }
             last = posts.last?.post.id

@@ -59,7 +59,7 @@ package final class Microblog: Sendable {
     package var demoSample: SampleService {
         SampleService(
             database: database, demoAccounts: demoAccounts, pictures: pictures, timelines: timelines, posts: posts,
-            relationships: relationships)
+            relationships: relationships, groups: groups)
     }
 
     /// The tuplespace itself, for its other uses, such as the spaces and queues of programs.

@@ -208,6 +208,9 @@ static const unsigned char moon_jpg[] = {
 static const unsigned char starlings_jpg[] = {
 #embed "Sample/starlings.jpg"
 };
+static const unsigned char sample_groups_json[] = {
+#embed "sample-groups.json"
+};
 static const unsigned char sample_people_json[] = {
 #embed "sample-people.json"
 };
@@ -285,6 +288,7 @@ const struct web_resource web_assets[] = {
     {"harbour.jpg", harbour_jpg, sizeof harbour_jpg},
     {"moon.jpg", moon_jpg, sizeof moon_jpg},
     {"starlings.jpg", starlings_jpg, sizeof starlings_jpg},
+    {"sample-groups.json", sample_groups_json, sizeof sample_groups_json},
     {"sample-people.json", sample_people_json, sizeof sample_people_json},
     {"sample-posts.json", sample_posts_json, sizeof sample_posts_json},
 };

@@ -53,6 +53,7 @@ package struct MastodonAPI: Sendable {
                 timelines: blog.timelines, relationships: blog.relationships, previews: blog.previews,
                 clock: blog.clock, pager: pager),
             ListRoutes(accounts: blog.accounts, relationships: blog.relationships, pager: pager),
+            GroupRoutes(groups: blog.groups, news: blog.notifications.groups, view: blog.view, pager: pager),
             FilterRoutes(timelines: blog.timelines, clock: blog.clock),
             FeaturedRoutes(
                 accounts: blog.accounts, timelines: blog.timelines, relationships: blog.relationships,

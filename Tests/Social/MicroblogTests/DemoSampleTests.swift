@@ -24,12 +24,37 @@ struct DemoSampleTests {
         try await blog.timelines.statuses(.everything, StatusPage(limit: 200), for: nil).statuses
     }
 
+    /// The posts of all groups that the guest can read.
+    private func groupPosts() async throws -> [Status] {
+        let guest = try #require(try await blog.demoAccounts.guest())
+        var posts: [Status] = []
+        for group in blog.groups.groups(of: guest) + blog.groups.otherGroups(for: guest) {
+            posts += try await blog.timelines.statuses(.group(group.id), StatusPage(limit: 40), for: guest.reader).statuses
+        }
+        return posts
+    }
+
+    @Test("The guest is in a private group, can join an open one, and can answer their events")
+    func groups() async throws {
+        try await running {
+            _ = try await blog.demoSample.write()
+            let guest = try #require(try await blog.demoAccounts.guest())
+            #expect(blog.groups.groups(of: guest).map(\.title) == ["Everybody", "Harbour choir"])
+            try await blog.groups.join(try #require(blog.groups.otherGroups(for: guest).first).id, as: guest)
+            for event in try await groupPosts() where event.original.post.details.event != nil {
+                _ = try await blog.posts.vote([EventAnswer.coming.rawValue], in: event.id, as: guest)
+            }
+            #expect(try await groupPosts().compactMap(\.original.post.poll).map(\.voters) == [7, 6])
+            #expect(try await blog.groups.mayCreate(guest))
+        }
+    }
+
     @Test("The sample has threads, described pictures and a poll, from the last days")
     func sample() async throws {
         try await running {
             let count = try await blog.demoSample.write()
             let posts = try await allPosts()
-            #expect(posts.count == count && count >= 50)
+            #expect(try await posts.count + groupPosts().count == count && count >= 50)
             let ages = posts.map { blog.clock.now.since(blog.clock.time(of: $0.id)).wholeMinutes }
             #expect(ages.count { $0 < 3 } == 1 && (2 * 1_440...4 * 1_440).contains(ages.last ?? 0))
             let pictures = posts.flatMap(\.original.post.details.images)
@@ -50,7 +75,7 @@ struct DemoSampleTests {
             // The writer stopped just before the last post.
             _ = try await test.raw(nil).takeAll(.strings(nil, nil, nil), from: BlogSpaces.posts, page: Page(limit: 1))
             #expect(try await blog.demoSample.write() == count)
-            #expect(try await allPosts().count == count)
+            #expect(try await allPosts().count + groupPosts().count == count)
         }
     }
 
@@ -65,6 +90,8 @@ struct DemoSampleTests {
             #expect(try await blog.demoAccounts.guest() == nil)
             #expect(try await blog.demoSample.write() == 0)
             #expect(try await blog.accounts.readAccounts().map(\.role) == [.admin])
+            #expect(try await blog.groups.allGroups().map(\.id) == [.everybody])
+            #expect(try await !blog.groups.membersMayCreate())
             let sessions = Template.strings(nil, "guest", nil, nil, nil, nil)
             #expect(try await blog.database.server.count(sessions, in: BlogSpaces.sessions).count == 0)
         }

@@ -27,20 +27,35 @@ package struct PostStore: Sendable {
         return try await store.write(tuple, to: BlogSpaces.posts, key: key)
     }
 
-    /// Refuses a text that names a group, or a private topic besides its default one. The site sees each part of a split text alone, so ask before the first.
+    /// Refuses a text that names a private topic besides its default one. The site sees each part of a split text alone, so ask before the first.
     package func checkDefaultTopic(of text: String, user: String) async throws(Failure) {
         let topic = Post.defaultTopic(of: text)
         let words = Set(text.split(whereSeparator: \.isWhitespace).map { String($0.prefix(postLength / 2)) })
-        for word in words.filter({ PrivateTopicNames.hasSign($0) || GroupWords.mayBe(in: $0) }).sorted() {
-            let fields = Post.tuple(user: user, topic: topic, message: "#\(topic) \(word)").fields
-            // The first two steps contradict each other, so the site checks the post and never stores it.
-            let steps: [Transaction.Step] = [
-                .read(space: BlogSpaces.posts, .init(exactly: fields)),
-                .absent(space: BlogSpaces.posts, .init(exactly: fields)), .write(fields, to: BlogSpaces.posts),
-            ]
-            do { _ = try await store.run(Transaction([.init(.always, steps)]), key: nil) } catch {
-                guard error.code == .statementFailed else { throw error }
+        for word in words.filter(PrivateTopicNames.hasSign).sorted() {
+            try await screen(user: user, topic: topic, message: "#\(topic) \(word)")
+        }
+    }
+
+    /// Whether one of a text's `GroupWords` names a group in which the user is or was.
+    package func namesGroup(_ words: Set<String>, user: String, topic: String) async throws(Failure) -> Bool {
+        for word in words.sorted() {
+            do { try await screen(user: user, topic: topic, message: "!" + word) } catch {
+                guard error.code == .notAllowed else { throw error }
+                if error.message == PostScreen.groupRefusal.message { return true }
             }
+        }
+        return false
+    }
+
+    /// Has the site check a post. The first two steps contradict each other, so it is never stored.
+    private func screen(user: String, topic: String, message: String) async throws(Failure) {
+        let fields = Post.tuple(user: user, topic: topic, message: message).fields
+        let steps: [Transaction.Step] = [
+            .read(space: BlogSpaces.posts, .init(exactly: fields)),
+            .absent(space: BlogSpaces.posts, .init(exactly: fields)), .write(fields, to: BlogSpaces.posts),
+        ]
+        do { _ = try await store.run(Transaction([.init(.always, steps)]), key: nil) } catch {
+            guard error.code == .statementFailed else { throw error }
         }
     }
 

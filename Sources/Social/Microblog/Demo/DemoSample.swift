@@ -1,7 +1,7 @@
 import Foundation
 import WebResources
 
-/// The invented people and posts of a new demo. Their files are in `Sources/Social/WebResources`.
+/// The invented people, groups and posts of a new demo. Their files are in `Sources/Social/WebResources`.
 struct DemoSample: Sendable {
     struct Person: Decodable, Sendable {
         var user: String
@@ -19,6 +19,7 @@ struct DemoSample: Sendable {
         var language: String?
         var picture: Picture?
         var poll: [PollOption]?
+        var event: Event?
         /// The users who like the post.
         var likes: [String]?
         var replies: [Post]?
@@ -35,12 +36,31 @@ struct DemoSample: Sendable {
         var voters: [String]
     }
 
+    struct Event: Decodable, Sendable {
+        var inDays: UInt64
+        /// The hour of the start, in UTC.
+        var hour: UInt64
+        var place: String
+        var coming, maybe, notComing: [String]
+    }
+
+    struct Group: Decodable, Sendable {
+        var title: String
+        var description: String
+        var isOpen: Bool
+        var owner: String
+        var members: [String]
+        var threads: [Post]
+    }
+
     let people: [Person]
+    let groups: [Group]
     /// The first posts of the threads, from the oldest to the newest.
     let threads: [Post]
 
     init() throws {
         people = try JSONDecoder().decode([Person].self, from: Data(Self.file("sample-people.json")))
+        groups = try JSONDecoder().decode([Group].self, from: Data(Self.file("sample-groups.json")))
         threads = try JSONDecoder().decode([Post].self, from: Data(Self.file("sample-posts.json")))
     }
 

@@ -2,7 +2,7 @@ import BlogStore
 import RecordCoding
 import TupleSpace
 
-/// Fills a demo with sample people and posts.
+/// Fills a demo with sample people, groups and posts.
 package struct SampleService: BlogService {
     package let database: BlogDatabase
     let demoAccounts: DemoAccounts
@@ -10,6 +10,7 @@ package struct SampleService: BlogService {
     let timelines: TimelineService
     let posts: PostService
     let relationships: RelationshipService
+    let groups: GroupService
 
     /// Writes the sample of a demo, unless it is there or there are real accounts. It completes a sample whose writing was interrupted.
     /// - Returns: the number of posts in the sample, or 0 if it wrote none.
@@ -35,6 +36,7 @@ package struct SampleService: BlogService {
 /// Acts as the people of the sample. Their posts are imported, because only imported posts can be older than the cluster.
 private struct SampleWriter {
     private static let pollSeconds = 7 * 86_400
+    private static let founder = Administrator.operator("demo")
 
     let service: SampleService
     let users: [String: SignedInUser]
@@ -47,16 +49,43 @@ private struct SampleWriter {
             }
         }
         var count = 0
-        for post in sample.threads { count += try await write(post, replyingTo: nil) }
+        for post in sample.threads.dropLast() { count += try await write(post) }
+        // The feature level of a new cluster rises a moment after its start, so the groups come late.
+        try await service.groups.setMembersMayCreate(true, by: Self.founder)
+        for group in sample.groups { count += try await write(group) }
+        for post in sample.threads.suffix(1) { count += try await write(post) }
         return count
     }
 
+    private func write(_ group: DemoSample.Group) async throws -> Int {
+        let owner = try user(group.owner)
+        let id = try await findOrCreate(group, of: owner)
+        try await service.groups.add(group.members.map { AccountName($0) }, to: id, by: .user(owner))
+        // An interrupted attempt may have written some posts.
+        let written = try await service.timelines.statuses(.group(id), StatusPage(limit: 40), for: owner.reader).statuses
+        var count = 0
+        for post in group.threads {
+            let known = written.first { $0.original.post.ownText == post.message }
+            count += try await write(post, in: id, writtenAs: known?.id)
+        }
+        return count
+    }
+
+    private func findOrCreate(_ group: DemoSample.Group, of owner: SignedInUser) async throws -> GroupID {
+        if let known = service.groups.groups(of: owner).first(where: { $0.title == group.title }) { return known.id }
+        let settings = GroupSettings(title: group.title, description: group.description, isOpen: group.isOpen)
+        return try await service.groups.create(settings, by: .user(owner))
+    }
+
     /// Writes a post and its replies, and returns their number.
-    private func write(_ post: DemoSample.Post, replyingTo parent: TupleID?) async throws -> Int {
-        let id = try await service.posts.post(draft(of: post, replyingTo: parent), as: user(post.user))
+    private func write(_ post: DemoSample.Post, replyingTo parent: TupleID? = nil, in group: GroupID? = nil, writtenAs known: TupleID? = nil) async throws -> Int {
+        var draft = try await draft(of: post, replyingTo: parent)
+        draft.topic = group?.topic
+        let id = if let known { known } else { try await service.posts.post(draft, as: user(post.user)) }
         for name in post.likes ?? [] { try await service.posts.mark(id, .favourite, true, as: user(name)) }
-        for (choice, option) in (post.poll ?? []).enumerated() {
-            for name in option.voters { try await vote(choice, in: id, as: user(name)) }
+        let answers = post.event.map { [$0.coming, $0.maybe, $0.notComing] }
+        for (choice, voters) in (answers ?? post.poll?.map(\.voters) ?? []).enumerated() {
+            for name in voters { try await vote(choice, in: id, as: user(name)) }
         }
         var count = 1
         for reply in post.replies ?? [] { count += try await write(reply, replyingTo: id) }
@@ -78,6 +107,10 @@ private struct SampleWriter {
         if let poll = post.poll {
             draft.details.poll = try Poll(
                 options: poll.map(\.option), lasting: Self.pollSeconds, from: service.clock.now)
+        }
+        if let event = post.event {
+            let start = WallTime.epoch + .days(service.clock.now.dayNumber + event.inDays) + .hours(event.hour)
+            draft.details.event = EventPlan(start: EventTime(start, offsetMinutes: 0), end: nil, zone: "UTC", place: event.place)
         }
         return draft
     }

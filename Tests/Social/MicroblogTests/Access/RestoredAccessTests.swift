@@ -24,6 +24,50 @@ struct RestoredAccessTests {
         var tokens: [String] = []
         var passwords = [TestMicroblog.password]
         var newcomers: [AccountName] = []
+        var groups = [GroupID.everybody, GroupID(topic: "board")]
+    }
+
+    /// Makes one change to a group. Some are refused.
+    private func actInGroup(_ blog: Microblog, _ history: inout History, _ random: inout SplitMix) async throws {
+        let (name, isSet) = (Self.names[.random(in: 0..<4, using: &random)], Bool.random(using: &random))
+        let id = history.groups[.random(in: history.groups.indices, using: &random)]
+        guard let account = try await blog.database.currentAccount(name), account.standing == .active else { return }
+        let user = try await blog.sessions.open(account, .browser, application: "a test").user
+        let (groups, manager) = (blog.groups, Administrator.operator("a test"))
+        switch history.groups.count < 4 ? 0 : Int.random(in: 0..<24, using: &random) {
+        case 0:
+            let settings = GroupSettings(title: "Group \(history.groups.count)", isOpen: isSet)
+            history.groups.append(try await groups.create(settings, owner: name, by: manager))
+        case 1..<6: try await groups.add([name], to: id, by: manager)
+        case 6, 7: try await groups.remove(name, from: id, by: manager)
+        case 8, 9: try await groups.join(id, as: user)
+        case 10, 11: try await groups.leave(id, as: user)
+        case 12, 13: try await groups.setOwner(name, isSet, of: id, by: manager)
+        case 14, 15:
+            var settings = try await groups.group(named: id.text).settings
+            if isSet { settings.isOpen = false } else { settings.onlyOwnersPost.toggle() }
+            try await groups.change(id, to: settings, by: manager)
+        case 16: if isSet { try await groups.delete(id, by: manager) }
+        case 17: try await groups.setMembersMayCreate(isSet, by: manager)
+        default:
+            history.posts.append(try await blog.posts.post(Draft(message: "post \(history.posts.count)", topic: id.topic), as: user))
+        }
+    }
+
+    private func abilitiesInGroups(of name: AccountName, _ blog: Microblog) async throws -> [String] {
+        let account = try #require(try await blog.database.currentAccount(name))
+        let user = try await blog.sessions.open(account, .browser, application: "a test").user
+        var can = try await blog.groups.mayCreate(user) ? ["\(name) creates groups"] : []
+        for group in blog.groups.groups(of: user) + blog.groups.otherGroups(for: user) {
+            // A topic that was opened after the backup is a group again, which gives nobody more rights.
+            guard !group.id.isHashtag else { continue }
+            let rights = [
+                "knows": true, "is in": group.isMember, "can be in": group.isMember || group.mayJoin,
+                "posts in": group.mayPost, "manages": group.mayManage,
+            ]
+            can += rights.filter(\.value).map { "\(name) \($0.key) \(group.title)" }
+        }
+        return can
     }
 
     /// Makes one change. Some are refused.
@@ -125,6 +169,7 @@ struct RestoredAccessTests {
             }
         }
         for name in active {
+            can.formUnion(try await abilitiesInGroups(of: name, blog))
             blog.index.read { state in
                 if state.author(name).role > .user { can.insert("\(name) is \(state.author(name).role)") }
                 if !state.preferences(of: name).hidesFollows { can.insert("the follows of \(name) are visible") }
@@ -164,8 +209,9 @@ struct RestoredAccessTests {
         try await TestMicroblog.use { test in
             var (random, history) = (SplitMix(seed: seed), History())
             func change(times: Int) async throws {
-                for _ in 0..<times {
-                    do { try await act(test.microblog, &history, &random) } catch is BlogError {
+                for step in 0..<2 * times {
+                    let action = step.isMultiple(of: 2) ? act : actInGroup
+                    do { try await action(test.microblog, &history, &random) } catch is BlogError {
                     } catch let failure as Failure where failure.code == .notAllowed {}
                 }
             }
