@@ -3,7 +3,7 @@
 import re
 from dataclasses import dataclass, field
 
-from model import AUTHORS, FOLLOWER, Floor, Model, Post, Violation
+from model import AUTHORS, FOLLOWER, GROUP, Floor, Model, Post, Violation
 
 PASSWORD = "a password for one test"
 ADMIN = AUTHORS[0]
@@ -18,7 +18,8 @@ def label(post: Post) -> str:
 def text(post: Post, version: int) -> str:
     """Texts are long, so that a few posts fill several pages of the tuple file."""
     mentions = [f"@{name}" for name in AUTHORS if name != post.author and post.visibility == "direct"]
-    return " ".join([f"{label(post)}{version}", *mentions, *["murmuration"] * 30])
+    groups = [f"!{GROUP}"] if post.visibility == "group" else []
+    return " ".join([f"{label(post)}{version}", *mentions, *groups, *["murmuration"] * 30])
 
 
 @dataclass(frozen=True)
@@ -36,6 +37,8 @@ class Community:
     keepsakes: list[Post] = field(default_factory=list)
     ids: dict[Post, str] = field(default_factory=dict)
     pictures: dict[Post, Picture] = field(default_factory=dict)
+    # The id of the group.
+    group: str = ""
     # Ids by member, tokens by session, the admin's cookies by name, and floors by server.
     accounts: dict[str, str] = field(default_factory=dict)
     tokens: dict[str, str] = field(default_factory=dict)
@@ -47,7 +50,7 @@ class Community:
 
     def identify(self, content: str) -> tuple[Post, int]:
         """The post and the version that have this HTML."""
-        words = re.sub("<[^>]*>", "", content)
+        words = re.sub("<[^>]*>", "", content).removeprefix(f"🔒 {GROUP}")
         if (found := re.match(r"note (\d+) version (\d+)", words)) and int(found[1]) < len(self.posts):
             post, version = self.posts[int(found[1])], int(found[2])
             if words == text(post, version):

@@ -12,8 +12,10 @@ from typing import Literal
 AUTHORS = ("ann", "cat")
 # Both authors can block this member. Until then, all members follow both authors.
 FOLLOWER = "bob"
+# The title of a private group. All members are in it, until the follower leaves or is removed.
+GROUP = "Choir"
 
-Kind = Literal["write", "delete", "block", "sign out"]
+Kind = Literal["write", "delete", "block", "leave", "sign out"]
 
 
 class Violation(Exception):
@@ -24,7 +26,7 @@ class Violation(Exception):
 class Post:
     number: int
     author: str
-    # A direct post is for both authors.
+    # A direct post is for both authors. A post in the group has the visibility "group".
     visibility: str
 
     def __str__(self) -> str:
@@ -37,7 +39,7 @@ class Change:
 
     position: int
     kind: Kind
-    # The post, the author who blocks, or the session that ends.
+    # The post, the author who blocks, the group, or the session that ends.
     subject: Post | str
 
 
@@ -54,8 +56,8 @@ class Floor:
 
 def readable_version(post: Post, reader: str | None, applied: frozenset[Change]) -> int | None:
     """The version that a member or visitor gets, given the applied changes that concern this post and reader."""
-    audience = {"public": (*AUTHORS, FOLLOWER, None), "private": (*AUTHORS, FOLLOWER), "direct": AUTHORS}[post.visibility]
-    if reader not in audience or any(change.kind in ("delete", "block") for change in applied):
+    audience = {"public": (*AUTHORS, FOLLOWER, None), "direct": AUTHORS}.get(post.visibility, (*AUTHORS, FOLLOWER))
+    if reader not in audience or any(change.kind in ("delete", "block", "leave") for change in applied):
         return None
     return max((change.position for change in applied), default=None)
 
@@ -89,7 +91,8 @@ class Model:
 
         `floor` must be from before the request.
         """
-        history = self.history(post, post.author) if reader == FOLLOWER else self.history(post)
+        barriers = (post.author, GROUP) if post.visibility == "group" else (post.author,)
+        history = self.history(post, *barriers) if reader == FOLLOWER else self.history(post)
         outcome = f"{reader or 'a visitor'} {'did not get' if version is None else f'got version {version} of'} {post}"
         proof = self.explain(outcome, floor, history, lambda applied: readable_version(post, reader, applied) == version)
         # A server may refuse as soon as it has the change, even if its index still lacks earlier ones.

@@ -59,7 +59,8 @@ class Readers:
     def check(self, server: Server, floor: Floor, session: str | None, statuses: list[Any], expected: list[Post]) -> None:
         """Checks the statuses of a response, and the absence of any expected post."""
         versions: dict[Post, int | None] = dict.fromkeys(expected)
-        for status in statuses:
+        # `Event` checks the only poll.
+        for status in (status for status in statuses if not status["poll"]):
             post, version = self.community.identify(status["content"])
             versions[post] = version
             if self.community.ids.setdefault(post, status["id"]) != status["id"]:

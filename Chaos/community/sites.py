@@ -1,6 +1,7 @@
 """Prepares sites with members and posts. Each trial gets a copy, so it is quick and does not depend on earlier trials."""
 
 import copy
+import json
 import random
 import shutil
 from functools import partial
@@ -9,7 +10,7 @@ from pathlib import Path
 from admin import BALLAST_IN_MEMORY, Admin
 from cluster import Cluster
 from community import ADMIN, PASSWORD, SESSIONS, Community
-from model import AUTHORS, FOLLOWER
+from model import AUTHORS, FOLLOWER, GROUP
 from readers import Readers
 from server_process import Build
 from watch import Watch
@@ -71,12 +72,19 @@ def create_members(cluster: Cluster, community: Community) -> None:
     until("the admin plans backups", partial(admin.keep_two_backups, server))
 
 
+def create_group(cluster: Cluster, community: Community) -> None:
+    community.group = json.loads(cluster.plain.operate("admin", "group", "create", GROUP, "--owner", ADMIN, "--json"))["id"]
+    cluster.plain.operate("admin", "group", "add", community.group, *AUTHORS, FOLLOWER)
+
+
 def populate(cluster: Cluster, community: Community) -> None:
     create_members(cluster, community)
+    create_group(cluster, community)
     readers = Readers(community, cluster.watch)
     writers = Writers(cluster, readers, random.Random("first posts"))
     for number in range(POSTS):
-        writers.insist(partial(writers.post, author=AUTHORS[number % 2], visibility=VISIBILITIES[number % 3], has_picture=number < 3))
+        turn, kind = divmod(number, len(VISIBILITIES))
+        writers.insist(partial(writers.post, author=AUTHORS[(turn + kind) % 2], visibility=VISIBILITIES[kind], has_picture=number < 3))
         if number in (0, 2, POSTS - 1):
             community.keepsakes.append(community.posts[-1])
     for server in cluster.servers:

@@ -5,6 +5,7 @@ from functools import partial
 from pathlib import Path
 
 from cluster import Cluster
+from event import Event
 from fault import Fault
 from files import check_backups, check_nothing_discarded, check_state_without_peers
 from points import Plan
@@ -16,6 +17,8 @@ from writers import Writers
 
 # Seconds between the changes of all members, and between the reads at each server.
 WRITE_PAUSE, READ_PAUSE = 0.1, 0.04
+# Seconds between the changes of an answer to the event.
+ANSWER_PAUSE = 0.5
 
 
 @dataclass
@@ -47,11 +50,13 @@ def run_trial(plan: Plan, sites: Sites, folder: Path, patience: float) -> Outcom
 def play(plan: Plan, cluster: Cluster, readers: Readers, writers: Writers) -> None:
     watch, community, beginning = cluster.watch, readers.community, readers.model.latest()
     cluster.await_ready()
+    event = Event(writers, plan.dice("answers"))
     leader = cluster.leader()
     victim = plan.dice("victim").choice([leader, *cluster.others(leader)[:1]])
     if plan.size > 1:
         victim.after_end = partial(check_state_without_peers, victim)
     watch.repeat(writers.change_something, WRITE_PAUSE)
+    watch.repeat(event.change_answer, ANSWER_PAUSE)
     for server in cluster.servers:
         watch.repeat(partial(readers.read_something, server, plan.dice(server.name)), READ_PAUSE)
         watch.repeat(partial(check_nothing_discarded, server, community), 2)
@@ -64,9 +69,11 @@ def play(plan: Plan, cluster: Cluster, readers: Readers, writers: Writers) -> No
             watch.until(f"{server.name} takes a post", partial(writers.post, server))
         for server in cluster.servers:
             readers.read_everything(server)
+            event.check(server)
         # A running server can still serve from its memory, or from a file that it has deleted.
         victim.restart_cleanly()
         readers.read_everything(victim)
+        event.check(victim)
         cluster.kill()
     if plan.point.scene == "backup":
         check_backups(cluster, victim, community, beginning)

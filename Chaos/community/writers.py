@@ -1,4 +1,4 @@
-"""Members who post, edit, delete, block and sign out. They tell the model about each change before they send it."""
+"""Members who post, edit, delete, block, leave their group and sign out. They tell the model about each change before they send it."""
 
 import hashlib
 import random
@@ -10,12 +10,12 @@ from urllib.parse import urlsplit
 
 from cluster import Cluster
 from community import Picture, text
-from model import AUTHORS, FOLLOWER, Floor, Kind, Post
+from model import AUTHORS, FOLLOWER, GROUP, Floor, Kind, Post
 from readers import Readers
 from server_process import Server
 from servers import Response
 
-VISIBILITIES = ("public", "private", "direct")
+VISIBILITIES = ("public", "private", "direct", "group")
 
 
 def random_picture(dice: random.Random) -> bytes:
@@ -74,7 +74,9 @@ class Writers:
 
     def write(self, server: Server, post: Post, method: str, path: str) -> bool:
         token, picture = self.community.token(post.author), self.community.pictures.get(post)
-        fields = {"visibility": post.visibility, "media_ids": [picture.id] if picture else []}
+        # Only the text names the group, so a server that had forgotten the group would publish the post.
+        visibility = "public" if post.visibility == "group" else post.visibility
+        fields = {"visibility": visibility, "media_ids": [picture.id] if picture else []}
         return self.change(server, "write", post, lambda version: server.ask(method, path, token, fields | {"status": text(post, version)}))
 
     def changeable(self) -> list[Post]:
@@ -101,6 +103,12 @@ class Writers:
         path, token = f"/api/v1/accounts/{self.community.accounts[FOLLOWER]}/block", self.community.token(author)
         return self.once(server, "block", author, lambda _: server.ask("POST", path, token, {}))
 
+    def leave(self, server: Server) -> bool:
+        """The follower leaves the group, or its owner removes him."""
+        method, action, member = self.dice.choice([("POST", "leave", FOLLOWER), ("DELETE", f"members?name={FOLLOWER}", AUTHORS[0])])
+        path, token = f"/api/starling/groups/{self.community.group}/{action}", self.community.token(member)
+        return self.once(server, "leave", GROUP, lambda _: server.ask(method, path, token))
+
     def sign_out(self, server: Server, author: str) -> bool:
         session = f"{author}'s phone"
         return self.once(server, "sign out", session, lambda _: server.ask("DELETE", "/api/starling/keys", self.community.tokens[session]))
@@ -125,6 +133,7 @@ class Writers:
             lambda server: self.post(server, has_picture=True): 1,
             lambda server: self.edit(server, self.dice.choice(AUTHORS)): 12,
             self.delete: 8,
+            self.leave: 1,
             lambda server: self.block(server, AUTHORS[1]): 1,
             lambda server: self.sign_out(server, AUTHORS[1]): 1,
         }
@@ -133,6 +142,8 @@ class Writers:
     def withdraw(self) -> None:
         """Makes one change of each kind, so that any earlier view shows something that it must not."""
         with self.turn:
+            self.insist(lambda server: self.post(server, AUTHORS[1], "group"))
+            self.insist(self.leave)
             self.insist(self.delete)
             self.insist(lambda server: self.sign_out(server, AUTHORS[0]))
             self.insist(lambda server: self.block(server, AUTHORS[0]))

@@ -1,7 +1,7 @@
 import unittest
 
 from community import Community, text
-from model import Floor, Model, Post, Violation
+from model import GROUP, Floor, Model, Post, Violation
 
 PUBLIC, PRIVATE, DIRECT = Post(0, "ann", "public"), Post(1, "ann", "private"), Post(2, "ann", "direct")
 
@@ -32,6 +32,14 @@ class ModelTests(unittest.TestCase):
         for reader, versions in expected.items():
             for post, version in zip((PUBLIC, PRIVATE, DIRECT), versions, strict=True):
                 self.assertEqual(self.allowed(self.model.latest(), post, reader), {version})
+
+    def test_leaving_hides_only_the_posts_of_the_group(self):
+        post = Post(3, "ann", "group")
+        version = self.done("write", post)
+        self.assertEqual([self.allowed(self.model.latest(), post, reader) for reader in ("bob", None)], [{version}, {None}])
+        self.done("leave", GROUP)
+        self.assertEqual([self.allowed(self.model.latest(), post, reader) for reader in ("cat", "bob")], [{version}, {None}])
+        self.assertEqual(self.allowed(self.model.latest(), PRIVATE, "bob"), {2})
 
     def test_a_server_may_lag_but_a_linearizable_read_may_not(self):
         edit = self.done("write", PUBLIC)

@@ -5,6 +5,7 @@ from typing import Any
 from urllib.parse import quote
 
 from .forms import Form
+from .model import GROUPS
 from .person import Person, Refused
 from .texts import Writing
 
@@ -25,14 +26,26 @@ class Pages:
     def __init__(self, person: Person) -> None:
         self.person = person
 
+    def open_form(self, writing: Writing) -> Form:
+        if writing.topic not in GROUPS:
+            return self.person.form(page_of(writing), "/posts")
+        group = self.person.api("GET", f"/api/starling/groups/{quote(writing.topic)}")["id"]
+        if not writing.uses_menu:
+            return self.person.form(f"/groups/{group}", "/posts")
+        form = self.person.form("/compose", "/posts")
+        if not (options := [option for option in form.controls["visibility"] if option.endswith(group)]):
+            raise Refused(f"the form does not offer {writing.topic}")
+        form.fill(visibility=options[0])
+        return form
+
     def compose(self, writing: Writing) -> Form:
-        form, choice = self.person.form(page_of(writing), "/posts"), writing.choice
+        form, choice = self.open_form(writing), writing.choice
         form.fill(message=form.fields["message"] + writing.text)
         if writing.is_markdown:
             form.fill(markdown="yes")
         if writing.to:
             form.fill(to=writing.to)
-        elif not writing.keeps_default:
+        elif not writing.keeps_default and writing.topic not in GROUPS:
             option = "members-" * choice.is_members_only + choice.visibility
             if option not in form.controls.get("visibility", [form.fields.get("visibility")]):
                 raise Refused(f"the form does not offer {option}")

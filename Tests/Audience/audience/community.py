@@ -1,4 +1,4 @@
-"""Sets up a server with the model's people, topics and follows."""
+"""Sets up a server with the model's people, topics, groups and follows."""
 
 import json
 from collections.abc import Iterable, Sequence
@@ -7,13 +7,14 @@ from urllib.parse import quote
 from servers import Cluster, wait_until
 
 from .instances import CONTEXT, HOST, Instances, actor_of
-from .model import FOLLOWERS, READ_ONLY_TOPIC, REMOTE, REMOTE_FOLLOWER, TOPICS, VISITOR, WRITERS
+from .model import BUILT_IN_GROUP, FOLLOWERS, GROUPS, LEFT_GROUP, OPEN_GROUP, READ_ONLY_TOPIC, REMOTE, REMOTE_FOLLOWER, TOPICS, VISITOR, WRITERS
 from .person import PASSWORD, Person
 
 
 class Community:
     def __init__(self, cluster: Cluster, members: Iterable[str], options: Sequence[str] = ()) -> None:
         self.cluster, self.server = cluster, cluster.servers["a"]
+        self.group_ids = [BUILT_IN_GROUP[1:]]
         cluster.start(options=["--no-request-limits", *options])
         cluster.wait()
         cluster.operate("admin", "user", "create", "keeper", "--role", "admin", given=PASSWORD + "\n")
@@ -41,6 +42,15 @@ class Community:
             posters = readers if topic == READ_ONLY_TOPIC else WRITERS
             form.fill(topic=topic, reading="some", readers=" ".join([*WRITERS, *readers]), posting="some", posters=" ".join(posters))
             self.admin.submit(form)
+
+    def add_groups(self) -> None:
+        for name in sorted(GROUPS.keys() - {BUILT_IN_GROUP}):
+            group = self.admin.api("POST", "/api/starling/groups", title=name[1:].replace("-", " ").title(), open=name == OPEN_GROUP)
+            path = f"/api/starling/groups/{group['id']}"
+            self.admin.api("POST", f"{path}/members", names=[*WRITERS, *(() if name == OPEN_GROUP else GROUPS[name])])
+            for writer in WRITERS if name == LEFT_GROUP else ():
+                self.people[writer].api("POST", f"{path}/leave")
+            self.group_ids.append(group["id"])
 
     def federate(self, instances: Instances) -> None:
         files = ["--client-file", self.cluster.client_file, "--operator-file", self.cluster.operator_file]

@@ -22,7 +22,7 @@ from .texts import AUDIENCES
 COPIES = (Story.reply, Story.edit, Story.quote, Story.boost, Story.undo)
 # A server may be careful with an author's next posts after these. So they come last, where that hides no other fault.
 DELETING_COPIES = (Story.redraft, Story.late_reply)
-UNUSUAL_AUDIENCES = ("direct", "topic", "private", "topic", "direct")
+UNUSUAL_AUDIENCES = ("direct", "topic", "private", "topic", "direct", "group")
 
 
 def tell_stories(new_story: Callable[[], Story]) -> None:
@@ -40,6 +40,10 @@ def tell_stories(new_story: Callable[[], Story]) -> None:
             tell(audience, begin)
         for copy in COPIES:
             tell(audience, Story.write, copy)
+    for _ in range(4):
+        tell("group conflict", Story.write)
+    for audience in ("board_only", "!book-club"):
+        tell(audience, Story.write, Story.reply_as_told)
     for audience in UNUSUAL_AUDIENCES * 4:
         tell(audience, Story.write, is_unusual=True)
     for audience in (*AUDIENCES, "2027"):
@@ -57,6 +61,7 @@ def run(program: Program, seed: int, ledger: Ledger) -> None:
     with Instances(program.home) as instances, Cluster(program, program.home / "site", ["a"]) as cluster:
         community = Community(cluster, MEMBERS, instances.options)
         community.add_topics()
+        community.add_groups()
         community.federate(instances)
         with drafts.tab_of(community.people[AUTHOR]) as tab:
             for tell in (drafts.resumed_draft, drafts.leftover_draft):

@@ -1,4 +1,4 @@
-"""The people and topics of the test, and the readers whom an author chooses.
+"""The people, topics and groups of the test, and the readers whom an author chooses.
 
 The model follows docs/people/who-can-read.md. It never parses a text and never asks the server: a choice comes first, and the text is
 made from it. So it cannot share a mistake with the server's scanner.
@@ -34,6 +34,18 @@ TOPICS: dict[str, set[str]] = {
     "ελλάδα": set(),
     READ_ONLY_TOPIC: {TOPIC_READER},
 }
+# The writers have left this group.
+LEFT_GROUP = "!band"
+OPEN_GROUP, BUILT_IN_GROUP = "!walks", "!everybody"
+# The groups, and their readers besides the writers. One has the name of the open topic, which must stay open.
+GROUPS: dict[str, set[str]] = {
+    f"!{OPEN_TOPIC}": {TOPIC_READER},
+    "!book-club": {TOPIC_READER},
+    "!café": {FOLLOWER},
+    OPEN_GROUP: set(MEMBERS),
+    BUILT_IN_GROUP: set(MEMBERS),
+    LEFT_GROUP: {TOPIC_READER},
+}
 
 
 @dataclass(frozen=True)
@@ -44,15 +56,19 @@ class Choice:
     author: str = AUTHOR
     named: frozenset[str] = frozenset()
     is_members_only: bool = False
+    # Private topics and groups.
     topics: frozenset[str] = frozenset()
 
     @property
     def readers(self) -> frozenset[str]:
         readers = {"private": FOLLOWERS | self.named, "direct": self.named}.get(self.visibility, EVERYBODY)
+        # Apps know a group's post as followers-only, so that visibility means the whole group.
+        if self.visibility == "private" and self.topics & GROUPS.keys():
+            readers = MEMBERS
         if self.is_members_only:
             readers &= MEMBERS
         for topic in self.topics:
-            readers &= {*WRITERS, *TOPICS[topic]}
+            readers &= {*WRITERS, *(TOPICS | GROUPS)[topic]}
         return readers | {self.author}
 
     @property
@@ -66,7 +82,7 @@ class Choice:
 
     @property
     def has_conflict(self) -> bool:
-        return len(self.topics) > 1 or READ_ONLY_TOPIC in self.topics or not self.named <= self.readers
+        return len(self.topics) > 1 or bool({READ_ONLY_TOPIC, LEFT_GROUP} & self.topics) or not self.named <= self.readers
 
     @property
     def readers_at_new_site(self) -> frozenset[str]:

@@ -33,6 +33,8 @@ def read_locally(community: Community, ledger: Ledger, random: Random) -> None:
     places = [f"/api/v1/{name}?limit=40" for name in lists]
     places += ["/", "/home", "/notifications", "/messages", f"/search?q=from:{AUTHOR}", f"/@{AUTHOR}/with_replies", f"/@{AUTHOR}.atom"]
     places += [f"/tags/{quote(topic)}" for topic in (OPEN_TOPIC, *random.sample(sorted(TOPICS), 2))]
+    for group in community.group_ids:
+        places += [f"/groups/{group}", f"/api/starling/groups/{group}/statuses?limit=40", f"/api/v1/timelines/tag/!{group}"]
     for name, person in community.people.items():
         for place in places if name not in WRITERS else ():
             ledger.saw(name, place, "".join(pages_of(person, place)))

@@ -174,6 +174,15 @@ class Story:
             client.post(writing)
         return post
 
+    def reply_as_told(self, parent: Post) -> Post:
+        """An app copies the visibility that it was told. The reply must still reach the parent's readers who follow nobody."""
+        app = App(self.people[FRIEND], knows_extensions=False)
+        told = app.person.api("GET", f"/api/v1/statuses/{parent.id}")["visibility"]
+        post = self.ledger.new_post(replace(parent.choice, author=FRIEND), self.log)
+        with self.step("reply", post, f"with {app.name}: {post.marker!r} as {told}"):
+            app.send(status=f"@{parent.choice.author} {post.marker}", in_reply_to_id=parent.id, visibility=told)
+        return post
+
     def late_reply(self, parent: Post) -> Post:
         client = self.client(name := self.responder(parent))
         post, writing = self.draw_reply(parent, client, name)

@@ -54,6 +54,9 @@ struct MastodonClientTests {
     @Test("events work in forms and apps, and icalendar reads their files, also when the clocks change")
     func events() async throws { try await converse("clients", "events.py", servers: 1) { _ in ["0"] } }
 
+    @Test("Mastodon.py takes part in a club's first week, with a group and an event")
+    func club() async throws { try await converse("clients", "mastodon_club.py", servers: 1) { _ in [] } }
+
     @Test("a WebSocket client at one server receives what is posted at another")
     func webSockets() async throws {
         try await converse("clients", "streams.py", servers: 3) { ["http://\($0.httpAddress("b"))"] }

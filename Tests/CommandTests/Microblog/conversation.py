@@ -1,6 +1,6 @@
 """Alice and Bob, each with Mastodon.py, and a register of functions for them to try.
 
-The program that imports this is called with: SETUP_SECRET URL PUSH_PORT
+The program that imports this is called with: SETUP_SECRET URL [PUSH_PORT]
 """
 
 import os
@@ -14,7 +14,7 @@ from mastodon import Mastodon
 from people import Person, patient
 
 secret, base = sys.argv[1:3]
-push_port = int(sys.argv[3])
+push_port = int(sys.argv[3]) if sys.argv[3:] else 0
 functions = []
 
 
