@@ -35,7 +35,8 @@ struct StarlingCommand: AsyncParsableCommand {
                 subcommands: [
                     LoginCommand.self, LogoutCommand.self, WhoAmICommand.self, AccountCommand.self, PostCommand.self,
                     TimelineCommand.self,
-                    TopicCommand.self, GroupCommand.self, FollowCommand.self, SearchCommand.self, NotificationsCommand.self,
+                    TopicCommand.self, GroupCommand.self, FollowCommand.self, SearchCommand.self,
+                    NotificationsCommand.self,
                     StreamCommand.self,
                 ]),
             CommandGroup(

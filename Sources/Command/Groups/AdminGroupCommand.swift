@@ -29,7 +29,8 @@ struct AdminGroupCreateCommand: AsyncParsableCommand {
     @OptionGroup var manager: OperatorGroups
 
     func run() async throws {
-        manager.report(created: try await manager.create(options.applied(to: GroupSettings(title: title)), owner: owner.plain))
+        manager.report(
+            created: try await manager.create(options.applied(to: GroupSettings(title: title)), owner: owner.plain))
     }
 }
 
@@ -37,7 +38,8 @@ struct GroupCreatorsCommand: AsyncParsableCommand {
     enum Creators: String, CaseIterable, ExpressibleByArgument { case admins, members }
 
     static let configuration = CommandConfiguration(
-        commandName: "creators", abstract: "Show or set who may create groups.", discussion: "  starling admin group creators members")
+        commandName: "creators", abstract: "Show or set who may create groups.",
+        discussion: "  starling admin group creators members")
 
     @Argument(help: "admins or members.")
     var who: Creators?

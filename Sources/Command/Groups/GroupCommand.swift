@@ -14,7 +14,10 @@ struct GroupCommand: ParsableCommand {
 
             These commands need `starling login`. Operators use `starling admin group`.
             """,
-        subcommands: [GroupCreateCommand.self, GroupJoinCommand.self, GroupLeaveCommand.self, GroupPostsCommand.self, GroupNotifyCommand.self]
+        subcommands: [
+            GroupCreateCommand.self, GroupJoinCommand.self, GroupLeaveCommand.self, GroupPostsCommand.self,
+            GroupNotifyCommand.self,
+        ]
             + MemberGroups.commands)
 }
 
@@ -33,12 +36,15 @@ struct GroupCreateCommand: AsyncParsableCommand {
     @OptionGroup var options: GroupSettingOptions
     @OptionGroup var manager: MemberGroups
 
-    func run() async throws { manager.report(created: try await manager.create(options.applied(to: GroupSettings(title: title)))) }
+    func run() async throws {
+        manager.report(created: try await manager.create(options.applied(to: GroupSettings(title: title))))
+    }
 }
 
 struct GroupJoinCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "join", abstract: "Join an open group, or one that has asked you back.", discussion: "  starling group join choir")
+        commandName: "join", abstract: "Join an open group, or one that has asked you back.",
+        discussion: "  starling group join choir")
 
     @OptionGroup var named: NamedGroup<MemberGroups>
 
@@ -68,7 +74,8 @@ struct GroupLeaveCommand: AsyncParsableCommand {
 
 struct GroupPostsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "posts", abstract: "Show the posts of a group, the newest first.", discussion: "  starling group posts choir --limit 5")
+        commandName: "posts", abstract: "Show the posts of a group, the newest first.",
+        discussion: "  starling group posts choir --limit 5")
 
     @OptionGroup var named: NamedGroup<MemberGroups>
     @Option(help: ArgumentHelp("The maximum number of posts, 1 to \(Limits.pageTuples).", valueName: "count"))
@@ -91,7 +98,8 @@ extension GroupAlerts: ExpressibleByArgument {}
 
 struct GroupNotifyCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "notify", abstract: "Choose which posts of a group notify you.", discussion: "  starling group notify choir owners")
+        commandName: "notify", abstract: "Choose which posts of a group notify you.",
+        discussion: "  starling group notify choir owners")
 
     @OptionGroup var named: NamedGroup<MemberGroups>
     @Argument(help: "all, owners or none.")

@@ -23,7 +23,8 @@ protocol GroupManager: ParsableArguments {
 extension GroupManager {
     static var commands: [any ParsableCommand.Type] {
         [
-            GroupListCommand<Self>.self, GroupShowCommand<Self>.self, GroupSetCommand<Self>.self, GroupAddCommand<Self>.self,
+            GroupListCommand<Self>.self, GroupShowCommand<Self>.self, GroupSetCommand<Self>.self,
+            GroupAddCommand<Self>.self,
             GroupRemoveCommand<Self>.self, GroupOwnerCommand<Self>.self, GroupDeleteCommand<Self>.self,
         ]
     }

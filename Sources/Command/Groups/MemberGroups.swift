@@ -26,7 +26,9 @@ struct MemberGroups: GroupManager {
 
     func add(_ names: [AccountName], to id: GroupID) async throws -> [AccountName] {
         let result = try await ask("POST", id, "/members", fields: ["names": .array(names.map { .name($0) })])
-        return (result["asked_back"]?.elements ?? []).compactMap { if case .string(let name) = $0 { AccountName(name) } else { nil } }
+        return (result["asked_back"]?.elements ?? []).compactMap {
+            if case .string(let name) = $0 { AccountName(name) } else { nil }
+        }
     }
 
     func remove(_ name: AccountName, from id: GroupID) async throws {
@@ -38,7 +40,9 @@ struct MemberGroups: GroupManager {
     }
 
     @discardableResult
-    func ask(_ method: String, _ id: GroupID, _ suffix: String = "", _ query: [(String, String)] = [], fields: JSON? = nil)
+    func ask(
+        _ method: String, _ id: GroupID, _ suffix: String = "", _ query: [(String, String)] = [], fields: JSON? = nil
+    )
         async throws -> JSON
     {
         try await client().ask(WebClient.path(ofGroup: id.text) + suffix, query, method, fields: fields)
@@ -46,14 +50,16 @@ struct MemberGroups: GroupManager {
 
     func client() async throws -> WebClient {
         guard try !ClusterAddress.shownToken(options.connection.settings()).isEmpty else {
-            throw CLIError(.notPermitted, "sign in with `starling login NAME`, or use `starling admin group` as the operator")
+            throw CLIError(
+                .notPermitted, "sign in with `starling login NAME`, or use `starling admin group` as the operator")
         }
         return try await options.client()
     }
 
     private static func fields(_ settings: GroupSettings) -> JSON {
         [
-            "title": .string(settings.title), "description": .string(settings.description), "open": .bool(settings.isOpen),
+            "title": .string(settings.title), "description": .string(settings.description),
+            "open": .bool(settings.isOpen),
             "only_owners_post": .bool(settings.onlyOwnersPost),
         ]
     }

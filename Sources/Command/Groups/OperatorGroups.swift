@@ -12,8 +12,12 @@ struct OperatorGroups: GroupManager {
     @Flag(help: "Print JSON.")
     var json = false
 
-    func groups() async throws -> [GroupText] { try await use { try await $0.allGroups() }.map { try GroupText($0.json) } }
-    func group(named name: String) async throws -> GroupText { try await use { try GroupText(await $0.group(named: name).json) } }
+    func groups() async throws -> [GroupText] {
+        try await use { try await $0.allGroups() }.map { try GroupText($0.json) }
+    }
+    func group(named name: String) async throws -> GroupText {
+        try await use { try GroupText(await $0.group(named: name).json) }
+    }
     func members(of id: GroupID) async throws -> [JSON] { try await use { try await $0.members(of: id).map(\.json) } }
 
     func create(_ settings: GroupSettings, owner: AccountName) async throws -> GroupText {

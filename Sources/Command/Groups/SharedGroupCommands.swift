@@ -4,7 +4,8 @@ import TupleJSON
 
 struct GroupListCommand<Manager: GroupManager>: AsyncParsableCommand {
     static var configuration: CommandConfiguration {
-        CommandConfiguration(commandName: "list", abstract: "List the groups that you can see.", discussion: "  \(Manager.command) list")
+        CommandConfiguration(
+            commandName: "list", abstract: "List the groups that you can see.", discussion: "  \(Manager.command) list")
     }
 
     @OptionGroup var manager: Manager
@@ -16,7 +17,8 @@ struct GroupListCommand<Manager: GroupManager>: AsyncParsableCommand {
             ("NAME", .left), ("TITLE", .left), ("ACCESS", .left), ("POSTERS", .left), ("MEMBERS", .right),
             (groups.first?.role == nil ? "ID" : "YOU", .left))
         for group in groups {
-            table.add(group.name, group.title, group.access, group.posters, group.memberCount, group.role ?? group.id.text)
+            table.add(
+                group.name, group.title, group.access, group.posters, group.memberCount, group.role ?? group.id.text)
         }
         for line in table.lines { Terminal.line(line) }
     }
@@ -25,7 +27,8 @@ struct GroupListCommand<Manager: GroupManager>: AsyncParsableCommand {
 struct GroupShowCommand<Manager: GroupManager>: AsyncParsableCommand {
     static var configuration: CommandConfiguration {
         CommandConfiguration(
-            commandName: "show", abstract: "Show a group's settings, owners and members.", discussion: "  \(Manager.command) show choir")
+            commandName: "show", abstract: "Show a group's settings, owners and members.",
+            discussion: "  \(Manager.command) show choir")
     }
 
     @OptionGroup var named: NamedGroup<Manager>
@@ -60,13 +63,16 @@ struct GroupSetCommand<Manager: GroupManager>: AsyncParsableCommand {
     @OptionGroup var options: GroupSettingOptions
 
     func validate() throws {
-        guard title != nil || !options.isEmpty else { throw ValidationError("give --title, --description, --private or --posters") }
+        guard title != nil || !options.isEmpty else {
+            throw ValidationError("give --title, --description, --private or --posters")
+        }
     }
 
     func run() async throws {
         let group = try await named.find()
         guard group.id != .everybody || title == nil && !options.private else {
-            throw CLIError(.wrongUsage, "this group keeps its title, and stays open: give only --description or --posters")
+            throw CLIError(
+                .wrongUsage, "this group keeps its title, and stays open: give only --description or --posters")
         }
         var settings = options.applied(to: group.settings)
         if let title { settings.title = title }
@@ -96,7 +102,10 @@ struct GroupAddCommand<Manager: GroupManager>: AsyncParsableCommand {
         if named.manager.json { return Terminal.json(["asked_back": .array(asked.map { .name($0) })]) }
         for name in names {
             let isAsked = asked.contains { $0.key == name.key }
-            Terminal.line(isAsked ? "\(name) is not added: they have left, and can now join again" : "\(name) is in \(group.title) now")
+            Terminal.line(
+                isAsked
+                    ? "\(name) is not added: they have left, and can now join again"
+                    : "\(name) is in \(group.title) now")
         }
     }
 }
@@ -104,7 +113,8 @@ struct GroupAddCommand<Manager: GroupManager>: AsyncParsableCommand {
 struct GroupRemoveCommand<Manager: GroupManager>: AsyncParsableCommand {
     static var configuration: CommandConfiguration {
         CommandConfiguration(
-            commandName: "remove", abstract: "Remove people from a group.", discussion: "  \(Manager.command) remove choir bob")
+            commandName: "remove", abstract: "Remove people from a group.",
+            discussion: "  \(Manager.command) remove choir bob")
     }
 
     @OptionGroup var named: NamedGroup<Manager>

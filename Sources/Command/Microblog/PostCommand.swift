@@ -93,13 +93,16 @@ struct PostCommand: AsyncParsableCommand {
         }
     }
 
-    private func namesGroup(_ text: String, under topic: String, by author: String, _ blog: PostStore, token: String) async throws -> Bool {
+    private func namesGroup(_ text: String, under topic: String, by author: String, _ blog: PostStore, token: String)
+        async throws -> Bool
+    {
         let words = Set(GroupWords.all(in: "\(topic) \(text)"))
         guard !words.isEmpty else { return false }
         if try await blog.namesGroup(words, user: author, topic: topic) { return true }
         // Only the pages know the open groups that the author has not joined. A program's token does not work there.
         let known = (try? await WebClient.find(connection, nil, token: token).groups()) ?? []
-        return !Set(words.map { GroupWords.key($0) }).isDisjoint(with: known.filter(\.settings.isOpen).map { GroupWords.key($0.name) })
+        return !Set(words.map { GroupWords.key($0) }).isDisjoint(
+            with: known.filter(\.settings.isOpen).map { GroupWords.key($0.name) })
     }
 
     /// A client that is signed in as the author.
@@ -107,7 +110,9 @@ struct PostCommand: AsyncParsableCommand {
         let web = try await WebClient.find(connection, nil, token: token)
         let needsLogin = CLIError(
             .notPermitted,
-            isForGroup ? "a post in a group needs `starling login` as \(author)" : "a members-only post needs `starling login` as \(author); --no-members-only makes a public post")
+            isForGroup
+                ? "a post in a group needs `starling login` as \(author)"
+                : "a members-only post needs `starling login` as \(author); --no-members-only makes a public post")
         do {
             let name = try await web.ask("/api/v1/accounts/verify_credentials").member("acct")
             guard name?.lowercased() == author.lowercased() else { throw needsLogin }
@@ -120,9 +125,13 @@ struct PostCommand: AsyncParsableCommand {
     }
 
     /// Posts through the Mastodon API, because only servers can write posts for members or a group.
-    private func post(_ messages: [String], by author: String, under topic: String?, through web: WebClient) async throws {
+    private func post(_ messages: [String], by author: String, under topic: String?, through web: WebClient)
+        async throws
+    {
         for message in messages {
-            let fields: JSON = ["status": .string(message), "topic": .text(topic), "visibility": "public", "local_only": true]
+            let fields: JSON = [
+                "status": .string(message), "topic": .text(topic), "visibility": "public", "local_only": true,
+            ]
             let status = try await web.ask("/api/v1/statuses", [], "POST", fields: fields)
             let (id, topic) = (status.member("id") ?? "", status.member("topic") ?? "")
             if json {

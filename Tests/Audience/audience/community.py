@@ -7,7 +7,19 @@ from urllib.parse import quote
 from servers import Cluster, wait_until
 
 from .instances import CONTEXT, HOST, Instances, actor_of
-from .model import BUILT_IN_GROUP, FOLLOWERS, GROUPS, LEFT_GROUP, OPEN_GROUP, READ_ONLY_TOPIC, REMOTE, REMOTE_FOLLOWER, TOPICS, VISITOR, WRITERS
+from .model import (
+    BUILT_IN_GROUP,
+    FOLLOWERS,
+    GROUPS,
+    LEFT_GROUP,
+    OPEN_GROUP,
+    READ_ONLY_TOPIC,
+    REMOTE,
+    REMOTE_FOLLOWER,
+    TOPICS,
+    VISITOR,
+    WRITERS,
+)
 from .person import PASSWORD, Person
 
 

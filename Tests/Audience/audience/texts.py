@@ -87,7 +87,9 @@ def draw_writing(random: Random, choice: Choice, marker: str, *, is_unusual: boo
         writing.topic = hashtags.pop()
     elif hashtags and is_unusual and random.random() < 0.15:
         writing.topic = OPEN_TOPIC
-    references = [("@", name) for name in sorted(choice.named)] + [("!", topic[1:]) if topic in GROUPS else ("#", topic) for topic in hashtags]
+    references = [("@", name) for name in sorted(choice.named)] + [
+        ("!", topic[1:]) if topic in GROUPS else ("#", topic) for topic in hashtags
+    ]
     words = [spell(random, sign, name, writing.is_markdown) if is_unusual else sign + name for sign, name in references]
     if is_unusual:
         words.append(random.choice(DECOYS + MARKDOWN_DECOYS * writing.is_markdown))

@@ -23,7 +23,9 @@ struct GroupCommandTests {
             try await run("admin group create News --owner ada --open --posters owners")
             try await run("group list", code: 4, says: "starling login")
             try await run("login bob")
-            let (hidden, missing) = (try await run("group show board", code: 3), try await run("group show bored", code: 3))
+            let (hidden, missing) = (
+                try await run("group show board", code: 3), try await run("group show bored", code: 3)
+            )
             #expect(hidden == missing)
             try await run("group create Choir", code: 4)
             try await run("admin group creators members")
@@ -33,7 +35,8 @@ struct GroupCommandTests {
             try await run("group set choir --open", code: 2)
             try await run("group set choir --description Songs")
             try await run("group notify choir none")
-            try await run("group show choir", says: "Songs\naccess: private\nposters: members\nnotify: none\nowners: ada, bob")
+            try await run(
+                "group show choir", says: "Songs\naccess: private\nposters: members\nnotify: none\nowners: ada, bob")
 
             let long = String(repeating: "secret ", count: 100) + "!choir"
             try await run("post --group choir", "secret one", says: "posted in Choir")

@@ -29,7 +29,8 @@ struct DemoSampleTests {
         let guest = try #require(try await blog.demoAccounts.guest())
         var posts: [Status] = []
         for group in blog.groups.groups(of: guest) + blog.groups.otherGroups(for: guest) {
-            posts += try await blog.timelines.statuses(.group(group.id), StatusPage(limit: 40), for: guest.reader).statuses
+            posts += try await blog.timelines.statuses(.group(group.id), StatusPage(limit: 40), for: guest.reader)
+                .statuses
         }
         return posts
     }

@@ -54,6 +54,22 @@ struct OperatorActionTests {
         }
     }
 
+    @Test("Groups are created, changed, listed and deleted")
+    func groups() async throws {
+        try await withCommand { command, _ in
+            let groups = command.groups
+            try await groups.setMembersMayCreate(true, by: Self.staff)
+            let id = try await groups.create(GroupSettings(title: "Choir"), owner: "alice", by: Self.staff)
+            try await groups.add(["bob"], to: id, by: Self.staff)
+            try await groups.setOwner("bob", true, of: id, by: Self.staff)
+            try await groups.remove("alice", from: id, by: Self.staff)
+            try await groups.change(id, to: GroupSettings(title: "Solo"), by: Self.staff)
+            #expect(try await groups.members(of: groups.group(named: "solo").id).map(\.account.name) == ["bob"])
+            try await groups.delete(id, by: Self.staff)
+            #expect(try await groups.allGroups().map(\.id) == [.everybody])
+        }
+    }
+
     @Test("Other instances learn that an account was suspended, and that it was deleted")
     func outbox() async throws {
         try await withCommand { command, site in

@@ -48,8 +48,12 @@ struct GroupAPITests {
         try await Crew.use { crew in
             let path = try await choir(crew)
             let body: JSON = ["names": ["cem"], "name": "ada", "title": "Mine"]
-            let managing = [("PUT", ""), ("DELETE", ""), ("POST", "/members"), ("DELETE", "/members"), ("POST", "/owners")]
-            let others = [("GET", ""), ("GET", "/members"), ("GET", "/statuses"), ("POST", "/join"), ("POST", "/notify")]
+            let managing = [
+                ("PUT", ""), ("DELETE", ""), ("POST", "/members"), ("DELETE", "/members"), ("POST", "/owners"),
+            ]
+            let others = [
+                ("GET", ""), ("GET", "/members"), ("GET", "/statuses"), ("POST", "/join"), ("POST", "/notify"),
+            ]
             for (method, suffix) in managing + others {
                 let missing = try await crew.cem.json(method, "starling/groups/0123456789abcdef\(suffix)", status: 404)
                 #expect(try await crew.cem.json(method, path + suffix, status: 404) == missing)

@@ -62,7 +62,8 @@ private struct SampleWriter {
         let id = try await findOrCreate(group, of: owner)
         try await service.groups.add(group.members.map { AccountName($0) }, to: id, by: .user(owner))
         // An interrupted attempt may have written some posts.
-        let written = try await service.timelines.statuses(.group(id), StatusPage(limit: 40), for: owner.reader).statuses
+        let written = try await service.timelines.statuses(.group(id), StatusPage(limit: 40), for: owner.reader)
+            .statuses
         var count = 0
         for post in group.threads {
             let known = written.first { $0.original.post.ownText == post.message }
@@ -78,7 +79,10 @@ private struct SampleWriter {
     }
 
     /// Writes a post and its replies, and returns their number.
-    private func write(_ post: DemoSample.Post, replyingTo parent: TupleID? = nil, in group: GroupID? = nil, writtenAs known: TupleID? = nil) async throws -> Int {
+    private func write(
+        _ post: DemoSample.Post, replyingTo parent: TupleID? = nil, in group: GroupID? = nil,
+        writtenAs known: TupleID? = nil
+    ) async throws -> Int {
         var draft = try await draft(of: post, replyingTo: parent)
         draft.topic = group?.topic
         let id = if let known { known } else { try await service.posts.post(draft, as: user(post.user)) }
@@ -110,7 +114,8 @@ private struct SampleWriter {
         }
         if let event = post.event {
             let start = WallTime.epoch + .days(service.clock.now.dayNumber + event.inDays) + .hours(event.hour)
-            draft.details.event = EventPlan(start: EventTime(start, offsetMinutes: 0), end: nil, zone: "UTC", place: event.place)
+            draft.details.event = EventPlan(
+                start: EventTime(start, offsetMinutes: 0), end: nil, zone: "UTC", place: event.place)
         }
         return draft
     }

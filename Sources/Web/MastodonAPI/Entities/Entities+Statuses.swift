@@ -62,7 +62,10 @@ extension Entities {
     private func common(_ post: PostContent, _ status: EntityCache.PostSource) -> JSON {
         let body = post.body
         let details = post.details
-        return [
+        let group = post.group.map { ShownGroup($0, origin: origin) }
+        var html = TextHTML.content(of: post, body, isReply: status.isAnswer, origin: origin)
+        if let group { html = group.labelling(html, isReply: status.isAnswer) }
+        let members: JSON = [
             "id": .string(status.id.description),
             "created_at": .string(time(status.id, of: status.post, written: post.written)),
             "edited_at": .text(post.edited.map(time)),
@@ -79,8 +82,7 @@ extension Entities {
             "replies_count": .count(post.replies), "reblogs_count": .count(post.boosts),
             "favourites_count": .count(post.favourites), "quotes_count": .count(post.quotes),
             "content": .string(
-                TextHTML.content(of: post, body, isReply: status.isAnswer, origin: origin).markup
-                    + EventText.notice(of: details, in: status.post, origin: origin).markup),
+                html.markup + EventText.notice(of: details, in: status.post, origin: origin).markup),
             "application": post.remote == nil
                 ? ["name": .string(details.application ?? "Starling"), "website": nil] : .null,
             "mentions": .array(
@@ -97,6 +99,7 @@ extension Entities {
             // Mastodon does not have these two: the post's topic, and the text in its tuple.
             "topic": .string(post.topic), "message": .string(post.message),
         ]
+        return group.map { members.adding(["group": $0.json]) } ?? members
     }
 
     /// The limits on replies and boosts, as GoToSocial describes them.

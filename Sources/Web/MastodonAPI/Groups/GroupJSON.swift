@@ -1,5 +1,6 @@
 import Microblog
 import TupleJSON
+import TupleSpace
 
 // The operator's commands print these, too.
 
@@ -14,5 +15,7 @@ extension BlogGroup {
 }
 
 extension GroupMember {
-    package var json: JSON { ["id": .string(account.id.description), "name": .name(account.name), "owner": .bool(isOwner)] }
+    package var json: JSON {
+        ["id": .string(account.id.description), "name": .name(account.name), "owner": .bool(isOwner)]
+    }
 }

@@ -3,6 +3,7 @@ import HTTPServer
 import Microblog
 import MicroblogHTTP
 import TupleJSON
+import TupleSpace
 
 /// Starling's own routes for groups. `starling group` uses them.
 final class GroupRoutes: APIArea {
@@ -123,7 +124,9 @@ extension GroupSettings {
         // Mastodon takes every unknown word for true. That would open a group by mistake.
         func flag(_ name: String) throws(APIError) -> Bool? {
             guard let text = parameters[name]?.lowercased() else { return nil }
-            guard ["true", "1", "false", "0"].contains(text) else { throw APIError.invalid("'\(name)' is true or false") }
+            guard ["true", "1", "false", "0"].contains(text) else {
+                throw APIError.invalid("'\(name)' is true or false")
+            }
             return Parameters.isTrue(text)
         }
         let (open, ownersPost) = (try flag("open"), try flag("only_owners_post"))

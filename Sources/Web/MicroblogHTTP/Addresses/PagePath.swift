@@ -36,6 +36,8 @@ package enum PagePath {
 
     package static func event(_ id: TupleID) -> String { "/events/\(id)" }
 
+    package static func group(_ id: GroupID) -> String { "/groups/\(PercentCoding.encode(id.text))" }
+
     package static func id(ofTopic name: String) -> String { "/topics/\(PercentCoding.encode(name))" }
 
     // MARK: - Reading

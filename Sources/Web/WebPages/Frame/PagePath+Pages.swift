@@ -16,8 +16,6 @@ extension PagePath {
 
     static func list(_ list: UserList) -> String { "/lists/\(list.id)" }
 
-    package static func group(_ id: GroupID) -> String { "/groups/\(PercentCoding.encode(id.text))" }
-
     static func collection(_ id: TupleID) -> String { "/collections/\(id)" }
 
     static func search(_ text: String, _ more: String = "") -> String {

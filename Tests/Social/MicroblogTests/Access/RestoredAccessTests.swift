@@ -50,20 +50,25 @@ struct RestoredAccessTests {
         case 16: if isSet { try await groups.delete(id, by: manager) }
         case 17: try await groups.setMembersMayCreate(isSet, by: manager)
         default:
-            history.posts.append(try await blog.posts.post(Draft(message: "post \(history.posts.count)", topic: id.topic), as: user))
+            history.posts.append(
+                try await blog.posts.post(Draft(message: "post \(history.posts.count)", topic: id.topic), as: user))
         }
     }
 
-    private func abilitiesInGroups(of name: AccountName, _ blog: Microblog) async throws -> [String] {
+    private func abilitiesInGroups(of name: AccountName, _ blog: Microblog, isRestored: Bool) async throws -> [String] {
         let account = try #require(try await blog.database.currentAccount(name))
         let user = try await blog.sessions.open(account, .browser, application: "a test").user
         var can = try await blog.groups.mayCreate(user) ? ["\(name) creates groups"] : []
         for group in blog.groups.groups(of: user) + blog.groups.otherGroups(for: user) {
             // A topic that was opened after the backup is a group again, which gives nobody more rights.
             guard !group.id.isHashtag else { continue }
+            // If all owners joined after the backup, the longest-standing member inherits the group.
+            let isHeir =
+                group.id != .everybody && group.isOwner && isRestored
+                && blog.index.read { $0.groups[group.id]?[.owner].names.isEmpty == true }
             let rights = [
                 "knows": true, "is in": group.isMember, "can be in": group.isMember || group.mayJoin,
-                "posts in": group.mayPost, "manages": group.mayManage,
+                "posts in": group.mayPost && !isHeir, "manages": group.mayManage && !isHeir,
             ]
             can += rights.filter(\.value).map { "\(name) \($0.key) \(group.title)" }
         }
@@ -148,7 +153,8 @@ struct RestoredAccessTests {
     }
 
     /// Everything that somebody can read or do, as sentences.
-    private func abilities(_ blog: Microblog, _ history: History) async throws -> Set<String> {
+    private func abilities(_ blog: Microblog, _ history: History, isRestored: Bool = false) async throws -> Set<String>
+    {
         try await blog.database.catchUp(.linearizable)
         var can: Set<String> = []
         func check(_ ability: String, _ body: () async throws -> Bool) async {
@@ -169,7 +175,7 @@ struct RestoredAccessTests {
             }
         }
         for name in active {
-            can.formUnion(try await abilitiesInGroups(of: name, blog))
+            can.formUnion(try await abilitiesInGroups(of: name, blog, isRestored: isRestored))
             blog.index.read { state in
                 if state.author(name).role > .user { can.insert("\(name) is \(state.author(name).role)") }
                 if !state.preferences(of: name).hidesFollows { can.insert("the follows of \(name) are visible") }
@@ -220,7 +226,7 @@ struct RestoredAccessTests {
             try await change(times: 50)
             let before = try await abilities(test.microblog, history)
             try await copy.restore(later: try await latestState(of: test.microblog)) { blog in
-                let after = try await abilities(blog, history)
+                let after = try await abilities(blog, history, isRestored: true)
                 #expect(after.subtracting(before).sorted() == [])
                 #expect(after.contains("alice signs in with \(TestMicroblog.password)"))
                 #expect(try await blog.restoring.stage() == nil)
