@@ -15,13 +15,13 @@ from failure import Failure, Misuse
 from options import names
 from processes import Processes, Say
 from publish_pages import RESULTS, Result
-from publish_parts import PARTS, Tables
+from publish_parts import PARTS
 
 # The share of all cores that other programs may use on a quiet machine.
 QUIET = 0.1
 DESCRIPTION = f"""Measures the figures of the benchmark page and the README, part by part. After each part, it stores them in {RESULTS},
 and rewrites the tables and plots. Other parts keep their figures. Exits with 1 if a part has failed, or if other programs used more than
-{100 * QUIET:.0f} % of the machine meanwhile. Takes about a quarter of an hour."""
+{100 * QUIET:.0f} % of the machine meanwhile. Takes 10 to 15 minutes."""
 
 
 def parse(arguments: Sequence[str]) -> argparse.Namespace:
@@ -37,26 +37,23 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
 
 
 def measure(name: str, options: argparse.Namespace, processes: Processes, work: Path) -> Result:
-    """Runs the very commands that the page names."""
+    """Runs the very command that the page names."""
     part, described, others = PARTS[name], machine.describe(work), machine.BusyShare(processes.core_seconds)
     programs = ["--no-build", "--starling", options.starling, *(["--clients", options.clients] if name == "failover" else [])]
-    tables: Tables = {}
-    versions: dict[str, str] = {}
-    for number, arguments in enumerate(part.commands):
-        out = work / f"{name}-{number}"
-        command = [sys.executable, str(Path(__file__).parent), *arguments.split(), *programs, "--out", str(out)]
-        process = processes.start(command, Path(os.devnull), stdout=None, stderr=None)
-        status = process.wait()
-        processes.stop([process])
-        if status:
-            raise Failure(f"script/bench {arguments} exited with {status}")
-        report = json.loads(next(out.glob("*.json")).read_text(encoding="utf-8"))
-        versions |= report.get("versions", {})
-        for place, table in part.tables(report).items():
-            rounded = {label: {column: round(value, 3) for column, value in row.items()} for label, row in table.items()}
-            tables.setdefault(place, {}).update(rounded)
+    command = [sys.executable, str(Path(__file__).parent), *part.arguments.split(), *programs, "--out", str(work / name)]
+    process = processes.start(command, Path(os.devnull), stdout=None, stderr=None)
+    status = process.wait()
+    processes.stop([process])
+    if status:
+        raise Failure(f"script/bench {part.arguments} exited with {status}")
+    report = json.loads(next((work / name).glob("*.json")).read_text(encoding="utf-8"))
+    versions = report.get("versions", {})
+    tables = {
+        place: {label: {column: round(value, 3) for column, value in row.items()} for label, row in table.items()}
+        for place, table in part.tables(report).items()
+    }
     return Result(
-        commands=part.commands,
+        command=f"script/bench {part.arguments}",
         program=processes.run([options.starling, "version"], 60).strip(),
         date=datetime.date.today().isoformat(),
         machine=described,

@@ -22,6 +22,7 @@ SUBJECTS = {
     "failover": "event",
     "live": "members online",
     "timelines": "request",
+    "groups": "request",
     "workers": "library",
     "large": "posts",
     "idle": "processes",
@@ -48,7 +49,7 @@ GOALS = (
 
 
 class Result(TypedDict):
-    commands: list[str]
+    command: str
     program: str
     date: str
     machine: dict[str, str]
@@ -111,7 +112,7 @@ def provenance(results: Results) -> list[str]:
         result = results[name]
         machine = "{cores} cores of {processor}, {memory}, {system}, {file system}".format_map(result["machine"])
         rows = groups.setdefault(f"`{result['program']}` on {result['date']}, with {machine}:", [])
-        rows += [(name, f"`script/bench {command}`", f"{100 * result['others']:.0f} %") for command in result["commands"]]
+        rows.append((name, f"`{result['command']}`", f"{100 * result['others']:.0f} %"))
     head, align = ("part", "command", "load from other programs"), ("---", "---", "---:")
     return [line for where, rows in groups.items() for line in ("", where, "", *report.table(head, rows, align))][1:]
 

@@ -4,6 +4,7 @@ import statistics
 from collections.abc import Callable
 from typing import Any, NamedTuple
 
+import groups
 import idle
 import timelines
 from matrix import ratios, summarize
@@ -31,8 +32,8 @@ SITE = {
 
 
 class Part(NamedTuple):
-    commands: list[str]  # arguments of script/bench
-    tables: Callable[[Any], Tables]  # from the JSON of one command's report
+    arguments: str  # of script/bench
+    tables: Callable[[Any], Tables]  # from the JSON of the command's report
 
 
 def matrix_tables(report: Any) -> Tables:
@@ -77,6 +78,15 @@ def timeline_tables(report: Any) -> Tables:
     return {"timelines": table}
 
 
+def group_tables(report: Any) -> Tables:
+    table: Table = {}
+    for what, sides in report["costs"].items():
+        pairs = zip(sides[groups.WITH], sides[groups.WITHOUT], strict=True)
+        table[what] = {f"{side}, µs": statistics.median(sides[side]) for side in (groups.WITH, groups.WITHOUT)}
+        table[what]["ratio"] = statistics.median(one / other for one, other in pairs)
+    return {"groups": table}
+
+
 def worker_tables(report: Any) -> Tables:
     def rate(system: str, workers: int) -> float:
         return float(statistics.median(rate for name, _, count, rate in report["runs"] if (name, count) == (system, workers)))
@@ -94,12 +104,13 @@ def idle_tables(report: Any) -> Tables:
 
 
 PARTS = {
-    "writes": Part(["--only starling,etcd-tls,bare --seconds 1 --repeats 3"], matrix_tables),
-    "failover": Part(["failover --kills 10 --transfers 10 --restarts 2"], failover_tables),
-    "live": Part(["live --rounds 4"], live_tables),
-    "timelines": Part(["timelines --nginx --seconds 2 --repeats 3"], timeline_tables),
-    "queue": Part(["queue --only starling,nats --windows 2x1,32x4,128x16 --seconds 1 --repeats 3"], matrix_tables),
-    "idle": Part(["idle --seconds 8 --repeats 1"], idle_tables),
-    "workers": Part([f"workers --only {','.join(WORKERS)} --jobs 1000 --repeats 1"], worker_tables),
-    "large": Part(["large --posts 300000 --memory-limit 2048 --seconds 1"], large_tables),
+    "writes": Part("--only starling,etcd-tls,bare --seconds 1 --repeats 3", matrix_tables),
+    "failover": Part("failover --kills 10 --transfers 10 --restarts 2", failover_tables),
+    "live": Part("live --rounds 4", live_tables),
+    "timelines": Part("timelines --nginx --seconds 2 --repeats 3", timeline_tables),
+    "groups": Part("groups --repeats 5", group_tables),
+    "queue": Part("queue --only starling,nats --windows 2x1,32x4,128x16 --seconds 1 --repeats 3", matrix_tables),
+    "idle": Part("idle --seconds 8 --repeats 1", idle_tables),
+    "workers": Part(f"workers --only {','.join(WORKERS)} --jobs 1000 --repeats 1", worker_tables),
+    "large": Part("large --posts 300000 --memory-limit 2048 --seconds 1", large_tables),
 }
