@@ -214,18 +214,21 @@ let web = folder(
             "LinkPreviews", imports: "Federation", "Microblog", "OutgoingHTTP", "RichText", "ServerLogging",
             "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
         module(
-            "GroupPages", imports: "HTMLTemplates", "HTTPMessages", "HTTPServer", "Localization", "Microblog",
-            "MicroblogHTTP", "TupleSpace", "WebBasics", "WebPages", exclude: "README.md"),
+            "EventPages", imports: "HTMLTemplates", "HTTPMessages", "HTTPServer", "Localization", "Microblog",
+            "MicroblogHTTP", "Sodium", "TupleSpace", "WebBasics", "WebPages"),
+        module(
+            "GroupPages", imports: "EventPages", "HTMLTemplates", "HTTPMessages", "HTTPServer", "Localization",
+            "Microblog", "MicroblogHTTP", "TupleSpace", "WebBasics", "WebPages", exclude: "README.md"),
         module(
             "StaffPages", imports: "AccountArchives", "ClusterStatus", "Federation", "HTMLTemplates", "HTTPMessages",
             "HTTPServer", "InputFiles", "Localization", "Microblog", "MicroblogHTTP", "Pictures", "Queues", "Raft",
             "RichText", "SMTP", "Sodium", "TupleAPI", "TupleJSON", "TupleSpace", "WebBasics", "WebPages",
             exclude: "README.md"),
         module(
-            "Gateways", imports: "Certificates", "ClusterStatus", "FederationHTTP", "GroupPages", "HTTPMessages",
-            "HTTPServer", "InputFiles", "LegacyClients", "LinkPreviews", "MastodonAPI", "Microblog", "MicroblogHTTP",
-            "OutgoingHTTP", "Queues", "Raft", "ServerLogging", "StaffPages", "StarlingSockets", "TupleAPI", "TupleJSON",
-            "TupleSpace", "WebPages", exclude: "README.md"),
+            "Gateways", imports: "Certificates", "ClusterStatus", "EventPages", "FederationHTTP", "GroupPages",
+            "HTTPMessages", "HTTPServer", "InputFiles", "LegacyClients", "LinkPreviews", "MastodonAPI", "Microblog",
+            "MicroblogHTTP", "OutgoingHTTP", "Queues", "Raft", "ServerLogging", "StaffPages", "StarlingSockets",
+            "TupleAPI", "TupleJSON", "TupleSpace", "WebPages", exclude: "README.md"),
     ])
 
 /// The simulator and the models that check the engine.

@@ -1,5 +1,6 @@
 import ClusterStatus
 import StarlingSockets
+import EventPages
 import FederationHTTP
 import HTTPServer
 import MicroblogHTTP
@@ -149,6 +150,7 @@ package struct GatewayServer: Sendable {
             passwords: passwords, tuples: tuples, setupSecret: configuration.setupSecret ?? Secret().text,
             caches: caches)
         let pages = WebPages(microblog: microblog, parts: parts).makeRoutes()
+        let eventPages = EventPages.makeRoutes(microblog: microblog, parts: parts)
         let groupPages = GroupPages(microblog: microblog, parts: parts).makeRoutes()
         let staffPages = StaffPages(microblog: microblog, parts: parts).makeRoutes()
         operations = OperationsRoutes(
@@ -160,7 +162,8 @@ package struct GatewayServer: Sendable {
             heartbeat: configuration.heartbeat, caches: caches)
         var routes = Routes()
         for table in [
-            tuples.routes, operations.routes, request.routes, pages, groupPages, staffPages, mastodon.routes,
+            tuples.routes, operations.routes, request.routes, pages, groupPages, eventPages, staffPages,
+            mastodon.routes,
             federation.routes,
         ] {
             routes.add(table)

@@ -1,3 +1,4 @@
+import EventPages
 import HTTPServer
 import Microblog
 import WebPages
@@ -27,7 +28,8 @@ package struct GroupPages {
         ).addRoutes(to: &routes)
         // The first route that matches answers, and `/groups/:id` also matches `/groups/new` above.
         GroupTimelinePages(
-            news: news, viewers: parts.viewers, heads: heads, timelineViews: parts.timelineViews,
+            news: news, nextEvents: NextEvents(events: microblog.events), viewers: parts.viewers, heads: heads,
+            timelineViews: parts.timelineViews,
             postForms: parts.postForms
         ).addRoutes(to: &routes)
         GroupMemberPages(groups: groups, viewers: parts.viewers, forms: parts.forms, heads: heads)

@@ -1,3 +1,5 @@
+import EventPages
+import HTMLTemplates
 import HTTPMessages
 import HTTPServer
 import Localization
@@ -9,13 +11,18 @@ import WebPages
 /// A group's posts, below its next events and the post form. Opening the newest ones marks all as read.
 final class GroupTimelinePages: Sendable {
     private let news: GroupNews
+    private let nextEvents: NextEvents
     private let viewers: Viewers
     private let heads: GroupHeads
     private let timelineViews: TimelineViews
     private let postForms: PostForms
 
-    init(news: GroupNews, viewers: Viewers, heads: GroupHeads, timelineViews: TimelineViews, postForms: PostForms) {
+    init(
+        news: GroupNews, nextEvents: NextEvents, viewers: Viewers, heads: GroupHeads, timelineViews: TimelineViews,
+        postForms: PostForms
+    ) {
         self.news = news
+        self.nextEvents = nextEvents
         self.viewers = viewers
         self.heads = heads
         self.timelineViews = timelineViews
@@ -41,6 +48,7 @@ final class GroupTimelinePages: Sendable {
         guard let page else { return view }
         view.timeline = try await timelineViews.view(page, of: .group(group.id), in: view.frame, context, viewer)
         guard page.isNewest else { return view }
+        view.events = try await nextEvents.html(inTopic: group.id.topic, mayPost: group.mayPost, viewer)
         view.unreadPosts = Frames.badge(unread, say)
         view.isReadOnly = group.isMember && !group.mayPost
         if group.mayPost { view.form = await postForms.form(in: group, viewer) }
@@ -53,6 +61,7 @@ struct GroupView: FramedView {
     var head: GroupHead
     /// Nil if the viewer may know of the group, but not read it.
     var timeline: TimelineView?
+    var events: HTML = ""
     var form: PostFormView?
     /// Whether the viewer is a member who may not post.
     var isReadOnly = false

@@ -31,7 +31,7 @@ package final class Forms: Sendable {
     }
 
     /// The message on the page of a refused form. Nil for errors about which the user can do nothing there.
-    static func problem(_ error: any Error, _ say: Language) -> (text: String, status: HTTPStatus)? {
+    package static func problem(_ error: any Error, _ say: Language) -> (text: String, status: HTTPStatus)? {
         switch error {
         case let problem as BlogError where problem.kind != .signedOut:
             return (say(problem), APIError(problem).status)

@@ -7,7 +7,7 @@ extension GroupLabel {
     package func shownTitle(_ say: Language) -> String { id == .everybody ? say("Everybody") : title }
 
     /// The group as a post's audience. A title alone could pass for another audience, such as "Followers only".
-    func audience(_ say: Language) -> String { title.isEmpty ? say("Group") : say("Group: \(shownTitle(say))") }
+    package func audience(_ say: Language) -> String { title.isEmpty ? say("Group") : say("Group: \(shownTitle(say))") }
 
     /// Tells the author who will read a post.
     func sentence(_ say: Language) -> String {

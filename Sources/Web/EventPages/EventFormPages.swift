@@ -1,0 +1,158 @@
+import HTTPMessages
+import HTTPServer
+import Localization
+import Microblog
+import MicroblogHTTP
+import Sodium
+import TupleSpace
+import WebPages
+
+/// The forms by which authors post, change and cancel events.
+final class EventFormPages: Sendable {
+    private let clock: BlogClock
+    private let events: EventService
+    private let groups: GroupService
+    private let posts: PostService
+    private let viewers: Viewers
+    private let frames: Frames
+    private let forms: Forms
+
+    init(
+        clock: BlogClock, events: EventService, groups: GroupService, posts: PostService, viewers: Viewers,
+        frames: Frames, forms: Forms
+    ) {
+        self.clock = clock
+        self.events = events
+        self.groups = groups
+        self.posts = posts
+        self.viewers = viewers
+        self.frames = frames
+        self.forms = forms
+    }
+
+    func addRoutes(to routes: inout Routes) {
+        viewers.onPage(&routes, "/events/new", needs: .user) { [self] context, viewer, user in
+            var entered = EnteredEvent()
+            entered[.key] = FormKey.random()
+            let topic = try context.query(allowing: "group")["group"]
+            entered[.audience] = topic.map(Readers.value) ?? ""
+            let topics = [topic].compactMap { $0 } + groups.groups(of: user).map(\.id.topic)
+            entered[.zone] = topics.lazy.compactMap { self.events.usualZone(inTopic: $0, for: user.reader) }.first ?? ""
+            return try await page(entered, of: nil, viewer, user)
+        }
+        routes.on(.post, "/events/new") { [self] in try await post($0) }
+        viewers.onPage(&routes, "/events/:id/edit", needs: .user) { [self] context, viewer, user in
+            let event = try await ownEvent(context, user)
+            return try await page(EnteredEvent(event), of: event, viewer, user)
+        }
+        routes.on(.post, "/events/:id/edit") { [self] in try await change($0) }
+        routes.on(.post, "/events/:id/cancel") { [self] context in
+            let (form, viewer, user) = try await forms.submitted(context)
+            let event = try await ownEvent(context, user)
+            do { try await events.setCancelled(form["cancelled"] != "no", event.id, as: user) } catch {
+                return try await page(EnteredEvent(event), of: event, viewer, user, refusal: error)
+            }
+            return .redirect(PagePath.id(ofPost: event.id))
+        }
+    }
+
+    private func post(_ context: RequestContext) async throws -> Response {
+        let (form, viewer, user) = try await forms.submitted(context)
+        var entered = EnteredEvent(form)
+        let readers = possibleReaders(viewer, user).first { $0.value == entered[.audience] }
+        if readers == nil { entered.problems[.audience] = Phrase("Choose who can read the event.") }
+        guard let plan = entered.plan(replacing: nil, textLimit: viewer.postLength, now: clock.now), let readers else {
+            return try await page(entered, of: nil, viewer, user)
+        }
+        var draft = Draft(message: context.origin.withLocalNames(entered.text, isMarkdown: false), topic: readers.topic)
+        draft.quotePolicy = viewer.quotePolicy
+        draft.details.isMembersOnly = readers.areMembers
+        draft.details.language = viewer.writtenLanguage ?? viewer.say.code
+        draft.details.event = plan
+        do {
+            return .redirect(PagePath.id(ofPost: try await posts.post(draft, as: user, key: Self.key(entered))))
+        } catch {
+            return try await page(entered, of: nil, viewer, user, refusal: error)
+        }
+    }
+
+    /// The same form makes one event, however often it is sent. Somebody who goes back and types another date gets a second one.
+    private static func key(_ entered: EnteredEvent) -> IdempotencyKey? {
+        guard FormKey.isValid(entered[.key]) else { return nil }
+        let text = EnteredEvent.Field.allCases.map { "\(entered[$0].utf8.count):\(entered[$0])" }.joined()
+        let digest = SHA256.hash(text)
+        return IdempotencyKey(key: "event-\(digest.prefix(16).map { String($0, radix: 16) }.joined())", digest: digest)
+    }
+
+    private func change(_ context: RequestContext) async throws -> Response {
+        let (form, viewer, user) = try await forms.submitted(context)
+        let event = try await ownEvent(context, user)
+        var entered = EnteredEvent(form)
+        // The post may be from a time with a higher limit.
+        let limit = max(viewer.postLength, PostRules.length(of: event.post.ownText))
+        guard let plan = entered.plan(replacing: event.plan, textLimit: limit, now: clock.now) else {
+            return try await page(entered, of: event, viewer, user)
+        }
+        let text = context.origin.withLocalNames(entered.text, isMarkdown: event.post.details.isMarkdown)
+        do { try await events.change(event.id, to: plan, saying: text, as: user) } catch {
+            return try await page(entered, of: event, viewer, user, refusal: error)
+        }
+        return .redirect(PagePath.id(ofPost: event.id))
+    }
+
+    private func ownEvent(_ context: RequestContext, _ user: SignedInUser) async throws -> ShownEvent {
+        let event = try await events.event(try context.postID(), for: user.reader)
+        guard event.status.account.name == user.name else {
+            throw BlogError(.notAllowed, "Only the author can change a post.")
+        }
+        return event
+    }
+
+    /// - Throws: the refusal, if the user can do nothing about it on this page.
+    private func page(
+        _ entered: EnteredEvent, of event: ShownEvent?, _ viewer: Viewer, _ user: SignedInUser,
+        refusal: (any Error)? = nil
+    ) async throws -> Response {
+        let say = viewer.say
+        let problem = refusal.flatMap { Forms.problem($0, say) }
+        if let refusal, problem == nil { throw refusal }
+        let heading = event == nil ? say("New event") : say("Change the event")
+        let action = event.map { PagePath.event($0.id) + "/edit" } ?? "/events/new"
+        let audiences = event == nil ? possibleReaders(viewer, user).map { (value: $0.value, label: $0.label) } : nil
+        let view = EventFormView(
+            frame: await frames.frame(heading, at: action, viewer), heading: heading, action: action,
+            token: viewer.formToken, key: entered[.key], problem: problem?.text,
+            hasProblems: problem != nil || !entered.problems.isEmpty,
+            fields: EventFormView.fields(entered, audiences: audiences, say),
+            cancelling: event.map { .init(url: PagePath.event($0.id) + "/cancel", isCancelled: $0.plan.isCancelled) })
+        return .page(
+            view, template: "eventform", status: problem?.status ?? (view.hasProblems ? .unprocessableContent : .ok))
+    }
+
+    /// An option of the question who can read the event.
+    private struct Readers {
+        var value: String
+        var label: String
+        var topic: String?
+        var areMembers = true
+
+        static func value(ofTopic topic: String) -> String { "group-\(topic)" }
+    }
+
+    private func possibleReaders(_ viewer: Viewer, _ user: SignedInUser) -> [Readers] {
+        let say = viewer.say
+        let own = groups.groups(of: user).filter(\.mayPost)
+        let byTitle = Dictionary(grouping: own) { $0.label.shownTitle(say) }
+        var all = own.map { group in
+            let suffix = byTitle[group.label.shownTitle(say)]?.count == 1 ? "" : " (\(group.name))"
+            return Readers(
+                value: Readers.value(ofTopic: group.id.topic), label: group.label.audience(say) + suffix,
+                topic: group.id.topic)
+        }
+        all.append(Readers(value: "members-public", label: say("Members only")))
+        if viewer.access != .closed {
+            all.append(Readers(value: "public", label: say("Everybody, also visitors"), areMembers: false))
+        }
+        return all
+    }
+}

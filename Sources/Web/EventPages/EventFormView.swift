@@ -1,0 +1,83 @@
+import HTMLTemplates
+import Localization
+import Microblog
+import MicroblogHTTP
+import WebPages
+
+/// The page on which an event is made or changed.
+struct EventFormView: FramedView {
+    struct Field: Encodable, Sendable {
+        var name: String
+        var label: String
+        var value: String
+        var error: String?
+        /// The type of an `input`; nil for a list and for a text with several lines.
+        var type: String?
+        var options: HTML?
+        var isLong: Bool
+        var isRequired: Bool
+    }
+
+    struct Cancelling: Encodable, Sendable {
+        var url: String
+        var isCancelled: Bool
+    }
+
+    var frame: Frame
+    var heading: String
+    var action: String
+    var token: String
+    var key: String
+    /// A problem that belongs to no field.
+    var problem: String?
+    var hasProblems: Bool
+    var fields: [Field]
+    /// Nil for a new event.
+    var cancelling: Cancelling?
+    let zoneScript = Asset.zoneScript.url
+
+    /// - Parameter audiences: nil for an event that exists.
+    static func fields(_ entered: EnteredEvent, audiences: [(value: String, label: String)]?, _ say: Language)
+        -> [Field]
+    {
+        func field(_ name: EnteredEvent.Field, _ label: String, _ type: String? = nil, options: HTML? = nil) -> Field {
+            Field(
+                name: name.rawValue, label: label, value: entered[name], error: entered.problems[name].map { say($0) },
+                type: type, options: options, isLong: name == .description,
+                isRequired: ![.end, .place, .description].contains(name))
+        }
+        func list(_ name: EnteredEvent.Field, _ label: String, _ choices: [(value: String, label: String)]) -> Field {
+            let options: [HTML] = ([("", say("Choose one"))] + choices).map { value, label in
+                "<option value=\"\(value)\"\(value == entered[name] ? " selected" : "")>\(label)</option>"
+            }
+            return field(name, label, options: options.joined())
+        }
+        func repeated(_ time: EnteredEvent.Field, _ name: EnteredEvent.Field, _ label: String) -> Field? {
+            guard let times = entered.times(time), times.count == 2 else { return nil }
+            let labels = [say("Before the clocks go back"), say("After the clocks go back")]
+            return list(name, label, zip(times, labels).map { ($0.offsetText, "\($1) (\($0.offsetText))") })
+        }
+        var zones = Self.zones
+        if let zone = EventZone(entered[.zone])?.name, !zones.contains(where: { $0.value == zone }) {
+            zones.append((zone, zone))
+        }
+        let all: [Field?] = [
+            field(.title, say("Title"), "text"), field(.start, say("Begins"), "datetime-local"),
+            repeated(.start, .startOffset, say("Which beginning?")),
+            field(.end, say("Ends (optional)"), "datetime-local"), repeated(.end, .endOffset, say("Which end?")),
+            list(.zone, say("Time zone"), zones), field(.place, say("Place"), "text"),
+            field(.description, say("Description (optional)")),
+            audiences.map { list(.audience, say("Who can read it"), $0) },
+        ]
+        return all.compactMap { $0 }
+    }
+
+    /// The city comes first, so that people can type its name in the list.
+    private static let zones: [(value: String, label: String)] =
+        (EventZone.names + ["UTC"]).map { name in
+            (
+                value: name,
+                label: name.split(separator: "/").reversed().joined(separator: ", ").replacing("_", with: " ")
+            )
+        }.sorted { $0.label < $1.label }
+}
