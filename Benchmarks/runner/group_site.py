@@ -55,7 +55,7 @@ class GroupSite:
         return str(group["name"])
 
     def fill_homes(self, groups: int) -> None:
-        """Both readers follow the same people. Every second post goes to one of the member's groups, which all stay unread."""
+        """Both readers follow the same people. Every second post goes to one of the member's groups, and stays unread."""
         others = [f"other{number}" for number in range(FOLLOWS - len(AUTHORS))]
         self.write("blog", [[name, "general", MESSAGE] for name in others * 50])
         self.write("relations", [["follow", reader, name] for reader in (MEMBER, LONER) for name in AUTHORS + others])
@@ -63,10 +63,6 @@ class GroupSite:
         for number, word in enumerate(words * 10):
             for target in ("", word):
                 self.post(AUTHORS[number % len(AUTHORS)], target)
-        # Each page counts the unread notifications, whatever caused them. Both readers have read theirs.
-        for reader in (MEMBER, LONER):
-            for newest in self.api(reader, "/api/v1/notifications?limit=1"):
-                self.api(reader, "/api/v1/markers", {"notifications": {"last_read_id": newest["id"]}})
 
     def add_crowd(self, count: int) -> str:
         """Adds a group whose members also follow its owner with notifications. Returns the group's word."""

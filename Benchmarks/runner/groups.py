@@ -133,7 +133,8 @@ def markdown(page: Page, image: str) -> str:
             "",
             f"{page['date']}. The processor time of all three servers for one request, with groups and without. A post notifies "
             f"{MEMBERS:,} members of a group, or as many followers. Both readers of Home follow {FOLLOWS} people. One is also in {GROUPS} "
-            "groups with unread posts, which fill half of the page. The ratio is the median of the pairs' ratios.",
+            "groups, whose posts fill half of the page, and has 200 unread notifications of them. "
+            "The ratio is the median of the pairs' ratios.",
             "",
             *report.figures_table(figures(page["costs"], page["entries"])),
             "",

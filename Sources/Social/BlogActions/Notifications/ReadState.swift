@@ -8,6 +8,7 @@ struct ReadState {
     private let name: AccountName
     private let person: PersonID
     private let hasDirects: Bool
+    private let newestReadInGroups: TupleID
     let seen: SeenMentions
     /// All notifications up to this one are read.
     let lastRead: NotificationID
@@ -16,6 +17,7 @@ struct ReadState {
         guard let person = state.people.number(of: name), let row = state.person(name) else { return nil }
         (self.state, self.name, self.person) = (state, name, person)
         hasDirects = !row.directs.isEmpty
+        newestReadInGroups = state.groupFeeds.newestRead(by: name)
         seen = row.attention.seenMentions
         // An app may send any id. One from the future must not silence all notifications to come.
         let newest = row.notifications.last?.id.tuple ?? .zero
@@ -27,8 +29,10 @@ struct ReadState {
 
     func isRead(_ notification: BlogNotification) -> Bool {
         guard notification.id > lastRead else { return true }
-        if notification.kind == .announcement { return state.announcements.isRead(notification.id.tuple, by: name) }
-        if notification.kind == .status { return state.groupFeeds.hasRead(name, notification.id.tuple) }
+        if case .announcement = notification.kind { return state.announcements.isRead(notification.id.tuple, by: name) }
+        if case .status = notification.kind {
+            return notification.id.tuple <= newestReadInGroups && state.groupFeeds.hasRead(name, notification.id.tuple)
+        }
         guard let post = notification.post, SeenMentions.kinds.contains(notification.kind) else { return false }
         return seen.contains(notification.id)
             || hasDirects && state.conversations.unreadState(for: name).read.contains(post)

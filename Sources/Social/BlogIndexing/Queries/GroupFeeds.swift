@@ -16,7 +16,9 @@ package struct GroupFeeds {
             for id in state.groups.ids(of: name) {
                 guard let joined = state.groups.memberSince(name, of: id) else { continue }
                 let since = max(joined, beginning(of: id))
-                found[state.groupPosts.number(of: id)] = .init(group: id, since: since, lastRead: since)
+                found[state.groupPosts.number(of: id)] = .init(
+                    group: id, since: since,
+                    notifiesSince: max(since, state.groupNews.choice(of: name, in: id).allSince), lastRead: since)
             }
             for marker in state.people.records(.marker, of: name).values.compactMap(GroupMarker.init) {
                 let number = state.groupPosts.number(of: marker.group)
@@ -66,6 +68,12 @@ package struct GroupFeeds {
         }
     }
 
+    /// The newest post that a user has read in any group.
+    package func newestRead(by name: AccountName) -> TupleID {
+        guard !state.groupPosts.isEmpty else { return .zero }
+        return memberships(of: name).values.reduce(TupleID.zero) { $1.since < $1.lastRead ? max($0, $1.lastRead) : $0 }
+    }
+
     package func hasRead(_ name: AccountName, _ post: TupleID) -> Bool {
         membership(of: name, for: post).map { $0.since < post && post <= $0.lastRead } ?? false
     }
@@ -92,9 +100,9 @@ package struct GroupFeeds {
     /// Whether a member's choice asks for a notification of a post.
     func notifies(_ name: AccountName, of post: TupleID, by author: AccountName) -> Bool {
         guard let membership = membership(of: name, for: post), membership.since < post else { return false }
-        let choice = state.groupNews.choice(of: name, in: membership.group)
-        return choice.wants(post, isByOwner: false)
-            || choice.wants(post, isByOwner: true) && ownerSince(author, of: membership.group) < post
+        return membership.notifiesSince < post
+            || state.groupNews.choice(of: name, in: membership.group).wants(post, isByOwner: true)
+                && ownerSince(author, of: membership.group) < post
     }
 
     /// Returns `max` for somebody who is no owner.

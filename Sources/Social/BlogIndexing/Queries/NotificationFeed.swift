@@ -40,9 +40,13 @@ package struct NotificationFeed {
         let (first, end) = (person.notifications.position(of: above.next), person.notifications.position(of: below))
         guard first < end else { return }
         let isNotified = isNotified(to: person, selection, hearsOfReports: reader.hearsOfReports)
+        var shortcut = GroupAlertShortcut(for: person, selection, in: state)
         for offset in 0..<end - first {
-            let next = notification(person.notifications[newestFirst ? end - 1 - offset : first + offset])
-            if isWanted(next), isNotified(next), !body(next) { return }
+            let position = newestFirst ? end - 1 - offset : first + offset
+            let next = notification(person.notifications[position])
+            guard isWanted(next) else { continue }
+            let isConfirmed = if case .status = next.kind { shortcut?.confirms(at: position) ?? false } else { false }
+            if isConfirmed || isNotified(next), !body(next) { return }
         }
     }
 

@@ -48,6 +48,7 @@ struct GroupNotifier {
     func change(setting fields: [Value], _ id: TupleID, isPresent: Bool) -> Bool {
         if let (user, group, choice) = GroupChoice.read(fields, id) {
             state.groupNews.set(choice, of: user, in: group, id, isPresent: isPresent)
+            state.knownMemberships.forget(user)
         } else if let welcome = GroupWelcome(fields) {
             state.groupNews.set(welcome, id, isPresent: isPresent)
             state.notifier.set(.addedToGroup, id, for: welcome.user, from: welcome.sender, isPresent: isPresent)

@@ -12,7 +12,7 @@ package struct GroupChoice: Equatable, Sendable {
     /// The owners' posts after this id notify. It is `max` if none do.
     private var ownersSince: TupleID
     /// The same for all posts.
-    private var allSince: TupleID
+    package private(set) var allSince: TupleID
 
     /// The choice of a member who has made none. Only owners may call on the whole site, or on the readers of a topic that programs may fill.
     package init(usualIn group: GroupID) {

@@ -89,6 +89,17 @@ struct GroupDeliveryTests {
         }
     }
 
+    @Test("A reply is on the members' Home, and notifies only the person whom it answers")
+    func replies() async throws {
+        try await withClub { club in
+            let post = try await club.post(as: club.alice)
+            let reply = try await club.blog.posts.post(Draft(message: "When?", answers: post), as: club.carol)
+            #expect(try await club.home(of: "bob") == [post, reply])
+            #expect(try await club.posts(toldTo: "bob") == [post])
+            #expect(try await club.kinds(toldTo: "alice") == [.mention])
+        }
+    }
+
     @Test("A choice of notifications counts for later posts")
     func choices() async throws {
         try await withClub { club in

@@ -1,12 +1,14 @@
 import BlogModel
 import TupleSpace
 
-/// Remembers the groups of readers, because each page needs them. Any change of a group, an account or a group's marker must clear it.
+/// Remembers the groups of readers, because each page needs them. Any change of a group, an account, a `GroupChoice` or a `GroupMarker` must clear it.
 final class KnownMemberships: IndexTable {
     struct Membership {
         let group: GroupID
         /// Later posts are news to the member.
         let since: TupleID
+        /// All later posts notify the member, whoever wrote them.
+        let notifiesSince: TupleID
         var lastRead: TupleID
     }
 
