@@ -37,7 +37,7 @@ struct LabCommand: ParsableCommand {
     var html: String?
     @Flag(help: "List the lessons about Raft.")
     var lessons = false
-    @Flag(help: "List the names with which a script can switch rules off.")
+    @Flag(help: "List the rules that a script can switch off. docs/lab-scripts.md explains the main ones.")
     var rules = false
     @Flag(help: "Print a lesson's script, and do not play it.")
     var script = false

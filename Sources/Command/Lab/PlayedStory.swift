@@ -29,7 +29,7 @@ struct PlayedStory {
         // Students hand the page in, so it must not show their folders.
         self.name = String(name.split(separator: "/").last ?? "")
         let rules = script.mutations.map(\.name).joined(separator: ", ")
-        summary = rules.isEmpty ? "a run with every rule" : "a run with the fault \(rules)"
+        summary = rules.isEmpty ? "a run with every rule" : "a run in which nothing prevents \(rules)"
         let labels = [
             (script.mutations.count > 1 ? "Without the rules" : "Without the rule", false), ("With every rule", true),
         ]
@@ -47,7 +47,8 @@ struct PlayedStory {
 
     /// The run without its messages and changes of logs.
     private static func story(_ recording: RunRecording) -> [String] {
-        var sentences = recording.steps.filter { [.story, .violation, .harm].contains($0.kind) }.map(\.sentence)
+        var sentences = recording.steps.filter { [.story, .result, .violation, .harm].contains($0.kind) }.map(
+            \.sentence)
         if recording.omitted > 0 {
             sentences.insert(
                 "The beginning is left out: only the last \(RunRecording.maximumSteps) steps are kept.", at: 0)

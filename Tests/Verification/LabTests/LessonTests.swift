@@ -11,8 +11,8 @@ struct LessonTests {
         let broken = runs.remove(at: 1)
         #expect(runs.allSatisfy { $0.violation == nil && $0.harm == nil })
         let harm = try #require(broken.harm)
-        #expect(harm.hasPrefix(name == "snapshot" ? "A tuple is taken twice" : "An acknowledged write is gone"))
-        #expect(harm.contains("lead at the same time") == ["election", "members"].contains(name))
+        #expect(harm.contains(name == "snapshot" ? "A tuple is taken twice" : "An acknowledged write is gone"))
+        #expect(harm.hasPrefix("Two leaders disagree") == ["election", "members"].contains(name))
         #expect(broken.steps.last?.kind == .harm)
         #expect(!broken.steps.prefix(broken.opening).contains { $0.kind == .violation })
         #expect(broken.violation?.contains(#/[0-9a-f]{16}/#) != true, "servers have names")
@@ -24,7 +24,7 @@ struct LessonTests {
         let holders = runs.map { $0.map { $0.state.servers.count { $0.log.contains { $0.words.contains("(x)") } } } }
         #expect(holders[0].max() == 3 && holders[0].last == 0 && holders[2].last == 5)
         #expect(runs.map { $0.contains { $0.sentence.hasSuffix("is acknowledged.") } } == [false, true, true])
-        #expect(runs[2].contains { $0.sentence.hasPrefix("Server e finds no majority") })
+        #expect(runs[2].contains { $0.sentence.hasPrefix("Server e has not become a leader") })
     }
 
     @Test(

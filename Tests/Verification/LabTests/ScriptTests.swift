@@ -45,13 +45,14 @@ struct ScriptTests {
             ("write e\u{301}\ntake \u{e9}", "returns “é”"), ("write x for 20 ms\nwait 400 ms\nread", "returns nothing"),
             ("crash a\nwrite x", "is acknowledged"), ("crash a b c\nread", "no server leads"),
             ("crash a\nwrite x at a\nretry at b", "at b is acknowledged"), ("elect c", "c leads term 2"),
-            ("crash a b\nelect c", "no majority"), ("start a", "running already"), ("await", "without a result"),
+            ("crash a b\nelect c", "not become a leader"), ("start a", "running already"),
+            ("await", "without a result"),
             ("servers 1\nremove a", "is refused"), ("crash a b c\nwait 60 s\nwait 1 s\nheal", "stops in line 3"),
         ])
     func tells(script: String, words: String) throws {
         let run = try play(script)
         #expect(run.violation == nil && run.harm == nil)
-        #expect(run.steps.contains { $0.kind == .story && $0.sentence.contains(words) })
+        #expect(run.steps.contains { $0.kind == .result && $0.sentence.contains(words) })
     }
 
     @Test("a server stops if the others contradict what it has applied") func contradiction() throws {

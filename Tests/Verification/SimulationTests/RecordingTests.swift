@@ -75,7 +75,7 @@ struct RecordingTests {
     func joint() throws {
         try elect(0)
         cluster.beginStory()
-        cluster.tell("Server d joins.")
+        cluster.tell("Server d joins.", as: .story)
         #expect(cluster.change([.add(cluster.startJoiner(3))], at: 0))
         cluster.run(milliseconds: 1_000)
         _ = try step("a decision now needs a majority of a, b and c, and also a majority of a, b, c and d")

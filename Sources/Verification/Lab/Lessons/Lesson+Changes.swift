@@ -64,6 +64,7 @@ extension Lesson {
         rule: "A command keeps its number when it is sent again, and the state machine does each number once.",
         questions: [
             "The log has the take twice. Why does Raft not prevent that?",
+            "Without the rule, which entry has removed “job 2”, and who was told?",
             "The response to the take is part of the replicated state. When may the servers forget it?",
             "What should happen to the tuple if the client dies before it gets the response?",
         ],

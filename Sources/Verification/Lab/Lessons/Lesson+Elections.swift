@@ -10,7 +10,7 @@ extension Lesson {
         ],
         script: """
             without voteTwice
-            say The leader restarts, so there is none. Servers a and c cannot reach each other.
+            say Server a restarts, and so no longer leads. Servers a and c cannot reach each other.
             cut a from c
             crash a
             start a
@@ -29,7 +29,8 @@ extension Lesson {
             cut a
             clock c 100%
             write left at c
-            say Server b restarts, and is now connected only to a. Client 2 writes “right” there, and reads.
+            say Server b restarts, and so forgets who leads. Now it is connected only to a. \
+            Client 2 writes “right” there, and reads.
             crash b
             heal
             cut c
@@ -57,7 +58,8 @@ extension Lesson {
             say Only a has the entry. The other two are a majority, and elect b. Client 2 writes there.
             elect b
             write together at b by 2
-            say Server a restarts, and the network heals. The entries of b replace “lonely”, and client 1 looks for \
+            say Server a restarts, and so forgets its client’s request and its commit index. \
+            The network heals. The entries of b replace “lonely”, and client 1 looks for \
             it.
             crash a
             start a

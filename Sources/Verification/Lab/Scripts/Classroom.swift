@@ -46,7 +46,7 @@ final class Classroom {
         prepare()
         var place = "before its first line"
         for line in script.lines where !hasEnded {
-            if quotesLines, !line.isNarration { cluster.tell("Line \(line.number): \(line.text)") }
+            if quotesLines, !line.isNarration { cluster.tell("Line \(line.number): \(line.text)", as: .story) }
             perform(line.action)
             place = "in line \(line.number)"
         }
@@ -81,7 +81,7 @@ final class Classroom {
 
     private func perform(_ action: RunScript.Action) {
         switch action {
-        case .say(let sentence): cluster.tell(sentence)
+        case .say(let sentence): cluster.tell(sentence, as: .story)
         case .wait(let time): run(upTo: time)
         case .request(let request, let client, let server, let waits):
             guard let server = server ?? findLeader() else { return }
@@ -162,7 +162,9 @@ final class Classroom {
 
     /// Lets only this server stand for election. The others still vote by the rules, so it may lose.
     private func nominate(_ server: Int, toBecome role: Role) {
-        guard require(server, isUp: true), cluster.leader != server else { return }
+        guard require(server, isUp: true) else { return }
+        let name = RunScript.name(server)
+        guard cluster.leader != server else { return tell("Nothing happens, because \(name) leads already.") }
         func hasSucceeded() -> Bool {
             guard let status = cluster.status(server) else { return false }
             // A deposed leader may not know it yet.
@@ -172,11 +174,11 @@ final class Classroom {
         defer { candidate = nil }
         // No timer runs out while a leader is heard, so that leader must hand over.
         if let leader = cluster.leader, cluster.areConnected(leader, server) {
-            tell("The operator asks \(RunScript.name(leader)) to hand over to \(RunScript.name(server)).")
+            tell("The operator asks \(RunScript.name(leader)) to hand over to \(name).")
             _ = cluster.ask(.transfer(to: cluster.id(server)), at: leader)
         }
         run(upTo: Self.patience, until: hasSucceeded)
-        if !hasSucceeded() { tell("Server \(RunScript.name(server)) finds no majority that would vote for it.") }
+        if !hasSucceeded() { tell("Server \(name) has not become a \(role.rawValue).") }
     }
 
     private func change(_ changes: [MemberChange]) {

@@ -86,9 +86,10 @@ final class ScriptClients {
         if case .write = call.request { tell(call, "is acknowledged") } else { tell(call, "returns \(found)") }
         guard let harm = ClientPromises(calls: calls).harm(in: call) else { return }
         areHarmed = true
-        let leaders = (0..<cluster.serverCount).filter(cluster.isLeader).map(RunScript.name)
-        let rivalry = " Servers \(leaders.joined(separator: " and ")) lead at the same time."
-        cluster.end(withHarm: leaders.count > 1 ? harm + rivalry : harm)
+        let rival = calls.last { $0.ended != nil && $0.server != call.server && cluster.isLeader($0.server) }
+        guard let rival, cluster.isLeader(call.server) else { return cluster.end(withHarm: harm) }
+        let leaders = [rival.server, call.server].sorted().map(RunScript.name).joined(separator: " and ")
+        cluster.end(withHarm: "Two leaders disagree, \(leaders). \(harm)")
     }
 
     private func tell(_ call: ClientCall, _ outcome: String) {

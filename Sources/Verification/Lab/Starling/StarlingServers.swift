@@ -149,7 +149,7 @@ struct StarlingServers: Design {
     private func reply(to request: Request) -> Reply? { clients[request.user.rawValue].replies[request.operation] }
 
     private func note(_ shape: Step.Shape, _ label: String, _ sentence: String) {
-        cluster.tell(sentence.asSentence)
+        cluster.tell(sentence.asSentence, as: .story)
         watch.story.steps.append(Step(shape, label, sentence))
     }
 

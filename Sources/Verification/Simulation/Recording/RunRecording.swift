@@ -85,6 +85,8 @@ package struct RunRecording: Sendable {
         package enum Kind: String, Sendable {
             /// A lesson's own words.
             case story
+            /// What has become of a script's line.
+            case result
             case fault, role, log, message, client, violation
             /// A promise to a client is broken.
             case harm

@@ -5,18 +5,16 @@ extension SimulatedCluster {
     /// The run so far; nil unless the options ask for it.
     package func recording() -> RunRecording? { recorder?.recording(of: self) }
 
-    /// Adds a step that explains what comes next.
-    package func tell(_ sentence: String) {
+    /// Adds a step that says what has happened, or with `.story`, what comes next.
+    package func tell(_ sentence: String, as kind: RunRecording.Step.Kind = .result) {
         recorder?.look(at: self)
-        recorder?.say(.story, sentence)
+        recorder?.say(kind, sentence)
         recorder?.look(at: self)
     }
 
     /// Ends the run with a step that says how a client was harmed.
     package func end(withHarm sentence: String) {
-        recorder?.look(at: self)
-        recorder?.say(.harm, sentence)
-        recorder?.look(at: self)
+        tell(sentence, as: .harm)
         lastStep = step
     }
 
