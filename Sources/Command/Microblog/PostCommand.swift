@@ -96,7 +96,8 @@ struct PostCommand: AsyncParsableCommand {
     private func namesGroup(_ text: String, under topic: String, by author: String, _ blog: PostStore, token: String)
         async throws -> Bool
     {
-        let words = Set(GroupWords.all(in: "\(topic) \(text)"))
+        // The site would refuse a doubtful name only after the earlier parts are public.
+        let words = Set(GroupWords.all(in: "\(topic) \(text)") + (split ? GroupWords.doubtful(in: text) : []))
         guard !words.isEmpty else { return false }
         if try await blog.namesGroup(words, user: author, topic: topic) { return true }
         // Only the pages know the open groups that the author has not joined. A program's token does not work there.

@@ -48,7 +48,10 @@ extension PostScreen {
             guard posts.first.map(isOwn) == true else { return false }
             let names = machine.groupNames(knownTo: author)
             return posts.contains { post in
-                (GroupWords.all(in: post.message) + GroupWords.all(in: post.topic)).contains { word in
+                guard names.groups(doubtedIn: post.message, besides: [GroupID(topic: post.topic)]).isEmpty else {
+                    return true
+                }
+                return Set(GroupWords.all(in: post.message) + GroupWords.all(in: post.topic)).contains { word in
                     let meant = names.groups(named: word).union(names.groups(resembling: word))
                     return !meant.isEmpty && !meant.contains(GroupID(topic: post.topic))
                 }

@@ -134,9 +134,12 @@ extension PostService {
         let chosen = draft.topic.flatMap { GroupID.isReserved($0) ? nil : GroupWords.all(in: $0).first }
         let words = NamedGroups.words(in: text, draft.details) + [chosen].compactMap { $0 }
         if isOutside || !words.isEmpty { try await database.catchUp(.linearizable) }
-        guard !words.isEmpty else { return [] }
-        let found = try NamedGroups(of: user.name, in: index).resolve(
-            words, context: context + draft.originals.compactMap(\.privateTopic))
+        guard !words.isEmpty || GroupWords.mayBe(in: text) else { return [] }
+        let (named, topics) = (
+            NamedGroups(of: user.name, in: index), context + draft.originals.compactMap(\.privateTopic)
+        )
+        let found = try named.resolve(words, context: topics)
+        try named.checkDoubts(in: text, besides: topics + found.compactMap { $0?.topic })
         if chosen != nil, case let group?? = found.last { draft.topic = group.topic }
         return found.compactMap { $0 }
     }
@@ -204,14 +207,16 @@ extension PostService {
     }
 
     /// The groups that an edit names for the first time.
-    /// - Throws: `notAllowed` if the author may no longer post in the post's group. An edit would still reach its members.
+    /// - Throws: `notAllowed` if the author is no longer in the post's group. An edit would still reach its members.
     private func groups(
         addedTo post: Post, _ old: PostDetails, by message: String, _ details: PostDetails, as user: SignedInUser
     )
         throws(BlogError) -> [AudienceSigns.Topic]
     {
         let own = index.read { $0.topic(post.topic, for: user) }
-        if own.isPrivate, !own.mayPost { throw AudienceRefusal.mayNotPost(own.name).problem { $0 } }
+        if own.isPrivate, !own.mayPost, !index.read({ $0.groups.isMember(user.name, of: GroupID(topic: post.topic)) }) {
+            throw AudienceRefusal.mayNotPost(own.name).problem { $0 }
+        }
         let former = Set(NamedGroups.words(in: post.message, old))
         let words = NamedGroups.words(in: details.ownText(of: message), details).filter { !former.contains($0) }
         guard !words.isEmpty else { return [] }

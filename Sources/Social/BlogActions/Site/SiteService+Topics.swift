@@ -149,7 +149,8 @@ extension SiteService {
             case .reader(_, true) where group.isDeleted, .poster(_, true) where group.isDeleted,
                 .restricted(false) where group.isDeleted:
                 throw BlogError(.invalid, "This topic belonged to a group that was deleted. Choose another name.")
-            case .reader(let name, true) where group[.left].contains(name):
+            case .reader(let name, true) where group[.left].contains(name),
+                .poster(let name, true) where group[.left].contains(name):
                 throw BlogError(.invalid, "@\(name) has left this group. Ask them back on the group’s page.")
             default: continue
             }
@@ -190,7 +191,11 @@ extension SiteService {
             case .poster(let name, let isSet): (TopicRight.poster, name, isSet)
             case .reader(let name, let isSet): (TopicRight.reader, name, isSet)
             }
-        var steps = GroupSteps.set(kind, in: topic, name, isSet)
+        // The ids of these tuples tell since when posts are news, and a restore knows a reader by that id. So they are not written again.
+        let holds =
+            change == .isPrivate(true)
+            ? group.isPrivate : name.map { change == .reader($0, true) && group.isMember($0) } ?? false
+        var steps = holds ? [] : GroupSteps.set(kind, in: topic, name, isSet)
         if case .reader(let name, false) = change, group.profile != nil, group.isMember(name) {
             let marks = GroupSteps(group)
             steps += marks.set(.owner, name, false) + marks.set(.joined, name, true)

@@ -3,21 +3,22 @@ import BlogText
 /// Finds the groups that a `!word` may mean, among those of one person.
 package struct GroupNames {
     private var whole: [String: Set<GroupID>] = [:]
-    private var firstWords: [String: Set<GroupID>] = [:]
-    /// The keys in scripts that may have no space after a name.
-    private var unspaced: [String] = []
+    /// The single words of names.
+    private var parts: [String: Set<GroupID>] = [:]
+    /// The key of each group's current name.
+    private var current: [(key: [Unicode.Scalar], id: GroupID)] = []
+    /// Shorter words resemble too many others.
+    private static let shortestTypo = 4
 
     package init(_ groups: [(id: GroupID, names: [String])]) {
         for (id, names) in groups {
             for name in names + names.map({ Self.long($0, of: id) }) + [id.topic] {
                 whole[GroupWords.key(name), default: []].insert(id)
             }
-            for name in names {
-                firstWords[GroupWords.key(name.prefix { $0 != "-" }), default: []].insert(id)
-                if name.unicodeScalars.last?.properties.generalCategory == .otherLetter {
-                    unspaced.append(GroupWords.key(name))
-                }
+            for part in names.flatMap({ $0.split(separator: "-") }) {
+                parts[GroupWords.key(part), default: []].insert(id)
             }
+            if let name = names.first { current.append((Array(GroupWords.key(name).unicodeScalars), id)) }
         }
     }
 
@@ -42,12 +43,23 @@ package struct GroupNames {
         return found
     }
 
-    /// The groups whose name the author has probably tried to write, as in `!Book club`.
+    /// The groups whose name the author may have tried to write, as in `!Book club` or `!chior`. Empty for an exact name.
     package func groups(resembling word: String) -> Set<GroupID> {
         let key = GroupWords.key(word)
-        return firstWords[GroupWords.key(word.prefix { $0 != "-" })] ?? unspaced.first { key.hasPrefix($0) }.flatMap {
-            whole[$0]
-        } ?? []
+        guard whole[key] == nil else { return [] }
+        let typed = Array(key.unicodeScalars)
+        let similar = current.filter { name, _ in
+            // Some scripts have no space after a name.
+            typed.starts(with: name) && name.last?.properties.generalCategory == .otherLetter
+                || typed.count >= Self.shortestTypo && (name.starts(with: typed) || GroupWords.areClose(name, typed))
+        }
+        return parts[GroupWords.key(word.prefix { $0 != "-" }), default: []].union(similar.map(\.id))
+    }
+
+    /// The groups of a text's first doubtful name that fits none of these groups. "Everybody" is too common a word for that.
+    package func groups(doubtedIn text: String, besides meant: [GroupID]) -> Set<GroupID> {
+        GroupWords.doubtful(in: text).lazy.map { groups(named: $0).subtracting([.everybody]) }
+            .first { !$0.isEmpty && $0.isDisjoint(with: meant) } ?? []
     }
 
     /// What the person types to post in a group, with its sign.

@@ -18,13 +18,29 @@ struct GroupAudienceTests {
                     )
                 }
             }
-            for text in ["#choir", "`!choir`", "Hi!choir", "!choirs", "!choir@b.example"] {
+            for text in ["#choir", "`!choir`", "Hi! Choir is fun", "!important", "!choir@b.example"] {
                 #expect(choir.readers(try await choir.post(text, as: choir.carol)).hasSuffix("visitor"), "\(text)")
             }
             #expect(choir.readers(try await choir.post("!choir", as: choir.mallory)).hasSuffix("visitor"))
             #expect(choir.readers(try await choir.post("hi", topic: "!choir", as: choir.bob)) == "bob carol")
             #expect(choir.readers(try await choir.post("!everybody", as: choir.bob)) == "alice bob carol mallory")
             await expectProblem(.invalid) { try await choir.post("!choir !everybody", as: choir.bob) }
+        }
+    }
+
+    @Test("A typing mistake in a name refuses the post")
+    func mistakes() async throws {
+        try await TestChoir.use { (choir) async throws in
+            for title in ["Choir board", "L’atelier", "合唱団"] {
+                _ = try await choir.groups.create(GroupSettings(title: title), by: choir.owner)
+            }
+            let texts = [
+                "!chior", "!choirs", "!chor", "!board", "at seven!choir", "! choir at seven", "!choir-bord",
+                "!Choir board meets", "!L'atelier", "練習です！合唱団", "!合唱団の練習",
+            ]
+            for text in texts { await expectProblem(.invalid, "\(text)") { try await choir.post(text, as: choir.bob) } }
+            #expect(choir.readers(try await choir.post("!choir-board meets", as: choir.bob)) == "bob")
+            #expect(choir.readers(try await choir.post("!choir's evening", as: choir.bob)) == "bob carol")
         }
     }
 
