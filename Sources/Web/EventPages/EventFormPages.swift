@@ -70,6 +70,10 @@ final class EventFormPages: Sendable {
         draft.details.language = viewer.writtenLanguage ?? viewer.say.code
         draft.details.event = plan
         do {
+            guard try await posts.audience(of: draft, as: user).group?.topic == readers.topic else {
+                entered.problems[.audience] = Phrase("The text names a group. Choose that group, or remove its name.")
+                return try await page(entered, of: nil, viewer, user)
+            }
             return .redirect(PagePath.id(ofPost: try await posts.post(draft, as: user, key: Self.key(entered))))
         } catch {
             return try await page(entered, of: nil, viewer, user, refusal: error)

@@ -62,12 +62,12 @@ struct EventFormView: FramedView {
             zones.append((zone, zone))
         }
         let all: [Field?] = [
+            audiences.map { list(.audience, say("Who can read it"), $0) },
             field(.title, say("Title"), "text"), field(.start, say("Begins"), "datetime-local"),
             repeated(.start, .startOffset, say("Which beginning?")),
             field(.end, say("Ends (optional)"), "datetime-local"), repeated(.end, .endOffset, say("Which end?")),
-            list(.zone, say("Time zone"), zones), field(.place, say("Place"), "text"),
+            list(.zone, say("Time zone"), zones), field(.place, say("Place (optional)"), "text"),
             field(.description, say("Description (optional)")),
-            audiences.map { list(.audience, say("Who can read it"), $0) },
         ]
         return all.compactMap { $0 }
     }

@@ -47,8 +47,10 @@ final class EventReadingPages: Sendable {
         if next.count == EventService.listed {
             html += "<p class=\"quiet\">\(say("Later events appear here when these are over."))</p>"
         }
+        html += "<p><a href=\"\(PagePath.group(group.id))\">\(say("Back"))</a></p>"
         let heading = "\(say("Next events")) · \(group.label.shownTitle(say))"
-        let frame = await frames.frame(heading, at: "/events?group=\(PercentCoding.encode(topic))", viewer)
+        let frame = await frames.frame(
+            heading, at: "/events?group=\(PercentCoding.encode(topic))", viewer, place: .groups)
         return .page(EventView(frame: frame, heading: heading, html: html), template: "event")
     }
 

@@ -7,7 +7,7 @@ import WebPages
 
 /// The list of a group's next events.
 package struct NextEvents: Sendable {
-    private static let onGroupPage = 3
+    private static let onGroupPage = 2
 
     private let events: EventService
 
@@ -18,7 +18,8 @@ package struct NextEvents: Sendable {
         guard let reader = viewer.user?.reader, events.areOffered else { return "" }
         let (say, query) = (viewer.say, "?group=\(PercentCoding.encode(topic))")
         let next = try await events.next(inTopic: topic, for: reader, limit: Self.onGroupPage + 1)
-        var links: [HTML] = mayPost ? ["<a href=\"/events/new\(query)\">\(say("New event"))</a>"] : []
+        var links: [HTML] =
+            mayPost ? ["<a class=\"button small plain\" href=\"/events/new\(query)\">\(say("New event"))</a>"] : []
         if next.count > Self.onGroupPage { links.append("<a href=\"/events\(query)\">\(say("More events"))</a>") }
         let footer: HTML = links.isEmpty ? "" : "<p class=\"event-links\">\(links.joined(separator: " "))</p>"
         guard !next.isEmpty else { return footer }

@@ -115,7 +115,7 @@ def talk(bob, cy):
 def meet(ada, bob, cy):
     open_group(ada, "Racing crew", "New event")
     start = datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=3)
-    for label, value in (("Title", "First training"), ("Begins", f"{start:%Y-%m-%d}T18:00"), ("Place", "Boathouse")):
+    for label, value in (("Title", "First training"), ("Begins", f"{start:%Y-%m-%d}T18:00"), ("Place (optional)", "Boathouse")):
         ada.get_by_label(label, exact=True).fill(value)
     inspect(ada, "event")
     go(ada, "button", "Post the event")

@@ -166,7 +166,7 @@ struct EventTests {
             club.go(before: .zero)
             let reminders = [club.alice, club.bob, club.carol].map { club.told(.eventReminder, $0).count }
             #expect(reminders == [0, 0, 1])
-            club.time.milliseconds.withLock { $0 += 1 }
+            club.time.milliseconds.withLock { $0 = club.plan.lastMoment.milliseconds + 1 }
             #expect(try await blog.events.next(inTopic: group.topic, for: club.carol.reader).isEmpty)
         }
     }

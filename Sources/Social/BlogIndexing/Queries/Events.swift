@@ -9,10 +9,10 @@ package struct Events {
     package func posts(
         inTopic topic: String, from time: WallTime, latestFirst: Bool = false, for reader: Reader, limit: Int
     ) -> [TupleID] {
-        let (key, access) = (TopicTable.key(topic), state.access(for: reader))
+        let (key, isListed) = (TopicTable.key(topic), state.listings.isListed(for: reader))
         var found: [TupleID] = []
         state.polls.events.forEach(in: key, from: time, latestFirst: latestFirst) { post in
-            if state.limited[post]?.topic == key, access.allows(post) { found.append(post) }
+            if state.limited[post]?.topic == key, isListed(post) { found.append(post) }
             return found.count < limit
         }
         return found

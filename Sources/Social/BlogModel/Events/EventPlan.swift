@@ -24,7 +24,8 @@ package struct EventPlan: Hashable, Sendable {
         self.place = PostRules.plain(title: place)
     }
 
-    package var lastMoment: WallTime { (end ?? start).moment }
+    /// An event without an end stays listed for a while, because latecomers look for its place.
+    package var lastMoment: WallTime { end?.moment ?? start.moment + .hours(3) }
 
     /// The moments at which people are reminded, earliest first. Each person gets only one of them.
     package var reminderTimes: [WallTime] { isCancelled ? [] : Self.reminderLeads.map { start.moment - $0 } }

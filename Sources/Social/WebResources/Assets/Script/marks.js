@@ -35,8 +35,9 @@ const showFollowed = (page, button) => {
 document.addEventListener("submit", async (event) => {
   const { target: form, submitter: button } = event;
   const post = form.closest("article.post");
-  // Deleting the page's own post, or blocking its author, leaves the page. So these forms are sent as usual.
-  if (!button || plain.has(form) || !button.matches('[name=set]:not(.main [formaction$="/block"]), .post .poll button, .post:not(.main) [formaction$="/delete"]')) return;
+  // Deleting the page's own post, or blocking its author, leaves the page. An answer changes all of its event's page.
+  // So these forms are sent as usual.
+  if (!button || plain.has(form) || !button.matches('[name=set]:not(.main [formaction$="/block"]), .post .poll button:not(.event-page *), .post:not(.main) [formaction$="/delete"]')) return;
   event.preventDefault();
   for (const old of all(".sending", post || told)) old.remove();
   const body = new URLSearchParams(new FormData(form));
