@@ -292,7 +292,13 @@ struct InviteCommand: AsyncParsableCommand {
                 throw CLIError(.failed, "there are no accounts yet: starling admin user create NAME --role admin")
             }
             var groups: [GroupID] = []
-            for name in group { groups.append(try await microblog.groups.group(named: name).id) }
+            for name in group {
+                do { groups.append(try await microblog.groups.group(named: name).id) } catch let error as BlogError
+                    where error.kind == .notFound
+                {
+                    throw CLIError(.failed, "there is no group \(name): see starling admin group list")
+                }
+            }
             let wish = Invitation(as: role, places: people, note: note, groups: groups)
             return try await microblog.accounts.invite(wish, days: days, byOperator: operatorName).code ?? ""
         }

@@ -131,7 +131,8 @@ package struct HomeTimeline {
         let post = boost.post
         func cameBefore(_ other: TupleID, by publisher: PersonID) -> Bool {
             other < id && state.clock.time(of: id) < state.clock.time(of: other) + Self.repeatInterval
-                && (publisher == reader || person.follows(state.people.name(of: publisher)))
+                && (publisher == reader || person.follows(state.people.name(of: publisher))
+                    || state.groupFeeds.isInGroup(other))
                 && passes(other, for: person, tests)
         }
         if let author = state.posts[post]?.author, cameBefore(post, by: author) { return true }

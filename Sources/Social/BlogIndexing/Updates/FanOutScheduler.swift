@@ -10,6 +10,8 @@ enum FanOut: Hashable, Sendable {
     case reactions(to: TupleID)
     /// Another edit of a post is the latest one.
     case edit(of: TupleID, isNews: Bool)
+    /// A post has arrived in a group. Only a later tuple of its transaction tells whether it is a reply.
+    case groupPost(TupleID, isNews: Bool)
     /// A user has begun to want notifications of an author's posts.
     case watched(AccountName, by: AccountName)
     /// A user has begun or ceased to approve followers.
@@ -72,6 +74,7 @@ struct FanOutScheduler {
             state.eventNotifier.notify(state.polls.voters(in: post), ofEdit: edit, of: post, by: author)
             state.notifier.notifyBoosters(of: post, by: author, edit: edit)
             state.notifier.notifyQuoters(of: post, by: author, edit: edit)
+        case .groupPost(let post, _): state.groupNotifier.notifyMembers(of: post)
         case .watched(let author, let name): state.notifier.notify(name, ofEarlierPostsBy: author)
         case .follows(let name): state.followIndexer.settle(allFollowsOf: name)
         case .retentionOfQuotes(let post): state.changeTracker.noteChanges(of: state.quotes[post])
@@ -82,5 +85,10 @@ struct FanOutScheduler {
 
 extension FanOut {
     /// Whether streams and phones hear of the notifications.
-    fileprivate var isNews: Bool { if case .edit(_, let isNews) = self { isNews } else { false } }
+    fileprivate var isNews: Bool {
+        switch self {
+        case .edit(_, let isNews), .groupPost(_, let isNews): isNews
+        default: false
+        }
+    }
 }

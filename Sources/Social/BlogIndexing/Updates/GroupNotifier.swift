@@ -6,9 +6,16 @@ import TupleSpace
 struct GroupNotifier {
     let state: BlogIndex.State
 
-    func notifyMembers(of post: TupleID, by author: AccountName) {
+    func notifyMembers(of post: TupleID) {
+        guard let author = state.author(ofPost: post), mayNotify(post) else { return }
         let notification = BlogNotification(id: NotificationID(post), kind: .status, from: author, post: post)
         forEachRecipient(of: post, by: author) { state.notifier.notify($0, notification) }
+    }
+
+    /// Readers would skip the notifications of replies to others, but those would take room in their lists.
+    private func mayNotify(_ post: TupleID) -> Bool {
+        state.limited[post]?.isBackfilled != true
+            && state.parent(of: post).map { $0.author == state.author(ofPost: post) } ?? true
     }
 
     /// The post must still be in the index.
@@ -96,7 +103,7 @@ struct GroupNotifier {
             guard let author = state.posts[post]?.author else { return true }
             let since = owners[author] ?? state.groupFeeds.ownerSince(state.people.name(of: author), of: id)
             owners[author] = since
-            guard since < post || found.count < BlogLimits.notifications, state.limited[post]?.isBackfilled != true
+            guard since < post || found.count < BlogLimits.notifications, mayNotify(post)
             else { return true }
             found.append((post, author, since < post))
             if since < post { byOwners += 1 }

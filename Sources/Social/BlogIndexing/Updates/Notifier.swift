@@ -207,10 +207,16 @@ struct Notifier {
                 || person.blockedHosts.contain(name, state.federation)
         }
         var retention = NotificationRetention(people: state.people.count)
+        // Busy groups must not push out mentions, so notifications of new posts compete only with each other.
+        var ofPosts = retention
         var (positions, messages) = ([Int](), [NotificationRetention.Message]())
         for position in person.notifications.indices.reversed() {
             let item = person.notifications[position]
-            if retention.hasRoom(for: item, isUnwanted: isUnwanted) { continue }
+            let hasRoom =
+                if case .status = item.kind { ofPosts.hasRoom(for: item, isUnwanted: isUnwanted) } else {
+                    retention.hasRoom(for: item, isUnwanted: isUnwanted)
+                }
+            if hasRoom { continue }
             guard item.kind == .mention, let post = item.post, person.directs.contains(post)
             else {
                 positions.append(position)

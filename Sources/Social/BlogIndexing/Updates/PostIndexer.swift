@@ -26,7 +26,7 @@ struct PostIndexer {
         remove(post: key)
         guard let new else { return former.map { .removed(id, by: $0, readers: readers) } }
         add(new)
-        if !new.isBackfilled { state.groupNotifier.notifyMembers(of: key, by: new.user) }
+        if state.groupFeeds.isInGroup(key) { state.fanOut.schedule(.groupPost(key, isNews: !stays && new.isNew)) }
         if stays {
             // The author of the parent post stays notified, even if the new text does not name them.
             if let parent = state.parent(of: key), !new.isBackfilled, notifiedBefore.contains(parent.author) {

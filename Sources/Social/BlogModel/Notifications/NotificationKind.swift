@@ -147,7 +147,7 @@ import Localization
         case .undelivered: "has a problem with another instance: see the page /notifications"
         case .accountNotice: "has a notice about their account: see the page /notifications"
         case .moderationWarning: "has a message from the moderators: see the page /account/moderation"
-        case .addedToGroup: "has a group for you: see the page /groups"
+        case .addedToGroup: "added you to a group, or asked you back: see starling group list"
         case .announcement: "has an announcement to read: see the page /announcements"
         }
     }

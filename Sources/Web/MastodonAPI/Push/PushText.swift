@@ -30,12 +30,16 @@ struct PushText {
         let text =
             siteMessage.map { language($0) } ?? post.flatMap { $0.details.warning.isEmpty ? words : $0.details.warning }
         let news = entities.sources.notifications.groups.notice(of: notice.notification, for: entities.reader?.name)
+        var title = language(news?.sentence ?? notice.notification.kind.title(from: name))
+        if let group = post?.group, group.id != .everybody, !group.title.isEmpty {
+            title += " · " + Self.cut(group.title, to: 30)
+        }
         let (field, value) = token.isEmpty ? ("path", news?.path ?? Self.path(of: notice)) : ("access_token", token)
         json = [
             field: .string(value), "preferred_locale": .string(language.code),
             "notification_id": .int(Int64(clamping: number)), "notification_type": .string(kind),
             "icon": .string(icon.utf8.count <= 400 ? icon : ""),
-            "title": .string(language(news?.sentence ?? notice.notification.kind.title(from: name))),
+            "title": .string(title),
             "body": .string(
                 Self.cut(news?.text ?? text ?? notice.report?.comment ?? notice.account.shownProfile.note, to: 140)),
         ]

@@ -32,6 +32,18 @@ struct NotificationFloodTests {
         #expect(list.starts(with: kept) && list.count < 2_200)
     }
 
+    @Test("from a busy group pushes out no mention")
+    func busyGroup() {
+        var index = FedIndex()
+        let mention = index.post("@ann", by: "bob")
+        for number in 0..<1_200 {
+            let author = AccountName("fan\(number % 50)")
+            let post = index.post("tea", by: author)
+            index.state.notifier.notify("ann", .init(id: NotificationID(post), kind: .status, from: author, post: post))
+        }
+        #expect(index.notifications(of: "ann").first == mention)
+    }
+
     @Test("of equal likes is one notification")
     func equalLikes() {
         var index = FedIndex()

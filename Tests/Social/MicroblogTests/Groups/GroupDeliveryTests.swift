@@ -1,3 +1,4 @@
+import BlogIndexing
 import BlogStore
 @testable import Microblog
 @testable import MicroblogFixtures
@@ -96,7 +97,19 @@ struct GroupDeliveryTests {
             let reply = try await club.blog.posts.post(Draft(message: "When?", answers: post), as: club.carol)
             #expect(try await club.home(of: "bob") == [post, reply])
             #expect(try await club.posts(toldTo: "bob") == [post])
+            #expect(club.blog.index.read { $0.person("bob")?.notifications.count } == 1)
             #expect(try await club.kinds(toldTo: "alice") == [.mention])
+        }
+    }
+
+    @Test("An app's Home does not repeat a group's post for a boost")
+    func boosts() async throws {
+        try await withClub { club in
+            try await club.blog.relationships.relate("carol", .follow, true, as: club.bob)
+            let post = try await club.post(as: club.alice)
+            try await club.blog.database.set(.boost(by: "carol", post: post, author: "alice"), true, as: club.carol)
+            let home = try await club.blog.timelines.statuses(.homeInApps, StatusPage(limit: 5), for: .member("bob"))
+            #expect(home.statuses.map(\.id) == [post])
         }
     }
 

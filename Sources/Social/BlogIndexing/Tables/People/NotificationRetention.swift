@@ -16,8 +16,8 @@ struct NotificationRetention {
         var isFromStranger: Bool
     }
 
-    /// The rooms for shares, for the surplus, for notices and for the two kinds of messages.
-    static let longestList = 5 * BlogLimits.notifications
+    /// The rooms for shares, for the surplus, for notices and for the two kinds of messages. New posts have the first two again.
+    static let longestList = 7 * BlogLimits.notifications
 
     /// By the sender's number, how much of the share is used.
     private var used: [UInt8]
