@@ -26,7 +26,8 @@ final class Recorder {
 
     func note(_ operation: ClientOperation, of client: Int, to server: SimulatedServer) {
         let earlier = asked.updateValue(server.number, forKey: operation.id)
-        guard earlier != server.number else { return }
+        // Clients repeat a request all the time while they wait, unless a script decides that.
+        guard earlier != server.number || operation.isSentOnce else { return }
         if case .command(let command) = operation.kind { reader.note(command) }
         let verb = earlier == nil ? "asks" : "repeats its request at"
         say(.client, "Client \(client + 1) \(verb) server \(server.name): \(operation.kind.words.prefix(120)).")
