@@ -131,6 +131,8 @@ const show = (wanted) => {
   const story = run.steps.slice(0, place + 1).findLast(({ kind }) => kind === "story");
   const omitted = run.omitted ? `The steps before step ${run.omitted + 1} are left out.` : "";
   part("story").textContent = story === step ? "" : story?.text ?? omitted;
+  const broken = run.steps.slice(0, place).findIndex(({ kind }) => kind === "violation");
+  part("broken").textContent = broken < 0 ? "" : `An invariant was broken at step ${run.omitted + broken + 1}.`;
   showMap(servers, messages, step);
   showLogs(servers);
   showVotes(servers);
@@ -172,7 +174,7 @@ const choose = (chosen) => {
 const actions = { earlier: () => skip(-1), back: () => show(place - 1), play: () => play(!player), forward: () => show(place + 1), later: () => skip(1) };
 const keys = {
   ArrowLeft: actions.back, ArrowRight: actions.forward, PageUp: actions.earlier, PageDown: actions.later, p: actions.play,
-  Home: () => show(0), End: () => show(run.steps.length),
+  Home: () => show(place > run.opening ? run.opening : 0), End: () => show(run.steps.length),
 };
 for (const [id, action] of Object.entries(actions)) part(id).addEventListener("click", action);
 part("place").addEventListener("input", ({ target }) => show(Number(target.value)));

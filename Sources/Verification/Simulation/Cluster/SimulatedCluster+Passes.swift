@@ -281,7 +281,8 @@ extension SimulatedCluster {
             trace.note(now, "\(name(server)) answers operation \(request.operation) at \(applied): \(reply.words)")
         }
         recorder?.say(
-            .client, "Server \(name(server)) responds to client \(request.client + 1): \(reply.words.prefix(120)).")
+            .client, "Server \(name(server)) responds to client \(request.client + 1): \(reply.plainWords.prefix(120))."
+        )
         if checker.violation == nil { check(reply, to: request, at: applied, by: server) }
         guard let delay = network.clientDelay(server: server.number) else { return }
         plan(

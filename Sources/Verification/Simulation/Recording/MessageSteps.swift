@@ -51,11 +51,11 @@ struct MessageSteps {
         if loss == nil { onTheirWay.append(recorded) }
     }
 
-    /// Each round of an election has its own outcome, and equal words may stand for different commands.
+    /// Each round of an election has its own outcome, and equal words may stand for different commands or reads.
     private static func isAlwaysNews(_ message: PeerMessage, _ kind: RunRecording.Message.Kind) -> Bool {
         if case .forward = message { return true }
         if case .raft(let raft) = message, case .preVoteResponse = raft.body { return true }
-        return kind == .vote
+        return kind == .vote || kind == .read
     }
 
     /// Ends the present event. Equal messages of a server share one sentence.

@@ -22,6 +22,8 @@ struct MessageWords {
     }
 
     private var reasons: [Refusal: String] = [:]
+    /// The latest round of confirmation for reads, by sender, recipient and term.
+    private var readRounds: [[UInt64]: UInt64] = [:]
 
     /// Call this just before the node handles the message.
     /// - Returns: a sentence if the node is going to ignore it.
@@ -46,9 +48,10 @@ struct MessageWords {
 
     /// Nil for heartbeats without news, and for messages that are not part of Raft.
     /// - Parameter recipient: nil if the message will not arrive.
-    func words(of message: PeerMessage, from sender: Node, to recipient: Node?) -> Said? {
+    mutating func words(of message: PeerMessage, from sender: Node, to recipient: Node?) -> Said? {
         switch message {
-        case .raft(let message): words(of: message, from: sender, to: recipient)
+        case .raft(let message):
+            confirmation(in: message, to: recipient) ?? words(of: message, from: sender, to: recipient)
         case .forward: (.other, "Please append my clients’ commands")
         case .refused: (.refusal, "I refuse your clients’ commands, because I am overloaded or they need an upgrade")
         case .snapshotPiece(let chunk): (.append, "Here is my snapshot up to entry \(chunk.index)")
@@ -56,6 +59,22 @@ struct MessageWords {
         case .snapshotRefused(let index, let reason):
             (.refusal, "I refuse the snapshot up to entry \(index): \(reason)")
         default: nil
+        }
+    }
+
+    /// Words for the first heartbeat or response of a round in which a leader checks that it may answer reads (dissertation 6.4).
+    private mutating func confirmation(in message: Message, to recipient: Node?) -> Said? {
+        let link = [message.from.rawValue, message.to.rawValue, message.term.rawValue]
+        switch message.body {
+        case .appendRequest(let request) where request.readRound > readRounds[link] ?? 0:
+            readRounds[link] = request.readRound
+            guard request.entries.isEmpty, recipient?.refusal(of: message) == nil else { return nil }
+            return (.read, "A read waits. Do I still lead in term \(message.term)?")
+        case .appendResponse(let response) where response.readRound > readRounds[link] ?? 0:
+            readRounds[link] = response.readRound
+            if case .rejected = response.result { return nil }
+            return (.read, "I still follow you in term \(message.term)")
+        default: return nil
         }
     }
 
@@ -87,7 +106,9 @@ struct MessageWords {
             case .rejected(let previous, _, _): return refusal("I refuse", .append(after: previous))
             case .alive: return refusal("I do not follow you", .oldLeader(sentAt: response.sentAt, term))
             }
-        case .readIndexRequest, .readIndexResponse: return nil
+        case .readIndexRequest: return (.read, "Up to which entry must I apply before I answer a read?")
+        case .readIndexResponse(_, let index?): return (.read, "Apply up to entry \(index) before you answer a read")
+        case .readIndexResponse: return (.refusal, "I cannot confirm your read, because I am not sure that I lead")
         case .timeoutNow: return (.other, "Stand for election now")
         }
     }

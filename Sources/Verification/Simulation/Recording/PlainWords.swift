@@ -63,6 +63,27 @@ extension TupleSpace.Operation {
     }
 }
 
+extension ClientOperation.Kind {
+    var plainWords: String {
+        switch self {
+        case .command(.take(let space, let template, .forever, false)):
+            "wait for \(template.words) in \(space), and take it"
+        case .query(let query, .linearizable, .none): query.words
+        default: words
+        }
+    }
+}
+
+extension Reply {
+    var plainWords: String {
+        switch self {
+        case .written(_, let position): "written by entry \(position.index)"
+        case .tuples(let found, _): "found " + (found.isEmpty ? "nothing" : found.map(\.tuple.words).inWords)
+        default: words
+        }
+    }
+}
+
 extension RunRecording.Members {
     init(_ configuration: Configuration) {
         func names(_ ids: [NodeID]) -> [String] { ids.compactMap { configuration[$0]?.name }.sorted() }

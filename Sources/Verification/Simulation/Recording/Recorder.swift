@@ -30,7 +30,7 @@ final class Recorder {
         guard earlier != server.number || operation.isSentOnce else { return }
         if case .command(let command) = operation.kind { reader.note(command) }
         let verb = earlier == nil ? "asks" : "repeats its request at"
-        say(.client, "Client \(client + 1) \(verb) server \(server.name): \(operation.kind.words.prefix(120)).")
+        say(.client, "Client \(client + 1) \(verb) server \(server.name): \(operation.kind.plainWords.prefix(120)).")
     }
 
     /// Makes the steps for everything that has happened since the last call.
@@ -78,6 +78,6 @@ final class Recorder {
 
     /// The trace and the checkers count clients from 0.
     private static func countingClientsFromOne(_ text: String) -> String {
-        text.replacing(#/client (\d+)/#) { "client \((Int($0.1) ?? 0) + 1)" }
+        text.replacing(#/client (\d{1,3})\b/#) { "client \((Int($0.1) ?? 0) + 1)" }
     }
 }

@@ -57,7 +57,7 @@ package struct RunRecording: Sendable {
 
     /// A message on its way. Servers are numbers.
     package struct Message: Hashable, Sendable {
-        package enum Kind: String, Sendable { case vote, append, heartbeat, consent, refusal, other }
+        package enum Kind: String, Sendable { case vote, append, heartbeat, read, consent, refusal, other }
 
         package var from: Int
         package var to: Int

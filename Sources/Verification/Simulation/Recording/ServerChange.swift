@@ -78,7 +78,9 @@ struct ServerChange {
         var sentences: [String] = []
         if new.commit > old.commit {
             let holders = new.holders(of: new.commit)
-            let reason = holders.isEmpty ? "" : ", which it knows to be synced at \(holders.inWords)"
+            let reason =
+                holders.isEmpty
+                ? "" : ", which \(holders.inWords) \(Plural.form(for: holders.count, "has", "have")) confirmed"
             sentences.append("\(name) commits its log up to entry \(new.commit)\(reason).")
         }
         if let obstacle = new.obstacleToCommit, obstacle != old.obstacleToCommit {
@@ -97,7 +99,7 @@ struct ServerChange {
 extension RunRecording.Server {
     var isUp: Bool { role != "down" && role != "unused" }
 
-    /// The servers of which this leader knows that their disks have the entry.
+    /// The servers that have told this leader that their disks have the entry.
     fileprivate func holders(of index: UInt64) -> [String] {
         (followers.filter { $0.match >= index }.map(\.name) + (synced >= index ? [name] : [])).sorted()
     }

@@ -35,7 +35,8 @@ extension SimulatedCluster {
             } else if !isUp(to) {
                 .lost("\(servers[to].name) is down")
             } else {
-                delay.map { .arrives(at: now + $0) } ?? .lost(drops == nil ? "the message is lost" : "the script drops the message")
+                delay.map { .arrives(at: now + $0) }
+                    ?? .lost(drops == nil ? "the message is lost" : "the script drops the message")
             }
         recorder.messages.note(decoded, from: server, to: servers[to], fate, now: now)
     }
