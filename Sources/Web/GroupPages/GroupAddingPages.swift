@@ -36,11 +36,9 @@ final class GroupAddingPages: Sendable {
             }
         }
         routes.on(.post, pattern + "/:user") { [self] context in
-            try await forms.pressed(context) { user, form, say in
+            try await forms.pressed(context) { user, _, say in
                 let (id, name) = (try heads.group(context, for: user).id, AccountName(context.parameter("user")))
-                if form.flag("set") { return FlashMessage(try await add([name], to: id, by: user, say)) }
-                try await groups.remove(name, from: id, by: .user(user))
-                return FlashMessage(say("\("@\(name)") is no longer in the group."))
+                return FlashMessage(try await add([name], to: id, by: user, say))
             }
         }
     }

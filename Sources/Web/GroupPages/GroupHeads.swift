@@ -15,6 +15,15 @@ enum GroupPage: String {
 
     var pattern: String { "/groups/:id" + rawValue }
 
+    func label(_ say: Language) -> String {
+        switch self {
+        case .posts: say("Posts")
+        case .members: say("Members")
+        case .adding: say("Add people")
+        case .settings: say("Settings")
+        }
+    }
+
     func path(_ id: GroupID) -> String { PagePath.group(id) + rawValue }
 }
 
@@ -45,8 +54,9 @@ final class GroupHeads: Sendable {
     }
 
     func frame(of group: BlogGroup, on page: GroupPage, _ viewer: Viewer) async -> Frame {
+        let title = group.label.shownTitle(viewer.say) + (page == .posts ? "" : " · \(page.label(viewer.say))")
         var frame = await frames.frame(
-            group.label.shownTitle(viewer.say), at: page.path(group.id), viewer, place: .groups)
+            title, at: page.path(group.id), viewer, place: .groups)
         frame.parentURL = "/groups"
         // Somebody who presses "New post" in a group does not expect a public post.
         if group.mayPost { frame.leadNewPost(to: "/compose?topic=\(PercentCoding.encode(group.id.topic))") }
@@ -54,12 +64,13 @@ final class GroupHeads: Sendable {
     }
 
     func head(of group: BlogGroup, on page: GroupPage, _ say: Language) -> GroupHead {
-        func tab(_ own: GroupPage, _ label: String) -> PageTab {
-            PageTab(url: own.path(group.id), label: label, isCurrent: own == (page == .adding ? .members : page))
+        func tab(_ own: GroupPage) -> PageTab {
+            PageTab(
+                url: own.path(group.id), label: own.label(say), isCurrent: own == (page == .adding ? .members : page))
         }
-        var tabs = [tab(.posts, say("Posts"))]
-        if group.showsMembers { tabs.append(tab(.members, say("Members"))) }
-        if group.isMember || group.mayManage { tabs.append(tab(.settings, say("Settings"))) }
+        var tabs = [tab(.posts)]
+        if group.showsMembers { tabs.append(tab(.members)) }
+        if group.isMember || group.mayManage { tabs.append(tab(.settings)) }
         let description = group.settings.description
         return GroupHead(
             card: GroupCard(group, say), about: description.isEmpty ? nil : accounts.withLinks(description),

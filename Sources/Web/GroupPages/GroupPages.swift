@@ -23,7 +23,8 @@ package struct GroupPages {
             viewers: parts.viewers, frames: parts.frames
         ).addRoutes(to: &routes)
         GroupSettingsPages(
-            groups: groups, news: news, viewers: parts.viewers, frames: parts.frames, forms: parts.forms,
+            groups: groups, news: news, timelines: microblog.timelines, viewers: parts.viewers, frames: parts.frames,
+            forms: parts.forms,
             flash: parts.flash, heads: heads
         ).addRoutes(to: &routes)
         // The first route that matches answers, and `/groups/:id` also matches `/groups/new` above.

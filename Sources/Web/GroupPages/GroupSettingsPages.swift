@@ -3,6 +3,7 @@ import HTTPServer
 import Localization
 import Microblog
 import MicroblogHTTP
+import TupleSpace
 import WebPages
 
 /// The forms with which owners create, change and delete a group, and members join, leave and choose notifications.
@@ -11,6 +12,7 @@ final class GroupSettingsPages: Sendable {
 
     private let groups: GroupService
     private let news: GroupNews
+    private let timelines: TimelineService
     private let viewers: Viewers
     private let frames: Frames
     private let forms: Forms
@@ -18,11 +20,13 @@ final class GroupSettingsPages: Sendable {
     private let heads: GroupHeads
 
     init(
-        groups: GroupService, news: GroupNews, viewers: Viewers, frames: Frames, forms: Forms, flash: FlashCookies,
+        groups: GroupService, news: GroupNews, timelines: TimelineService, viewers: Viewers, frames: Frames,
+        forms: Forms, flash: FlashCookies,
         heads: GroupHeads
     ) {
         self.groups = groups
         self.news = news
+        self.timelines = timelines
         self.viewers = viewers
         self.frames = frames
         self.forms = forms
@@ -47,6 +51,7 @@ final class GroupSettingsPages: Sendable {
         }
         onButton(&routes, "leave") { [groups] group, user, say in
             try await groups.leave(group.id, as: user)
+            guard group.isMember else { return FlashMessage(say("You stay out of the group.")) }
             return FlashMessage(say("You have left “\(group.label.shownTitle(say))”."))
         }
         onButton(&routes, "delete") { [groups] group, user, say in
@@ -62,7 +67,9 @@ final class GroupSettingsPages: Sendable {
     ) {
         routes.on(.post, "/groups/:id/\(name)") { [self] context in
             let (_, viewer, user) = try await forms.submitted(context)
-            let notice = try await action(try heads.group(context, for: user), user, viewer.say)
+            // The user may have pressed the button twice.
+            guard let group = try? heads.group(context, for: user) else { return .redirect("/groups") }
+            let notice = try await action(group, user, viewer.say)
             return try await flash.send(notice, with: .redirect("/groups"), to: user, context)
         }
     }
@@ -72,13 +79,20 @@ final class GroupSettingsPages: Sendable {
         var settings = GroupSettings(title: "").changed(by: form)
         settings.title = settings.plainTitle
         return try await forms.reply(to: context, form, showing: { await newPage($0, $2, sent: settings) }) { user, _ in
-            // A form that is sent again must not make a second group.
-            let same = groups.groups(of: user).first {
-                $0.mayChangeMembers && $0.memberCount == 1 && $0.settings == settings
-            }
-            let id = if let same { same.id } else { try await groups.create(settings, by: .user(user)) }
+            let same = try await unusedGroup(with: settings, of: user)
+            let id = if let same { same } else { try await groups.create(settings, by: .user(user)) }
             return FlashMessage(say("The group is ready. Now add people."), address: GroupPage.adding.path(id))
         }
+    }
+
+    /// A form that is sent again must not make a second group.
+    private func unusedGroup(with settings: GroupSettings, of user: SignedInUser) async throws -> GroupID? {
+        for group in groups.groups(of: user)
+        where group.mayChangeMembers && group.memberCount == 1 && group.settings == settings {
+            let posts = try await timelines.statuses(.group(group.id), StatusPage(limit: 1), for: user.reader)
+            if posts.newest == nil { return group.id }
+        }
+        return nil
     }
 
     private func change(_ context: RequestContext) async throws -> Response {

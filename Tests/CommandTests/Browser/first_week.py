@@ -78,7 +78,7 @@ def add(ada, cy):
     assert cy.goto(ada.url).status == 404
     go(ada, "link", "Add people")
     ada.get_by_role("button", name=re.compile("Add.*cy")).click()
-    expect(ada.get_by_role("button", name=re.compile("Remove.*cy"))).to_be_focused()
+    expect(ada.get_by_role("button", name=re.compile("In the group.*cy"))).to_be_focused()
     inspect(ada, "add")
     go(ada, "link", "Members")
     inspect(ada, "members")

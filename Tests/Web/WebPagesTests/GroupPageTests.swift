@@ -53,8 +53,12 @@ struct GroupPageTests {
                     #expect(reply.status == 404 && !reply.body.contains("Choir"), "\(group)\(page)")
                     #expect(try await club.visitor.get(group + page).status == 303)
                 }
+                for button in ["join", "leave", "delete"] {
+                    let reply = try await club.carol.submit("\(group)/\(button)")
+                    #expect(club.carol.browser.ledTo == "/groups" && !reply.body.contains("notice news"))
+                }
                 for form in [
-                    "join", "leave", "delete", "settings", "notifications", "add", "add/carol", "members/alice",
+                    "settings", "notifications", "add", "add/carol", "members/alice",
                 ] {
                     #expect(try await club.carol.submit("\(group)/\(form)").status == 404, "\(group)/\(form)")
                 }
@@ -105,6 +109,8 @@ struct GroupPageTests {
             try await club.alice.submit("/admin/groups", ["members": "yes"])
             let path = try await club.bob.found("Chess", access: "open")
             #expect(try await club.bob.found("Chess", access: "open") == path)
+            try await club.bob.post("!chess e4")
+            #expect(try await club.bob.found("Chess", access: "open") != path)
             #expect(try await club.carol.page("/groups").contains("action=\"\(path)/join\""))
             #expect(try await club.carol.submit(path + "/join").body.contains("Write to the group"))
             #expect(try await club.bob.submit(path + "/delete").body.contains("The group is deleted."))
@@ -133,7 +139,9 @@ struct GroupPageTests {
             let id = try await club.alice.post("!news Fees are due")
             #expect(try await !club.bob.page(path).contains("Write to the group"))
             #expect(try await !club.bob.page("/home").contains(option(of: path)))
-            #expect(try await club.bob.page("/posts/\(id)").contains("your reply is a private message"))
+            for form in ["/posts/\(id)", "/compose?answers=\(id)"] {
+                #expect(try await club.bob.page(form).contains("your reply is a private message"))
+            }
             try await club.alice.submit(path + "/members/bob", ["role": "owner"])
             #expect(try await club.bob.page(path).contains("Write to the group"))
         }

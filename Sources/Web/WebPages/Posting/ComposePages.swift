@@ -43,6 +43,7 @@ final class ComposePages: Sendable {
             form.poll = PollFormView(PollDraft(Parameters(context.query)), viewer.say)
             var (heading, audience) = (viewer.say("New post"), query["visibility"].flatMap(PostAudience.init(value:)))
             var (isPrivate, staysHere) = (false, false)
+            var parentGroup: GroupLabel?
             if let id = query["answers"].flatMap(TupleID.init) {
                 // If the parent post is gone or hidden from the user, the new post is not a reply. Other errors are
                 // thrown, such as `notReady`.
@@ -54,6 +55,7 @@ final class ComposePages: Sendable {
                     audience = audience ?? PostAudience(answering: answered.post, by: viewer)
                     isPrivate = answered.post.visibility == .direct
                     staysHere = answered.post.details.isMembersOnly
+                    parentGroup = answered.post.group
                     postForms.continueConversation(of: status, in: &form, viewer)
                 } catch let problem as BlogError where problem.kind == .notFound {}
             }
@@ -68,6 +70,8 @@ final class ComposePages: Sendable {
             if GroupID.isReserved(form.topic) { audience = audience ?? .wholeGroup(viewer) }
             form.audiences = (audience ?? PostAudience(of: viewer)).choices(
                 isPrivate: isPrivate, staysHere: staysHere, viewer)
+            postForms.makePrivate(&form, unlessAllowedIn: parentGroup, viewer)
+            if let id = query["visibility"].flatMap(GroupOption.id) { form.offer([.init(chosen: id, viewer.say)]) }
             // With this key, the form makes only one post, even if both servers receive it.
             if let key = query["key"], FormKey.isValid(key) { form.key = key }
             form = await postForms.readers.added(to: form, viewer)

@@ -44,16 +44,25 @@ package final class PostForms: Sendable {
             isPrivate: post.visibility == .direct, staysHere: post.details.isMembersOnly, viewer)
         form.question = viewer.say("Reply to \(author.distinctName)")
         continueConversation(of: status, in: &form, viewer)
-        if let id = post.group?.id, !id.isHashtag, (try? groups.group(id, for: user))?.mayPost != true {
-            form.topic = ""
-            form.audiences = PostAudience(.direct).choices(isPrivate: true, viewer)
-            form.notice = viewer.say("You cannot post in this group, so your reply is a private message.")
-        }
+        makePrivate(&form, unlessAllowedIn: post.group, viewer)
         if post.visibility == .direct {
             form.sendsDirectPosts = false
             form.notice = RemoteUsers.noticeOfOtherAdmins(for: [author] + post.mentioned, viewer.say)
         }
         return await readers.added(to: form, viewer)
+    }
+
+    /// Turns a reply into a private message if the viewer cannot post in the parent's group.
+    func makePrivate(_ form: inout PostFormView, unlessAllowedIn label: GroupLabel?, _ viewer: Viewer) {
+        guard let id = label?.id, !id.isHashtag, let user = viewer.user else { return }
+        let (group, say) = (try? groups.group(id, for: user), viewer.say)
+        guard group?.mayPost != true else { return }
+        form.topic = ""
+        form.audiences = PostAudience(.direct).choices(isPrivate: true, viewer)
+        form.notice =
+            group?.mayJoin == true && group?.settings.onlyOwnersPost == false
+            ? say("Until you join this group, your reply is a private message.")
+            : say("You cannot post in this group, so your reply is a private message.")
     }
 
     /// Copies a post's warning and mentions into the empty fields of a reply. The post's author is notified without a mention.

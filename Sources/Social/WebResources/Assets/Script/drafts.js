@@ -1,7 +1,7 @@
 import { memory, tabMemory } from "./texts.js";
 
-// Keeps drafts in this browser until they are posted. Drafts of private and direct posts stay only as long as the tab
-// is open.
+// Keeps drafts in this browser until they are posted. Drafts for followers, mentioned people or a group stay only as
+// long as the tab is open.
 const account = document.querySelector(".you ul a");
 export const drafts = `draft ${account ? account.pathname : ""} `;
 // A draft belongs to the destination with which its form began: a parent post, a quoted post, recipients or a topic.
@@ -10,7 +10,7 @@ const named = (field) => field?.defaultValue ? `${field.name}-${encodeURICompone
 const [askedReaders = ""] = location.search.match(/visibility=[\w-]+/) || [];
 export const place = ({ elements: { answers, quote, to, topic, whole } }) =>
   drafts + askedReaders + (whole ? location.pathname : answers?.value || named(quote) + named(to) + named(topic) || (to ? "to" : ""));
-const isClosed = (form) => /private|direct/.test(form.elements.visibility?.value);
+const isClosed = ({ elements: { visibility, topic } }) => /private|direct|group/.test(visibility?.value) || topic?.type === "hidden";
 // A text that another app has shared neither replaces the existing draft nor is replaced by it.
 const isShared = /[?&](text|title|url)=[^&]/.test(location.search);
 // An edit has no draft. Only its form has the field `whole`.

@@ -41,7 +41,7 @@ const keys = {
   x: [say("Show or hide the content behind a warning"), reveal],
   ".": [say("Newest posts"), () => document.querySelector(".fresh a:not([hidden])")?.click()],
   "/": [say("Search"), startSearch],
-  n: [say("New post"), () => write(true) || location.assign("/compose")],
+  n: [say("New post"), () => write(true) || location.assign(document.querySelector(".bar [href*=compose]") || "/compose")],
   "Ctrl+Enter": [say("Post")],
   r: [say("Reply"), () => press('a[href$="#compose"]')],
   l: [say("Like"), () => press('[formaction$="/favourite"]')],
