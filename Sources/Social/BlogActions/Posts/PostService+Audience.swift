@@ -270,6 +270,7 @@ extension BlogIndex.State {
         // Topic names ignore case, because phones capitalize words. `News` has the same access rights as `news`.
         var topic = AudienceSigns.Topic(topicRules.ownName(ofTopic: spelling))
         guard let rights = topicRights[TopicTable.key(topic.name)] else { return topic }
+        topic.wasMember = rights[.joined].contains(user.name)
         (topic.isPrivate, topic.mayPost, topic.readers) = (rights.isPrivate, rights.mayPost(user), rights.members)
         return topic
     }

@@ -9,6 +9,8 @@ package struct AudienceSigns: Sendable {
         package var readers: TopicPeople
         /// Whether this is a group that all members of the site may read.
         package var isOpenGroup = false
+        /// Whether the author knows the topic from a membership, which may have ended.
+        package var wasMember = false
 
         package init(_ name: String, isPrivate: Bool = false, mayPost: Bool = true, readers: [AccountName] = []) {
             self.name = name

@@ -46,7 +46,8 @@ extension AudienceSigns {
         for case let topic? in [parent?.topic, quoted?.topic] where topic.isPrivate { topics.append(topic) }
         // Outsiders can choose any topic, and no refusal may tell them that it is private. The write fails for them.
         if let chosenTopic, chosenTopic.isPrivate,
-            chosenTopic.mayPost || chosenTopic.isReserved || chosenTopic.readers.contains(author)
+            chosenTopic.mayPost || chosenTopic.isReserved || chosenTopic.wasMember
+                || chosenTopic.readers.contains(author)
         {
             topics.append(chosenTopic)
         }

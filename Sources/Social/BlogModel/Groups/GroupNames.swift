@@ -7,6 +7,9 @@ package struct GroupNames {
     private var parts: [String: Set<GroupID>] = [:]
     /// The key of each group's current name.
     private var current: [(key: [Unicode.Scalar], id: GroupID)] = []
+    /// Pages translate the title of the group of everybody, so people will try these words.
+    private static let wordsForEverybody = Set(
+        ["all", "everyone", "alle", "todo", "todos", "tous", "tout", "الجميع", "全員", "みんな"].map { GroupWords.key($0) })
     /// Shorter words resemble too many others.
     private static let shortestTypo = 4
 
@@ -53,7 +56,9 @@ package struct GroupNames {
             typed.starts(with: name) && name.last?.properties.generalCategory == .otherLetter
                 || typed.count >= Self.shortestTypo && (name.starts(with: typed) || GroupWords.areClose(name, typed))
         }
-        return parts[GroupWords.key(word.prefix { $0 != "-" }), default: []].union(similar.map(\.id))
+        let first = GroupWords.key(word.prefix { $0 != "-" })
+        return parts[first, default: Self.wordsForEverybody.contains(first) ? [.everybody] : []].union(
+            similar.map(\.id))
     }
 
     /// The groups of a text's first doubtful name that fits none of these groups. "Everybody" is too common a word for that.

@@ -127,7 +127,10 @@ package struct TopicState: Sendable {
 
     package func mayPost(_ user: SignedInUser) -> Bool {
         guard id.isHashtag else { return isForOwners ? isOwner(user.account) : isMember(user.name) }
-        return !isDeleted && (!isRestricted || user.role == .admin || posters.contains(user.name))
+        guard !isDeleted else { return false }
+        if user.role == .admin || posters.contains(user.name) { return true }
+        // An admin can let outsiders post in a private topic, but former members stay out.
+        return !isRestricted && (mayRead(user.name) || !self[.joined].contains(user.name))
     }
 
     package var rights: TopicRights {

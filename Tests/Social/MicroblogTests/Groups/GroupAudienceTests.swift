@@ -35,7 +35,8 @@ struct GroupAudienceTests {
                 _ = try await choir.groups.create(GroupSettings(title: title), by: choir.owner)
             }
             let texts = [
-                "!chior", "!choirs", "!chor", "!board", "at seven!choir", "! choir at seven", "!choir-bord",
+                "!chior", "!everyone", "Who?!choir", "!choirs", "!chor", "!board", "at seven!choir", "! choir at seven",
+                "!choir-bord",
                 "!Choir board meets", "!L'atelier", "練習です！合唱団", "!合唱団の練習",
             ]
             for text in texts { await expectProblem(.invalid, "\(text)") { try await choir.post(text, as: choir.bob) } }

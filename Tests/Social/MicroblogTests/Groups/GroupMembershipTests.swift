@@ -99,6 +99,8 @@ struct GroupMembershipTests {
             #expect(choir.readers(answer) == "bob carol")
             try await groups.leave(board, as: choir.carol)
             #expect(try await site.rights(of: "board").readers == ["bob"])
+            try await site.change("board", .restricted(false), by: "a test")
+            await expectProblem(.notAllowed) { try await choir.post("hi", topic: "board", as: choir.carol) }
             await expectProblem(.notAllowed) { try await choir.post("#board", as: choir.carol) }
             await expectProblem(.invalid) { try await site.change("board", .reader("carol", true), by: "a test") }
             try await groups.change(board, to: GroupSettings(title: "Council"), by: .user(choir.alice))
