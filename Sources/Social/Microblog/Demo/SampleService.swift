@@ -50,7 +50,7 @@ private struct SampleWriter {
         }
         var count = 0
         for post in sample.threads.dropLast() { count += try await write(post) }
-        // The feature level of a new cluster rises a moment after its start, so the groups come late.
+        // The feature level of a new cluster rises a moment after its start, so the groups come late. If they are still refused, the demo asks again.
         try await service.groups.setMembersMayCreate(true, by: Self.founder)
         for group in sample.groups { count += try await write(group) }
         for post in sample.threads.suffix(1) { count += try await write(post) }
@@ -60,7 +60,9 @@ private struct SampleWriter {
     private func write(_ group: DemoSample.Group) async throws -> Int {
         let owner = try user(group.owner)
         let id = try await findOrCreate(group, of: owner)
-        try await service.groups.add(group.members.map { AccountName($0) }, to: id, by: .user(owner))
+        if id != .everybody {
+            try await service.groups.add(group.members.map { AccountName($0) }, to: id, by: .user(owner))
+        }
         // An interrupted attempt may have written some posts.
         let written = try await service.timelines.statuses(.group(id), StatusPage(limit: 40), for: owner.reader)
             .statuses
