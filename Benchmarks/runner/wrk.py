@@ -38,8 +38,8 @@ def output(processes: Processes, url: str, script: str, connections: int, second
 def count(processes: Processes, url: str, script: str, connections: int, seconds: int, core: int | None = None, **environment: str) -> int:
     """The number of requests."""
     said = output(processes, url, script, connections, seconds, core, **environment)
-    if (found := re.search(r"(\d+) requests in", said)) is None:
-        raise Failure(f"wrk printed no result: {said}")
+    if (found := re.search(r"([1-9]\d*) requests in", said)) is None:
+        raise Failure(f"no request ended in time; try more --seconds: {said}")
     return int(found[1])
 
 

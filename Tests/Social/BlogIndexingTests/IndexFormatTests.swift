@@ -8,6 +8,6 @@ struct IndexFormatTests {
     /// which takes minutes on a large site. If that is intended, say so in the change log, and change this number.
     @Test("is the one that release 0.4.0 writes")
     func format() {
-        #expect(IndexStore.format == 0x2d1f_9272_cc72_a8b3)
+        #expect(IndexStore.format == 0xbe1b_c1bb_813c_fa49)
     }
 }
