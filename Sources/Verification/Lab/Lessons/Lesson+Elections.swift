@@ -36,6 +36,7 @@ extension Lesson {
             cut c
             start b
             clock a b 100%
+            clock c 1%
             write right at a by 2
             read at a by 2
             say Server b refused the second vote. So each term had one leader, and both tuples are there.

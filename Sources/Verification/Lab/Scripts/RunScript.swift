@@ -4,7 +4,7 @@ import Simulation
 package struct RunScript: Sendable {
     package static let maximumLines = 200
     package static let maximumSeconds = 60
-    static let maximumEvents: UInt64 = 200_000
+    static let maximumEvents: UInt64 = 50_000
     static let maximumServers = 7
     static let maximumClients = 3
     static let maximumWordBytes = 40
