@@ -56,6 +56,7 @@ class Community:
             self.admin.submit(form)
 
     def add_groups(self) -> None:
+        self.cluster.operate("admin", "group", "creators", "members")
         for name in sorted(GROUPS.keys() - {BUILT_IN_GROUP}):
             group = self.admin.api("POST", "/api/starling/groups", title=name[1:].replace("-", " ").title(), open=name == OPEN_GROUP)
             path = f"/api/starling/groups/{group['id']}"

@@ -43,7 +43,9 @@ def notified(app, post):
 carol, outsider = newcomer("carol"), newcomer("otto")
 for writer in (me, him):
     outsider.account_follow(writer)
-choir = manage(a, "", title="Choir")
+# An ordinary app lacks its admin's rights, so she creates the group with a key.
+key = requests.post(f"{base}/api/starling/keys", data={"name": alice.name, "password": alice.password}, timeout=30).json()["token"]
+choir = manage(mastodon.Mastodon(api_base_url=base, access_token=key), "", title="Choir")
 manage(a, "/choir/members", names=["bob", "carol"])
 
 
