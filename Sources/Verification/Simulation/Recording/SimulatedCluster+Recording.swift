@@ -29,16 +29,18 @@ extension SimulatedCluster {
         guard let recorder, let decoded = try? message.bytes.withUnsafeBytes({ try PeerMessage(decoding: $0) }) else {
             return
         }
-        let fate: MessageSteps.Fate =
+        let loss: MessageSteps.Obstacle? =
             if network.isBlocked(from: server.number, to: to) {
-                .lost("the network is cut there")
+                .cut
             } else if !isUp(to) {
-                .lost("\(servers[to].name) is down")
+                .down
+            } else if delay == nil {
+                drops == nil ? .lost : .dropped
             } else {
-                delay.map { .arrives(at: now + $0) }
-                    ?? .lost(drops == nil ? "the message is lost" : "the script drops the message")
+                nil
             }
-        recorder.messages.note(decoded, from: server, to: servers[to], fate, now: now)
+        recorder.messages.note(
+            decoded, from: server, to: servers[to], loss: loss, now: now, arrival: delay.map { now + $0 })
     }
 
     /// Call this just before the process handles the message.
