@@ -245,6 +245,9 @@ struct KeptPictureTests {
             let file = try TemporaryFile(samplePicture("photo.jpg"), in: "/tmp")
             let photo = try await blog.pictures.upload(file, description: "", as: bob)
             #expect((photo.width, photo.height) == (32, 48))
+            // One server does the work for all. The claim comes before the avatar, or this server's own job could take it first.
+            let claim = Claim(.portraits, of: blog.database)
+            #expect(try await claim.take(for: .seconds(600)))
             var profile = bob.account.profile
             profile.avatar = photo.id
             _ = try await blog.accounts.update(profile, of: bob)
@@ -253,9 +256,6 @@ struct KeptPictureTests {
             let other = Microblog(store: test.store, settings: settings)
             try await test.following(other) {
                 var done: Set<TupleID> = []
-                // One server does the work for all.
-                let claim = Claim(.portraits, of: blog.database)
-                #expect(try await claim.take(for: .seconds(60)))
                 await other.pictures.resizeProfilePictures(except: &done, try await other.database.permit())
                 #expect(done.isEmpty)
                 try await claim.release()
