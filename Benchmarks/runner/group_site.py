@@ -1,5 +1,6 @@
 """The three servers of script/bench groups, with their people and posts."""
 
+import time
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
@@ -77,4 +78,6 @@ class GroupSite:
         return sum(spent for server in self.cluster.servers.values() for _, spent, _ in idle.threads(server.pid).values()) / 1000
 
     def log_index(self) -> float:
+        # A server renews its metrics only from time to time.
+        time.sleep(1.5)
         return self.cluster.metrics(self.leader)["starling_log_last_index"]

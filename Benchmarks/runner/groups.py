@@ -66,6 +66,8 @@ def measure_homes(site: GroupSite, options: argparse.Namespace, processes: Proce
     if shares != [10, 0]:
         raise Failure(f"the two readers should get 10 and 0 posts of groups, not {shares}")
     cookies = {side: site.cookie(name) for side, name in readers.items()}
+    # A server prepares its templates for the first page.
+    site.cluster.planned.servers[site.leader].request("GET", "/home", None, {"Cookie": cookies[WITH]})
 
     def read(what: str, side: str) -> int:
         path, caller = ("/home", {"COOKIE": cookies[side]}) if what == PAGE else (timelines.TIMELINE, {"TOKEN": site.tokens[readers[side]]})
@@ -75,24 +77,24 @@ def measure_homes(site: GroupSite, options: argparse.Namespace, processes: Proce
 
 
 def measure_posts(site: GroupSite, repeats: int) -> tuple[Costs, float]:
-    word, entries = site.add_crowd(MEMBERS), []
+    word = site.add_crowd(MEMBERS)
 
     def post(side: str) -> int:
-        first = site.log_index()
         posts = [site.post(AUTHORS[1], word) if side == WITH else site.post(OWNER) for _ in range(POSTS_PER_RUN)]
-        if side == WITH:
-            entries.append((site.log_index() - first) / len(posts))
         told = site.api(MEMBER, "/api/v1/notifications?limit=1&types[]=status")
         if [one["status"]["id"] for one in told] != [posts[-1]["id"]]:
             raise Failure(f"a post has not notified its reader ({side})")
         return len(posts)
 
-    # The servers' background work adds a few entries to some runs.
-    return compare(site, repeats, post), min(entries)
+    first = site.log_index()
+    count = post(WITH)
+    entries = (site.log_index() - first) / count
+    return compare(site, repeats, post), entries
 
 
 def figures(costs: dict[str, Costs], entries: float) -> list[report.Figure]:
-    rows = [("log entries for a post to the group", f"{entries:.2f}", "1", round(entries, 1) == 1)]
+    # The servers' background work may add a few entries.
+    rows = [("log entries for a post to the group", f"{entries:.2f}", "1", 1 <= entries < 1.1)]
     for what, sides in costs.items():
         ratio = statistics.median(one / other for one, other in zip(sides[WITH], sides[WITHOUT], strict=True))
         times = " against ".join(f"{statistics.median(sides[side]):,.0f}" for side in (WITH, WITHOUT))
