@@ -12,14 +12,9 @@ extension GroupService {
         shown(to: user) { state in state.groups.ids(of: user.name).compactMap { state.groups[$0] } }
     }
 
-    /// The groups in which the user may post. Every post form asks, so this spares the work of `BlogGroup.name`.
+    /// The groups in which the user may post, in no order. Every post form asks, so this spares the work of `BlogGroup.name`.
     package func labels(postableBy user: SignedInUser) -> [GroupLabel] {
-        let labels = index.read { state in
-            state.groups.ids(of: user.name).compactMap {
-                state.groups[$0].flatMap { $0.mayPost(user) ? $0.label : nil }
-            }
-        }
-        return labels.sorted { ($0.name, $0.id) < ($1.name, $1.id) }
+        index.read { $0.groups.labels(postableBy: user) }
     }
 
     /// Nil unless the user may know of the group.

@@ -30,6 +30,13 @@ package struct Groups {
         return ids
     }
 
+    package func labels(postableBy user: SignedInUser) -> [GroupLabel] {
+        state.groupFeeds.memberships(of: user.name).values.compactMap { membership in
+            guard let group = self[membership.group], group.mayPost(user) else { return nil }
+            return group.label
+        }
+    }
+
     package func isMember(_ name: AccountName, of id: GroupID) -> Bool { self[id]?.isMember(name) ?? false }
 
     package func isOwner(_ name: AccountName, of id: GroupID) -> Bool {

@@ -38,12 +38,20 @@ package struct TopicState: Sendable {
     private var limits: [TupleID: TopicRight.Row] = [:]
     private var profiles: [TupleID: GroupProfile] = [:]
 
-    package init(_ id: GroupID) { self.id = id }
+    /// It is stored, because each shown post and each post form needs it.
+    package private(set) var label: GroupLabel
+
+    package init(_ id: GroupID) {
+        self.id = id
+        label = GroupLabel(id: id)
+        renewLabel()
+    }
 
     /// A tuple can end twice: a session takes and holds it, and then its lease expires.
     package mutating func apply(_ fields: [Value], _ tuple: TupleID, isPresent: Bool) {
         if let profile = GroupProfile(fields) {
             profiles[tuple] = isPresent ? profile : nil
+            renewLabel()
             return
         }
         guard let row = TopicRight.Row(fields.compactMap(\.text)) else { return }
@@ -59,6 +67,7 @@ package struct TopicState: Sendable {
             (isPrivate, isRestricted) = (tags.contains(TopicRight.isPrivate), tags.contains(TopicRight.restricted))
             isDeleted = tags.contains(GroupMark.deleted.rawValue)
             isForOwners = tags.contains(GroupMark.onlyOwnersPost.rawValue)
+            renewLabel()
         default: break
         }
     }
@@ -79,7 +88,9 @@ package struct TopicState: Sendable {
     package var profile: GroupProfile? { profiles.max { $0.key < $1.key }?.value }
     package var names: [String] { GroupNames.all(of: id, profile) }
     private var title: String { id == .everybody ? "Everybody" : profile?.title ?? spelling ?? "" }
-    package var label: GroupLabel { GroupLabel(id: id, title: title, name: names.first ?? "", isOpen: isOpen) }
+    private mutating func renewLabel() {
+        label = GroupLabel(id: id, title: title, name: names.first ?? "", isOpen: isOpen)
+    }
 
     package var settings: GroupSettings {
         let isForSome =

@@ -34,6 +34,7 @@ final class FormReaders: Sendable {
     private let groups: GroupService
     private let posts: PostService
     private let site: SiteService
+    private let knownOptions = KnownGroupOptions()
 
     init(accounts: AccountService, groups: GroupService, posts: PostService, site: SiteService) {
         self.accounts = accounts
@@ -91,7 +92,9 @@ final class FormReaders: Sendable {
         guard let user = viewer.user, form.canChooseGroup || form.hasGroups, site.offers(.groups) else {
             return form.groups
         }
-        return GroupOption.all(groups.labels(postableBy: user), keeping: form.chosenGroup, viewer.say)
+        let labels = groups.labels(postableBy: user)
+        if form.chosenGroup == nil { return knownOptions.options(for: labels, of: user.name, viewer.say) }
+        return GroupOption.all(labels, keeping: form.chosenGroup, viewer.say)
     }
 
     /// For each option, the audiences of the form's posts.

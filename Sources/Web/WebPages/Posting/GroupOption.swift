@@ -33,7 +33,7 @@ struct GroupOption: Encodable, Sendable {
     static func all(_ groups: [GroupLabel], keeping chosen: GroupOption?, _ say: Language) -> [GroupOption] {
         let chosenID = chosen.flatMap { id(of: $0.value) }
         let titles = Dictionary(groups.map { ($0.shownTitle(say), 1) }, uniquingKeysWith: +)
-        let options = groups.map { group in
+        let options = groups.sorted { ($0.name, $0.id) < ($1.name, $1.id) }.map { group in
             let suffix = titles[group.shownTitle(say)] == 1 ? "" : " (!\(GroupNames.long(group.name, of: group.id)))"
             return GroupOption(
                 group.id, isOpen: group.isOpen, label: group.audience(say) + suffix,
