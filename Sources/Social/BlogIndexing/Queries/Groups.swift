@@ -5,9 +5,11 @@ import TupleSpace
 package struct Groups {
     let state: BlogIndex.State
 
+    private static let untouchedEverybody = TopicState(.everybody)
+
     /// Nil for a deleted group.
     package subscript(id: GroupID) -> TopicState? {
-        guard let topic = state.topicRights[id.topic] else { return id == .everybody ? TopicState(id) : nil }
+        guard let topic = state.topicRights[id.topic] else { return id == .everybody ? Self.untouchedEverybody : nil }
         return topic.isGroup ? topic : nil
     }
 
