@@ -106,6 +106,7 @@ def talk(bob, cy):
     bob.get_by_label("Only the owners").check()
     go(bob, "button", "Save")
     inspect(bob, "settings")
+    open_group(cy, "Racing crew")
     say(cy, "Found it")
     expect(bob.locator("#groups .badge")).to_have_text("1")
     bob.goto("/notifications")
