@@ -1,13 +1,13 @@
 """The club's tutorial, without JavaScript. Each label in italics must be on a page of its step."""
 
 import datetime
+import os
 import re
 
 from . import steps
 from .browser import Browser
 from .member import PASSWORD
 
-SITE = "http://localhost:7480"
 GREETING = "Welcome! The boathouse opens at eight."
 
 
@@ -54,7 +54,7 @@ def ask(ada, bob):
 
 
 def follow():
-    ada, bob = Browser(SITE), Browser(SITE)
+    ada, bob = Browser(os.environ["SITE"]), Browser(os.environ["SITE"])
     for (number, text), step in zip(steps("club").items(), (sign_in, tell_everybody, create_group, invite, ask), strict=True):
         ada.found.clear()
         bob.found.clear()
