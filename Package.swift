@@ -19,7 +19,7 @@ let base = folder(
         system("CSodium", pkgConfig: "libsodium", apt: "libsodium-dev"),
         system("CStarlingOpenSSL", pkgConfig: "libcrypto", apt: "libssl-dev"),
         system("CStarlingYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
-        system("CStarlingDeflate", pkgConfig: "libdeflate", apt: "libdeflate-dev"),
+        system("CStarlingDeflate", pkgConfig: "libisal", apt: "libisal-dev"),
         system("CStarlingExpat", pkgConfig: "expat", apt: "libexpat1-dev"),
         cModule("CStarlingSockets", links: "uv", "ssl", "crypto"),
         cModule("CChecksum"),

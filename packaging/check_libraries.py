@@ -27,7 +27,7 @@ TESTS = {
     "libsodium": "SodiumTests",
     "libyaml-0": "YAMLNodesTests",
     "libz": "ZlibTests",
-    "libdeflate": "ZlibTests",
+    "libisal": "ZlibTests",
     "libsqlite3": "StorageTests TupleFilesTests MicroblogTests.Search",
     "libmd4c": "RichTextTests",
     "libre2": "TupleSpaceTests.RegexTests",

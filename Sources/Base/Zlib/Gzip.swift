@@ -1,17 +1,41 @@
 internal import CStarlingDeflate
+import CZlib
 
-/// Packs bytes quickly in the format of gzip, for HTTP (RFC 1952). For a page, libdeflate needs less than half of zlib's time.
-/// - Parameter isForMany: whether the result is kept for many requests. Then it is a fifth smaller, and takes three times as long.
+/// All threads share the codes, and ISA-L only reads them.
+nonisolated(unsafe) private let huffmanCodes = starling_gzip_codes()
+
+/// Packs bytes in the format of gzip, for HTTP (RFC 1952).
+/// - Parameters:
+///   - bytes: less than 2 GiB.
+///   - isForMany: whether the result is kept for many requests. Then zlib packs it, which is slower than ISA-L but saves bytes.
 public func gzipped(_ bytes: [UInt8], isForMany: Bool = false) -> [UInt8] {
-    guard let compressor = libdeflate_alloc_compressor(isForMany ? 7 : 1) else {
-        preconditionFailure("libdeflate has no memory")
-    }
-    defer { libdeflate_free_compressor(compressor) }
-    let maximum = libdeflate_gzip_compress_bound(compressor, bytes.count)
+    // Both libraries store what they cannot pack, in blocks with small headers.
+    let capacity = bytes.count + bytes.count / 1_000 + 1_024
     // The result is copied, so that a cache or a slow client does not hold the unused rest of the buffer.
-    return withUnsafeTemporaryAllocation(of: UInt8.self, capacity: maximum) { output in
-        let count = libdeflate_gzip_compress(compressor, bytes, bytes.count, output.baseAddress, maximum)
-        precondition(count > 0, "libdeflate needs a larger buffer than it reported")
+    return withUnsafeTemporaryAllocation(of: UInt8.self, capacity: capacity) { output in
+        let quickCount =
+            isForMany ? 0 : starling_gzip(huffmanCodes, bytes, UInt32(bytes.count), output.baseAddress, UInt32(capacity))
+        let count = quickCount > 0 ? Int(quickCount) : gzipWithZlib(bytes, into: output)
         return Array(UnsafeBufferPointer(rebasing: output[..<count]))
+    }
+}
+
+/// - Returns: the number of bytes written.
+private func gzipWithZlib(_ bytes: [UInt8], into output: UnsafeMutableBufferPointer<UInt8>) -> Int {
+    var state = z_stream()
+    return withUnsafeMutablePointer(to: &state) { stream in
+        let size = Int32(MemoryLayout<z_stream>.size)
+        // 31 is the window's 15 bits, and 16 more for the header of gzip. 8 is zlib's usual memory.
+        let status = deflateInit2_(
+            stream, Z_DEFAULT_COMPRESSION, Z_DEFLATED, 31, 8, Z_DEFAULT_STRATEGY, ZLIB_VERSION, size)
+        precondition(status == Z_OK, "zlib has no memory, or is not the one that this program was built with")
+        defer { deflateEnd(stream) }
+        return bytes.withUnsafeBufferPointer { input in
+            (stream.pointee.next_in, stream.pointee.avail_in) = (input.baseAddress, UInt32(input.count))
+            (stream.pointee.next_out, stream.pointee.avail_out) = (output.baseAddress, UInt32(output.count))
+            let end = deflate(stream, Z_FINISH)
+            precondition(end == Z_STREAM_END, "zlib needs a larger buffer")
+            return Int(stream.pointee.total_out)
+        }
     }
 }

@@ -40,7 +40,7 @@ struct Library: Sendable {
         Library("libsodium", .atStart, "libsodium.") { text(of: "sodium_version_string") },
         Library("SQLite", .atStart, "libsqlite3.") { text(of: "sqlite3_libversion") },
         Library("zlib", .atStart, "libz.") { text(of: "zlibVersion") },
-        Library("libdeflate", .atStart, "libdeflate."),
+        Library("ISA-L", .atStart, "libisal."),
         Library("Expat", .atStart, "libexpat.") { text(of: "XML_ExpatVersion")?.replacing("expat_", with: "") },
         Library("md4c", .atStart, "libmd4c."),
         Library("libyaml", .atStart, "libyaml-") { YAMLLibrary.version },
