@@ -33,7 +33,7 @@ def differences(was, now, where=""):
                 yield Difference(place, value, GONE)
     elif isinstance(was, list) and isinstance(now, list) and named(was).keys() != named(now).keys():
         yield from differences(named(was), named(now), where)
-    elif isinstance(was, list) and isinstance(now, list) and len(was) != len(now) and identified(was) and identified(now):
+    elif isinstance(was, list) and isinstance(now, list) and have_other_records(was, now):
         yield from differences_of_records(identified(was), identified(now), where)
     elif isinstance(was, list) and isinstance(now, list):
         if len(was) != len(now):
@@ -44,9 +44,18 @@ def differences(was, now, where=""):
         yield Difference(where, was, now)
 
 
+def have_other_records(was, now):
+    """Whether records were added or removed. In a full page, a new record displaces the last one."""
+    before, after = identified(was).keys(), identified(now).keys()
+    return bool(before and after) and (len(was) != len(now) or (before != after and not before.isdisjoint(after)))
+
+
 def differences_of_records(was, now, where):
     """Compares each record with the one of the same identity, so that a missing or new one does not shift all after it."""
-    yield Difference(f"{where}, the number of items", len(was), len(now))
+    if len(was) != len(now):
+        yield Difference(f"{where}, the number of items", len(was), len(now))
+    else:
+        yield Difference(f"{where}, the new items", [], [key for key in now if key not in was])
     for number, (identity, before) in enumerate(was.items()):
         place = f"{where}[{number}]"
         yield from differences(before, now[identity], place) if identity in now else [Difference(place, before, GONE)]

@@ -42,6 +42,10 @@ class Answers(unittest.TestCase):
         self.assertEqual(self.found([a, b, c], [b, c | {"text": "d"}]), [*fewer, Difference("[2].text", "c", "d")])
         self.assertIn(Difference(", in their order[0]", "b", "c"), self.found([a, b, c], [c, b]))
 
+    def test_a_new_record_in_a_full_page_shifts_no_others(self):
+        a, b, c, d = ({"id": id, "text": id} for id in "abcd")
+        self.assertEqual(self.found([a, b, c], [a, d, b]), [Difference(", the new items", [], ["d"]), Difference("[2]", c, GONE)])
+
     def test_what_holds_always_stands_where_it_stood(self):
         now = {"Value": {"description": "any", "if": True, "then": {"anyOf": [{"if": True, "then": {"type": "string"}}]}}}
         self.assertEqual(self.found({"Value": {"anyOf": [{"type": "string"}]}}, plain(now)), [])
