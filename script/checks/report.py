@@ -30,8 +30,8 @@ def log_of(job: Job) -> str:
 def excerpt(log: str) -> str:
     """The lines from the first failure on, or else the last ones. Lines about passing tests are left out."""
     lines = [line[:300] for line in log.splitlines()[1:] if not re.match(r"[◇✔]|passed |\[\d+/\d+\]|.* \.\.\. ok$|\s*$", line)]
-    first = next((index for index, line in enumerate(lines) if re.match(r"[✘✖]|FAIL|ERROR|.*\berror: ", line)), len(lines))
-    return "\n".join(lines[max(0, min(first, len(lines) - EXCERPT_LINES)) :][:EXCERPT_LINES])
+    first = next((index for index, line in enumerate(lines) if re.match(r"[✘✖]|FAIL|ERROR|.*\berror: ", line)), -EXCERPT_LINES)
+    return "\n".join(lines[first:][:EXCERPT_LINES])
 
 
 def print_left_out(left_out: dict[str, list[str]]) -> None:
