@@ -1,4 +1,4 @@
-/// The kinds of input files and their size limits. docs/administration/limits.md has the same table.
+/// The kinds of input files and their size limits. A page in docs/administration/limits has the same table.
 public enum InputKind: String, CaseIterable, Sendable {
     /// YAML: the config file, `cluster.yaml`, an adaptor's file.
     case settings = "a settings file"

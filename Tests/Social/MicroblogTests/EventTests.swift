@@ -132,6 +132,20 @@ struct EventTests {
         }
     }
 
+    @Test("tell those who are coming that they went with their author's account")
+    func deletedAuthor() async throws {
+        try await use { club in
+            var draft = Draft(message: "Picnic")
+            draft.details.event = club.plan
+            club.id = try await club.blog.posts.post(draft, as: club.carol)
+            try await club.answer(.coming, as: club.bob)
+            try await club.answer(.notComing, as: club.alice)
+            try await club.blog.accounts.deleteAccount(of: club.carol, password: TestMicroblog.password)
+            #expect(club.told(.accountNotice, club.bob).count == 1)
+            #expect(club.told(.accountNotice, club.alice).isEmpty)
+        }
+    }
+
     @Test("never come from a secret poll, by an edit or by a program, and never become one")
     func secrets() async throws {
         try await use { club in

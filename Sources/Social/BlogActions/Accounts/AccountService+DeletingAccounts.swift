@@ -201,6 +201,7 @@ extension AccountService {
     /// A vote does not name the poll's author, so the index must find it.
     private func removeVotes(inPollsBy name: AccountName) async throws {
         for poll in index.read({ $0.voteCounts.polls(by: name) }) {
+            try await EventGuests(database: database).tellOfDeletedAuthor(of: poll)
             try await database.takeAll(Vote.template(post: poll), BlogSpaces.relations)
         }
     }

@@ -9,7 +9,7 @@ import TupleSpace
 struct EventGuests: BlogService {
     let database: BlogDatabase
 
-    private static let noticesAtOnce = 100
+    private static let noticesAtOnce = Limits.steps / 3
 
     /// Replaces the user's answer. The caller has checked that the user can read the event.
     func answer(_ choices: [Int], _ plan: EventPlan, in post: TupleID, as user: SignedInUser) async throws {
@@ -42,6 +42,16 @@ struct EventGuests: BlogService {
         }
     }
 
+    /// Call this before the answers are deleted.
+    func tellOfDeletedAuthor(of id: TupleID) async throws {
+        let names = expected(at: id)
+        guard !names.isEmpty, let tuple = index.read({ $0.limited.tuple(of: id) }) else { return }
+        let found = try await database.store.find(
+            [tuple], matching: LimitedPost.template, in: BlogSpaces.limited, as: .user(BlogSpaces.server))
+        guard let stored = found.first ?? nil, let post = Post(stored, in: BlogSpaces.limited) else { return }
+        await tell(names, that: post, isDeleted: true, isByAuthor: false)
+    }
+
     /// Notifications about a post go with it, so this writes notices. Each person keeps only the last one about an event.
     /// - Parameter isByAuthor: the title of an event that a moderator deletes is not repeated.
     func tell(_ names: [AccountName], that post: Post, isDeleted: Bool, isByAuthor: Bool) async {
@@ -59,6 +69,7 @@ struct EventGuests: BlogService {
                 let (old, new) = (opposite.record(for: name), notice.record(for: name))
                 return [
                     .takeIfAny(space: old.kind.space, .init(old.template(ignoring: .detail))),
+                    .takeIfAny(space: new.kind.space, .init(new.template(ignoring: .detail))),
                     .write(new.fields, to: new.kind.space, lease: AccountNotice.lease),
                 ]
             }

@@ -174,12 +174,12 @@ extension PostService {
         if let post = Post(StoredTuple(id: id, tuple: Tuple(fields)), in: BlogSpaces.limited) {
             await guests.tell(guests.expected(at: id), that: post, isDeleted: false, isByAuthor: author == user.name)
         }
-        if try await isDeletedElsewhere(id, by: author) {
+        if try await wasDeletionFederated(id, by: author) {
             await database.tell(author, of: .restoredOnlyHere, key: id.rawValue)
         }
     }
 
-    private func isDeletedElsewhere(_ id: TupleID, by author: AccountName) async throws -> Bool {
+    private func wasDeletionFederated(_ id: TupleID, by author: AccountName) async throws -> Bool {
         guard index.read(\.federation.isOn) else { return false }
         let sent = OutboxEntry(.delete, by: author.text, isByServer: true, object: id).sameAction
         return try await server.count(sent, in: FederationSpaces.out, consistency: .local).count > 0

@@ -145,7 +145,7 @@ extension PostService {
                 return false
             }
             let session = SessionRecord(
-                digest: Secret.digest(""), name: account.name, kind: .application, application: "A post for later")
+                digest: Secret.digest(""), name: account.name, kind: .application, application: "A scheduled post")
             _ = try await publish(later, as: SignedInUser(account: account, session: session), at: now)
             return true
         } catch {
