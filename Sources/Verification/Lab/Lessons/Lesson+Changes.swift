@@ -27,8 +27,8 @@ extension Lesson {
             say Server a has committed nothing without the old voters. The network heals.
             heal
             wait 300 ms
-            say Server a has dropped its change, and passed the write on to b. There was only one majority at any \
-            time.
+            say Server a has dropped its entries, and passed the change and the write on to b. There was only one \
+            majority at any time.
             """)
 
     static let snapshot = Lesson(
