@@ -55,7 +55,7 @@ struct GroupPageTests {
                 }
                 for button in ["join", "leave", "delete"] {
                     let reply = try await club.carol.submit("\(group)/\(button)")
-                    #expect(club.carol.browser.ledTo == "/groups" && !reply.body.contains("notice news"))
+                    #expect(reply.status == 303 && reply.headers["location"] == "/groups")
                 }
                 for form in [
                     "settings", "notifications", "add", "add/carol", "members/alice",
