@@ -30,7 +30,8 @@ def log_of(job: Job) -> str:
 def excerpt(log: str) -> str:
     """The lines from the first failure on, or else the last ones. Lines about passing tests are left out."""
     lines = [line[:300] for line in log.splitlines()[1:] if not re.match(r"[◇✔]|passed |\[\d+/\d+\]|.* \.\.\. ok$|\s*$", line)]
-    first = next((index for index, line in enumerate(lines) if re.match(r"[✘✖]|FAIL|ERROR|.*\berror: ", line)), -EXCERPT_LINES)
+    # The last line only says that the job has failed.
+    first = next((index for index, line in enumerate(lines[:-1]) if re.match(r"[✘✖]|FAIL|ERROR|.*\berror: ", line)), -EXCERPT_LINES)
     return "\n".join(lines[first:][:EXCERPT_LINES])
 
 
