@@ -58,7 +58,9 @@ class Member:
             status = reply.head.split()[1]
             # A redirect is a success only for a form, and not if it asks the member to sign in.
             is_led_on = status == "303" and body is not None and not reply.headers("location")[0].startswith("/login")
-            if not status.startswith("2") and not is_led_on:
+            # Mastodon's API responds in this way when two markers of one member overlap.
+            is_overtaken = status == "409" and path == "/api/v1/markers"
+            if not status.startswith("2") and not is_led_on and not is_overtaken:
                 raise Failure(f"{lines[0]} got {status}")
         except BaseException:
             writer.close()
