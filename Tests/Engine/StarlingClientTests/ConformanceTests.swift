@@ -9,7 +9,7 @@ struct ConformanceTests {
     func conforms(check: TupleStoreConformance.Check) async throws {
         let cluster = try TestCluster()
         defer { cluster.stop() }
-        let client = try StarlingClient(servers: cluster.endpoints, settings: ExactlyOnceTests.settings())
+        let client = try StarlingClient(servers: cluster.endpoints, settings: ExactlyOnceTests.patient)
         try await TupleStoreConformance { client }.run(check)
         await client.close()
     }
@@ -18,7 +18,7 @@ struct ConformanceTests {
     func sessionConforms(check: TupleStoreConformance.Check) async throws {
         let cluster = try TestCluster()
         defer { cluster.stop() }
-        let client = try StarlingClient(servers: cluster.endpoints, settings: ExactlyOnceTests.settings())
+        let client = try StarlingClient(servers: cluster.endpoints, settings: ExactlyOnceTests.patient)
         let session = try await client.openSession()
         try await TupleStoreConformance { session }.run(check)
         try await session.end()

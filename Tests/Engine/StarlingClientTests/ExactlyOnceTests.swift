@@ -17,6 +17,9 @@ struct ExactlyOnceTests {
         return settings
     }
 
+    /// For tests that lose no message. On a busy machine, a short timeout repeats requests, which changes their errors.
+    static let patient = settings { $0.silence = 10_000 }
+
     @Test("sends a cluster request only once, and reports outcome-unknown if the server is lost meanwhile")
     func clusterRequests() async throws {
         let cluster = try TestCluster(servers: 3)

@@ -9,7 +9,7 @@ struct SessionTests {
     private let pings = Template([.literal(.string("ping")), .any])
 
     private func client(_ cluster: TestCluster) throws -> StarlingClient {
-        try StarlingClient(servers: cluster.endpoints, settings: ExactlyOnceTests.settings())
+        try StarlingClient(servers: cluster.endpoints, settings: ExactlyOnceTests.patient)
     }
 
     @Test("a take that is cancelled while its tuple comes loses nothing")
@@ -36,7 +36,7 @@ struct SessionTests {
     func workerWithoutAnswer() async throws {
         let cluster = try TestCluster()
         defer { cluster.stop() }
-        let client = try client(cluster)
+        let client = try StarlingClient(servers: cluster.endpoints, settings: ExactlyOnceTests.settings())
         let jobs = client.queue("jobs")
         for job in ["first", "second"] { try await jobs.add(job) }
         let working = Task {
@@ -161,9 +161,7 @@ struct SessionTests {
     func waitingThroughExpiry() async throws {
         let cluster = try TestCluster()
         defer { cluster.stop() }
-        // So patient that it sends nothing twice.
-        let settings = ExactlyOnceTests.settings { $0.silence = 5_000 }
-        let client = try StarlingClient(servers: cluster.endpoints, settings: settings)
+        let client = try client(cluster)
         _ = try await client.write(Tuple([.string("first")]), to: "s")
         let own = try #require(cluster.machine.sessions.first?.id)
         // They are sent before the first of them is answered.

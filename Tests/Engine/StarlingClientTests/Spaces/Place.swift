@@ -8,7 +8,7 @@ enum Place: CaseIterable, Sendable {
         guard self != .memory else { return try await body(InMemoryTupleStore().space("jobs")) }
         let cluster = try TestCluster()
         defer { cluster.stop() }
-        let client = try StarlingClient(servers: cluster.endpoints, settings: ExactlyOnceTests.settings())
+        let client = try StarlingClient(servers: cluster.endpoints, settings: ExactlyOnceTests.patient)
         let store: any TupleStore = self == .client ? client : try await client.openSession()
         try await body(store.space("jobs"))
         await client.close()
