@@ -76,7 +76,7 @@ struct GroupPageTests {
             let refused = try await club.bob.submit("/posts", ["message": "Off key", "visibility": option(of: path)])
             #expect(refused.status >= 400 && refused.body.contains("Off key</textarea>"))
             #expect(refused.body.contains("value=\"\(option(of: path))\" selected"))
-            #expect(!refused.body.contains("value=\"public\" selected>Everybody</option><option value=\"unlisted\""))
+            #expect(!refused.body.contains("value=\"public\" selected>Public</option><option value=\"unlisted\""))
             try await club.bob.submit("/posts", ["message": "Off key", "visibility": "group:?"])
             #expect(try await !club.carol.page("/@bob").contains("Off key"))
         }

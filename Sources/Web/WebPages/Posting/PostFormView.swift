@@ -245,8 +245,8 @@ extension Visibility {
 
     func label(_ say: Language) -> String {
         switch self {
-        case .public: say("Everybody")
-        case .unlisted: say("Everybody, but not in public timelines")
+        case .public: say("Public")
+        case .unlisted: say("Public, but unlisted")
         case .private: say("Followers only")
         case .direct: say("Mentioned people only")
         }
