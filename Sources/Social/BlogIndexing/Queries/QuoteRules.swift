@@ -86,6 +86,7 @@ package struct QuoteRules {
             return .refused
         }
         if author == reader { return .given }
+        if policy == .nobody, state.groupFeeds.isInGroup(post) { return .refused }
         guard !state.blocks.isBlocked(author, .member(reader)) else { return .refused }
         let policy = policy ?? quotePolicy(of: post)
         if policy == .everybody { return .given }

@@ -55,6 +55,13 @@ package struct StatusBuilder {
         // A remote reply has the address of its parent, for the case that the parent is not stored.
         if let parent = claims?.parent, state.posts[parent.post] != nil { view.remote?.answers = nil }
         view.poll = view.details.poll.map { state.voteCounts.results(of: $0, in: post.id, for: reader.name) }
+        view.isInPrivateTopic =
+            post.hasGroupTopic
+            || !state.topicRights.privateHashtags.isEmpty
+                && state.topicRules.isPrivate(topic: TopicTable.key(post.topic))
+        if view.isInPrivateTopic, post.visibility != .direct {
+            view.group = state.groups.label(ofTopic: post.topic, for: reader.name)
+        }
         addPermissions(of: post.id, below: claims?.parent, for: reader, to: &view)
         if let quote = claims?.quoted.map({ state.quoteRules.quote(of: $0, in: post.id, for: reader) }) {
             view.quote = quote
@@ -102,13 +109,6 @@ package struct StatusBuilder {
             }
         }
         view.mentioned = state.mentions.accounts(in: post, view.details)
-        view.isInPrivateTopic =
-            post.hasGroupTopic
-            || !state.topicRights.privateHashtags.isEmpty
-                && state.topicRules.isPrivate(topic: TopicTable.key(post.topic))
-        if view.isInPrivateTopic, post.visibility != .direct {
-            view.group = state.groups.label(ofTopic: post.topic, for: reader.name)
-        }
         if view.visibility.isClosed {
             view.namedReaders = post.limited?.audience ?? []
         } else if view.isInPrivateTopic || post.isMembersOnly {
@@ -123,7 +123,8 @@ package struct StatusBuilder {
         of id: TupleID, below parent: (post: TupleID, author: AccountName)?, for reader: Reader?,
         to view: inout PostContent
     ) {
-        view.quotePolicy = state.quoteRules.quotePolicy(of: id)
+        // The label already tells that not all members can read the post, which saves a check of access.
+        view.quotePolicy = view.group?.isOpen == false ? .nobody : state.quoteRules.quotePolicy(of: id)
         if let rule = view.details.quoteRule, !view.visibility.isClosed {
             view.manualQuotePolicy = rule.manual
         }
