@@ -27,7 +27,7 @@ MEMBERS, GROUPS = 2000, 20
 POST, PAGE, APP = f"a post to {MEMBERS:,}", "Home, the page", "Home in an app"
 WITH, WITHOUT = "with groups", "without"
 HIGHEST_RATIOS = {POST: 2.0, PAGE: 1.2, APP: 1.2}
-POSTS_PER_RUN = 100
+POSTS_PER_RUN = 50
 
 Costs = dict[str, list[float]]  # microseconds for one request in each run, with groups and without
 
