@@ -26,7 +26,14 @@ extension Value {
 }
 
 extension [Value.MapEntry] {
-    package subscript(key: String) -> Value? { first { $0.key == key }?.value }
+    package subscript(key: String) -> Value? {
+        // A post looks up about twenty keys. Most differ in length, and `first(where:)` would copy each value.
+        let length = key.utf8.count
+        for index in indices where self[index].key.utf8.count == length && self[index].key == key {
+            return self[index].value
+        }
+        return nil
+    }
 }
 
 extension Template {
