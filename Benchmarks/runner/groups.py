@@ -6,17 +6,18 @@ import shlex
 import statistics
 import sys
 from collections.abc import Callable, Sequence
+from contextlib import ExitStack, closing
 from functools import partial
+from http import HTTPStatus
+from http.client import HTTPConnection
 from pathlib import Path
 
 import bars
 import machine
 import report
 import timelines
-import wrk
 from failure import Failure
 from group_site import AUTHORS, FOLLOWS, LONER, MEMBER, OWNER, GroupSite
-from microblog import REST, SCRIPT
 from options import add_usual, positive
 from paired import fingerprint
 from processes import Processes, Say
@@ -27,7 +28,9 @@ MEMBERS, GROUPS = 2000, 20
 POST, PAGE, APP = f"a post to {MEMBERS:,}", "Home, the page", "Home in an app"
 WITH, WITHOUT = "with groups", "without"
 HIGHEST_RATIOS = {POST: 2.0, PAGE: 1.2, APP: 1.2}
-POSTS_PER_RUN = 50
+# A virtual machine's speed can halve from one second to the next. So runs are short, and there are many.
+POSTS_PER_RUN, READS_PER_CONNECTION = 5, 3
+POSTS_FOR_ENTRIES = 100
 
 Costs = dict[str, list[float]]  # microseconds for one request in each run, with groups and without
 
@@ -41,8 +44,7 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="script/bench groups", description=DESCRIPTION)
     add = parser.add_argument
     add("--connections", type=positive(int), default=16, help="clients that read Home at once (16)")
-    add("--seconds", type=positive(int), default=1, help="how long they read in a run (1)")
-    add("--repeats", type=positive(int), default=9, help="pairs of runs (9)")
+    add("--repeats", type=positive(int), default=60, help="pairs of runs (60)")
     add("--require", action="store_true", help="exit with 1 if a figure is missed")
     add_usual(add, "groups")
     return parser.parse_args(arguments)
@@ -59,7 +61,17 @@ def compare(site: GroupSite, repeats: int, load: Callable[[str], int]) -> Costs:
     return costs
 
 
-def measure_homes(site: GroupSite, options: argparse.Namespace, processes: Processes) -> dict[str, Costs]:
+def read_at_once(connections: list[HTTPConnection], path: str, headers: dict[str, str]) -> None:
+    for connection in connections:
+        connection.request("GET", path, headers=headers)
+    for connection in connections:
+        response = connection.getresponse()
+        response.read()
+        if response.status != HTTPStatus.OK:
+            raise Failure(f"GET {path} got {response.status}")
+
+
+def measure_homes(site: GroupSite, options: argparse.Namespace) -> dict[str, Costs]:
     site.fill_homes(GROUPS)
     readers = {WITH: MEMBER, WITHOUT: LONER}
     shares = [sum(bool(post.get("group")) for post in site.api(name, timelines.TIMELINE)) for name in readers.values()]
@@ -70,24 +82,31 @@ def measure_homes(site: GroupSite, options: argparse.Namespace, processes: Proce
     site.cluster.planned.servers[site.leader].request("GET", "/home", None, {"Cookie": cookies[WITH]})
 
     def read(what: str, side: str) -> int:
-        path, caller = ("/home", {"COOKIE": cookies[side]}) if what == PAGE else (timelines.TIMELINE, {"TOKEN": site.tokens[readers[side]]})
-        return wrk.count(processes, site.url + path, SCRIPT, options.connections, options.seconds, max(REST), METHOD="GET", **caller)
+        browser = {"Cookie": cookies[side], "Accept-Encoding": "gzip", "Sec-Fetch-Site": "same-origin"}
+        app = {"Authorization": f"Bearer {site.tokens[readers[side]]}"}
+        path, headers = ("/home", browser) if what == PAGE else (timelines.TIMELINE, app)
+        for _ in range(READS_PER_CONNECTION):
+            read_at_once(connections, path, headers)
+        return READS_PER_CONNECTION * len(connections)
 
-    return {what: compare(site, options.repeats, partial(read, what)) for what in (PAGE, APP)}
+    with ExitStack() as stack:
+        port = site.cluster.http_port(site.leader)
+        connections = [stack.enter_context(closing(HTTPConnection("127.0.0.1", port, timeout=60))) for _ in range(options.connections)]
+        return {what: compare(site, options.repeats, partial(read, what)) for what in (PAGE, APP)}
 
 
 def measure_posts(site: GroupSite, repeats: int) -> tuple[Costs, float]:
     word = site.add_crowd(MEMBERS)
 
-    def post(side: str) -> int:
-        posts = [site.post(AUTHORS[1], word) if side == WITH else site.post(OWNER) for _ in range(POSTS_PER_RUN)]
+    def post(side: str, count: int = POSTS_PER_RUN) -> int:
+        posts = [site.post(AUTHORS[1], word) if side == WITH else site.post(OWNER) for _ in range(count)]
         told = site.api(MEMBER, "/api/v1/notifications?limit=1&types[]=status")
         if [one["status"]["id"] for one in told] != [posts[-1]["id"]]:
             raise Failure(f"a post has not notified its reader ({side})")
         return len(posts)
 
     first = site.log_index()
-    count = post(WITH)
+    count = post(WITH, POSTS_FOR_ENTRIES)
     entries = (site.log_index() - first) / count
     return compare(site, repeats, post), entries
 
@@ -108,7 +127,7 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     described = machine.describe(work)
     site = GroupSite(options.starling, processes, work, say)
     say(f"reading Home with {GROUPS} groups, and without")
-    costs = measure_homes(site, options, processes)
+    costs = measure_homes(site, options)
     say(f"posting to {MEMBERS:,} members, and to as many followers")
     costs[POST], entries = measure_posts(site, options.repeats)
     page: Page = {

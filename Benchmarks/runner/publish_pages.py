@@ -69,7 +69,7 @@ def figure(value: float) -> str:
     """Counts are exact. Measurements get two or three digits, because further ones are noise."""
     if isinstance(value, int):
         return f"{value:,}"
-    return f"{float(f'{value:.3g}'):,.0f}" if value >= 10 else f"{value:.1f}" if value >= 1 else f"{value:.2f}"
+    return f"{float(f'{value:.3g}'):,.0f}" if value >= 10 else f"{value:.1f}" if value >= 2 else f"{value:.2f}"
 
 
 def table_lines(name: str, table: Table) -> list[str]:

@@ -108,7 +108,7 @@ PARTS = {
     "failover": Part("failover --kills 10 --transfers 10 --restarts 2", failover_tables),
     "live": Part("live --rounds 4", live_tables),
     "timelines": Part("timelines --nginx --seconds 2 --repeats 3", timeline_tables),
-    "groups": Part("groups --repeats 21", group_tables),
+    "groups": Part("groups", group_tables),
     "queue": Part("queue --only starling,nats --windows 2x1,32x4,128x16 --seconds 1 --repeats 3", matrix_tables),
     "idle": Part("idle --seconds 8 --repeats 1", idle_tables),
     "workers": Part(f"workers --only {','.join(WORKERS)} --jobs 1000 --repeats 1", worker_tables),
