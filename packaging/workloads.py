@@ -42,6 +42,12 @@ def compose_program() -> str:
     return found
 
 
+def seconds(duration: str) -> int:
+    """Compose prints 90 seconds as `1m30s`."""
+    minutes, _, rest = duration.removesuffix("s").rpartition("m")
+    return 60 * int(minutes or 0) + int(rest)
+
+
 def compose(**variables: str) -> list[Workload]:
     """The services as Docker Compose reads them. The variables are those of the file `.env`."""
     command = [compose_program(), "--file", str(FOLDER / "compose.yaml"), "--env-file", os.devnull, "config", "--format", "json"]
@@ -60,7 +66,7 @@ def compose(**variables: str) -> list[Workload]:
             environment=service["environment"],
             volumes={mount["target"]: mount["source"] for mount in service["volumes"]},
             scratch=service["tmpfs"],
-            grace_seconds=int(service["stop_grace_period"].removesuffix("s")),
+            grace_seconds=seconds(service["stop_grace_period"]),
             readiness=service["healthcheck"]["test"][1:],
         )
         for name, service in sorted(services.items())
