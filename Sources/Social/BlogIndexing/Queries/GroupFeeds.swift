@@ -118,8 +118,11 @@ package struct GroupFeeds {
 
     /// Whether the notification of an announcement or a welcome still holds.
     func confirms(_ notification: BlogNotification, to name: AccountName) -> Bool {
-        notification.kind == .announcement
-            ? announcement(notification.id, for: name) != nil : group(welcoming: name, by: notification.id) != nil
+        if case .announcement = notification.kind { return announcement(notification.id, for: name) != nil }
+        guard let id = state.groupNews.welcomes[notification.id.tuple]?.group else { return false }
+        // Most people are still members, and that is quicker to check.
+        return memberships(of: name)[state.groupPosts.number(of: id)]?.since ?? .max < notification.id.tuple
+            || group(welcoming: name, by: notification.id) != nil
     }
 
     /// The announcement behind a notification, if the user wants to hear of it.

@@ -69,8 +69,6 @@ package struct Groups {
     package func posts(in id: GroupID) -> StoredList { state.groupPosts[state.groupPosts.number(of: id)] ?? .empty }
 
     func label(ofTopic topic: String, for reader: AccountName?) -> GroupLabel {
-        // The topic of most groups is its own key, and folding it is slow.
-        if let group = state.topicRights[topic], group.isGroup, group.mayRead(reader) { return group.label }
         let id = GroupID(topic: topic)
         guard let group = self[id], group.mayRead(reader) else { return GroupLabel(id: id) }
         return group.label

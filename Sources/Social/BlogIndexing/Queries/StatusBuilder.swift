@@ -60,7 +60,11 @@ package struct StatusBuilder {
             || !state.topicRights.privateHashtags.isEmpty
                 && state.topicRules.isPrivate(topic: TopicTable.key(post.topic))
         if view.isInPrivateTopic, post.visibility != .direct {
-            view.group = state.groups.label(ofTopic: post.topic, for: reader.name)
+            // Whoever may read somebody else's post in a group may read the group, too.
+            let readsGroup = post.hasGroupTopic && reader.map { $0.name != post.user } ?? false
+            view.group =
+                (readsGroup ? state.topicRights[post.topic]?.label : nil)
+                ?? state.groups.label(ofTopic: post.topic, for: reader.name)
         }
         addPermissions(of: post.id, below: claims?.parent, for: reader, to: &view)
         if let quote = claims?.quoted.map({ state.quoteRules.quote(of: $0, in: post.id, for: reader) }) {
