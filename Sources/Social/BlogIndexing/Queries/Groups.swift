@@ -34,8 +34,9 @@ package struct Groups {
 
     package func labels(postableBy user: SignedInUser) -> [GroupLabel] {
         state.groupFeeds.memberships(of: user.name).values.compactMap { membership in
-            guard let group = self[membership.group], group.mayPost(user) else { return nil }
-            return group.label
+            // A membership shows that the topic is a group. Only that of everybody can lack tuples.
+            let group = state.topicRights[membership.group.topic] ?? Self.untouchedEverybody
+            return group.mayPost(user) ? group.label : nil
         }
     }
 

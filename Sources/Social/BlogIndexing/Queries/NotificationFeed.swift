@@ -54,13 +54,21 @@ package struct NotificationFeed {
         to person: BlogIndex.Person, _ selection: NotificationSelection, hearsOfReports: Bool
     ) -> (BlogNotification) -> Bool {
         let isSeen = state.listings.isSeen(by: .member(person.name))
+        // Many notifications have the same sender.
+        var senders: [AccountName: Bool] = [:]
+        func isShown(_ sender: AccountName) -> Bool {
+            if let known = senders[sender] { return known }
+            let isShown = isSeen(sender) && !state.isSuspended(sender)
+            senders[sender] = isShown
+            return isShown
+        }
         let (access, isSilenced) = (state.access(for: .member(person.name)), isSilenced(for: person))
         let account = state.author(person.name)
         return { notification in
             guard selection.kinds.contains(notification.kind), selection.from.map({ $0 == notification.from }) ?? true,
                 notification.id > person.clearedUpTo, !person.dismissed.contains(notification.id),
                 !isSilenced(notification),
-                notification.kind == .report || isSeen(notification.from) && !state.isSuspended(notification.from),
+                notification.kind == .report || isShown(notification.from),
                 notification.kind != .boost || access.allows(notification.id.tuple)
             else { return false }
             // Moderators see a report until one of them has resolved it.

@@ -31,10 +31,12 @@ package struct GroupID: Hashable, Comparable, Sendable {
 
     /// Whether only a group can have this topic. The answer does not tell whether that group exists.
     package static func isReserved(_ topic: String) -> Bool {
-        let bytes = topic.utf8
-        guard bytes.first == UInt8(ascii: "!") else { return false }
-        guard bytes.count == digits + 1 else { return topic == everybody.topic }
-        return bytes.dropFirst().allSatisfy { $0 &- UInt8(ascii: "0") < 10 || $0 &- UInt8(ascii: "a") < 6 }
+        var copy = topic
+        return copy.withUTF8 { bytes in
+            guard bytes.first == UInt8(ascii: "!") else { return false }
+            guard bytes.count == digits + 1 else { return topic == everybody.topic }
+            return bytes.dropFirst().allSatisfy { $0 &- UInt8(ascii: "0") < 10 || $0 &- UInt8(ascii: "a") < 6 }
+        }
     }
 
     package static func < (one: Self, other: Self) -> Bool { one.topic < other.topic }
