@@ -14,7 +14,8 @@ public func gzipped(_ bytes: [UInt8], isForMany: Bool = false) -> [UInt8] {
     // The result is copied, so that a cache or a slow client does not hold the unused rest of the buffer.
     return withUnsafeTemporaryAllocation(of: UInt8.self, capacity: capacity) { output in
         let quickCount =
-            isForMany ? 0 : starling_gzip(huffmanCodes, bytes, UInt32(bytes.count), output.baseAddress, UInt32(capacity))
+            isForMany
+            ? 0 : starling_gzip(huffmanCodes, bytes, UInt32(bytes.count), output.baseAddress, UInt32(capacity))
         let count = quickCount > 0 ? Int(quickCount) : gzipWithZlib(bytes, into: output)
         return Array(UnsafeBufferPointer(rebasing: output[..<count]))
     }
