@@ -1,7 +1,7 @@
 internal import CStarlingDeflate
 import CZlib
 
-/// All threads share the codes, and ISA-L only reads them.
+/// Threads can share this pointer without a lock: Swift initialises it once, and ISA-L only reads the codes.
 nonisolated(unsafe) private let huffmanCodes = starling_gzip_codes()
 
 /// Packs bytes in the format of gzip, for HTTP (RFC 1952).

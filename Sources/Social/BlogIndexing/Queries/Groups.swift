@@ -34,7 +34,7 @@ package struct Groups {
 
     package func labels(postableBy user: SignedInUser) -> [GroupLabel] {
         state.groupFeeds.memberships(of: user.name).values.compactMap { membership in
-            // A membership shows that the topic is a group. Only that of everybody can lack tuples.
+            // A membership shows that the topic is a group. Only the group of everybody can lack tuples.
             let group = state.topicRights[membership.group.topic] ?? Self.untouchedEverybody
             return group.mayPost(user) ? group.label : nil
         }
