@@ -9,7 +9,7 @@ import TupleSpace
 struct EventGuests: BlogService {
     let database: BlogDatabase
 
-    private static let noticesAtOnce = Limits.steps / 3
+    private static let noticesAtOnce = 100
 
     /// Replaces the user's answer. The caller has checked that the user can read the event.
     func answer(_ choices: [Int], _ plan: EventPlan, in post: TupleID, as user: SignedInUser) async throws {
