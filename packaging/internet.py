@@ -56,9 +56,10 @@ class Internet:
         machine.run(f"ip address add {REGISTRY}/24 dev eth0 && mkdir -p /etc/gdnsd/zones /etc/unbound")
         write(machine, "/etc/gdnsd/config", f"options => {{ listen => {REGISTRY} }}\n")
         write(machine, "/etc/gdnsd/zones/example", PARENT_ZONE)
-        machine.run("apt-get install -y gdnsd unbound bind9-dnsutils")
+        # Debian's configuration needs the root's keys. Without them, unbound fails until systemd refuses to start it.
         write(machine, "/etc/unbound/unbound.conf", RESOLVER.format(address=machine.address, registry=REGISTRY))
-        machine.run("systemctl restart gdnsd unbound")
+        machine.run("apt-get install -y -o Dpkg::Options::=--force-confold gdnsd unbound bind9-dnsutils")
+        machine.run("systemctl start gdnsd unbound")
         for each in (machine, *servers):
             write(each, "/etc/resolv.conf", f"nameserver {machine.address}\n")
         # Behind a router, a dead machine causes no errors. Here a failed ARP request would end connections early.
