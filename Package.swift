@@ -24,6 +24,7 @@ let base = folder(
         cModule("CStarlingSockets", links: "uv", "ssl", "crypto"),
         cModule("CChecksum"),
         cModule("CDescriptorGuard"),
+        cModule("CZeroMQGuard"),
         cModule("CProcessID"),
         cModule("CSandbox"),
         cModule("CVips", links: "dl"),
@@ -251,8 +252,8 @@ let programs: [Target] = [
         "Localization", "MastodonAPI", "Microblog", "ObjectStorage", "OutgoingHTTP", "PeerTransport", "Pictures",
         "PluralNouns", "Queues", "Raft", "Replica", "ServerLogging", "Simulation", "SMTP", "Sodium", "StarlingClient",
         "StarlingSockets", "StarlingThreads", "Timeouts", "TupleAPI", "TupleFiles", "TupleJSON", "TupleSpace",
-        "WebBasics", "WriteAheadLog", "YAMLNodes", "ZeroMQ", needs: "CDescriptorGuard", path: "Sources/Command",
-        exclude: "README.md"),
+        "WebBasics", "WriteAheadLog", "YAMLNodes", "ZeroMQ", needs: "CDescriptorGuard", "CZeroMQGuard",
+        path: "Sources/Command", exclude: "README.md"),
     program(
         "tuplespace-benchmark", imports: "ByteCoding", "TupleSpace", path: "Sources/Verification/TupleSpaceBenchmark"),
     program(
@@ -309,7 +310,7 @@ let baseTests = folder(
         tests("SemaphoresTests", imports: "Semaphores", "Waiting"),
         tests("WebBasicsTests", imports: "WebBasics"),
         tests("SodiumTests", imports: "Sodium"),
-        tests("ZeroMQTests", imports: "ZeroMQ"),
+        tests("ZeroMQTests", imports: "ZeroMQ", needs: "CZeroMQGuard"),
         tests("ZlibTests", imports: "Zlib"),
         tests(
             "CertificatesTests", imports: "Certificates", "InputFiles", "Repository", "StarlingCrypto", "TestReceiver",
