@@ -42,7 +42,9 @@ struct EventTests {
             try await blog.events.event(id, for: reader).post.poll?.names.map { $0.map(\.name) }
         }
 
-        func told(_ kind: NotificationKind, _ user: SignedInUser, at server: Microblog? = nil) -> [NotificationID] {
+        func notifications(_ kind: NotificationKind, _ user: SignedInUser, at server: Microblog? = nil)
+            -> [NotificationID]
+        {
             (server ?? blog).index.read { $0.notificationFeed.notifications(of: user.reader) }
                 .filter { $0.kind == kind }.map(\.id)
         }
@@ -69,7 +71,7 @@ struct EventTests {
             #expect(try await club.names(for: nil) == [])
             club.go(before: .zero)
             await expectProblem(.invalid) { try await club.answer(.coming, as: club.bob) }
-            #expect(club.told(.poll, club.alice).isEmpty)
+            #expect(club.notifications(.poll, club.alice).isEmpty)
         }
     }
 
@@ -79,9 +81,9 @@ struct EventTests {
             try await club.answer(.coming, as: club.bob)
             try await club.answer(.maybe, as: club.alice)
             club.go(before: .hours(25))
-            #expect(club.told(.eventReminder, club.bob).isEmpty)
+            #expect(club.notifications(.eventReminder, club.bob).isEmpty)
             club.go(before: .hours(23))
-            let first = club.told(.eventReminder, club.bob)
+            let first = club.notifications(.eventReminder, club.bob)
             #expect(first.count == 1)
             for answer in [EventAnswer.notComing, .coming] { try await club.answer(answer, as: club.bob) }
             try await club.answer(.coming, as: club.carol)
@@ -91,10 +93,10 @@ struct EventTests {
             try await club.test.following(next) {
                 next.index.endPolls(upTo: club.plan.start.moment)
                 for server in [club.blog, next] {
-                    #expect(club.told(.eventReminder, club.bob, at: server) == first)
-                    #expect(club.told(.eventReminder, club.carol, at: server).count == 1)
-                    #expect(club.told(.eventReminder, club.alice, at: server).isEmpty)
-                    #expect(club.told(.eventChange, club.bob, at: server).count == 1)
+                    #expect(club.notifications(.eventReminder, club.bob, at: server) == first)
+                    #expect(club.notifications(.eventReminder, club.carol, at: server).count == 1)
+                    #expect(club.notifications(.eventReminder, club.alice, at: server).isEmpty)
+                    #expect(club.notifications(.eventChange, club.bob, at: server).count == 1)
                 }
             }
         }
@@ -109,12 +111,14 @@ struct EventTests {
             await expectProblem(.notAllowed) { try await club.blog.events.setCancelled(true, club.id, as: club.bob) }
             try await club.blog.events.setCancelled(isCancelled, club.id, as: club.alice)
             try await club.blog.events.change(club.id, to: club.plan, saying: "Regatta", as: club.alice)
-            #expect(club.told(.eventChange, club.bob).count == 1 && club.told(.eventChange, club.carol).isEmpty)
+            #expect(
+                club.notifications(.eventChange, club.bob).count == 1
+                    && club.notifications(.eventChange, club.carol).isEmpty)
             #expect(try await club.names(for: club.bob.reader) == [["bob"], [], ["carol"]])
             club.go(before: .days(2))
-            #expect(club.told(.eventReminder, club.bob).isEmpty)
+            #expect(club.notifications(.eventReminder, club.bob).isEmpty)
             club.go(before: .zero)
-            #expect(club.told(.eventReminder, club.bob).count == (isCancelled ? 0 : 1))
+            #expect(club.notifications(.eventReminder, club.bob).count == (isCancelled ? 0 : 1))
         }
     }
 
@@ -123,12 +127,12 @@ struct EventTests {
         try await use { club in
             try await club.answer(.coming, as: club.bob)
             try await club.blog.posts.delete(club.id, canUndo: true, as: club.alice)
-            let deleted = club.told(.accountNotice, club.bob)
+            let deleted = club.notifications(.accountNotice, club.bob)
             try await club.blog.posts.restore(club.id, as: club.alice)
-            let restored = club.told(.accountNotice, club.bob)
+            let restored = club.notifications(.accountNotice, club.bob)
             #expect(deleted.count == 1 && restored.count == 1 && deleted != restored)
             club.go(before: .zero)
-            #expect(club.told(.eventReminder, club.bob).count == 1)
+            #expect(club.notifications(.eventReminder, club.bob).count == 1)
         }
     }
 
@@ -141,8 +145,8 @@ struct EventTests {
             try await club.answer(.coming, as: club.bob)
             try await club.answer(.notComing, as: club.alice)
             try await club.blog.accounts.deleteAccount(of: club.carol, password: TestMicroblog.password)
-            #expect(club.told(.accountNotice, club.bob).count == 1)
-            #expect(club.told(.accountNotice, club.alice).isEmpty)
+            #expect(club.notifications(.accountNotice, club.bob).count == 1)
+            #expect(club.notifications(.accountNotice, club.alice).isEmpty)
         }
     }
 
@@ -178,7 +182,7 @@ struct EventTests {
             #expect(try await blog.events.next(inTopic: group.topic, for: club.carol.reader).map(\.id) == [club.id])
             #expect(try await blog.events.next(inTopic: group.topic, for: club.bob.reader).isEmpty)
             club.go(before: .zero)
-            let reminders = [club.alice, club.bob, club.carol].map { club.told(.eventReminder, $0).count }
+            let reminders = [club.alice, club.bob, club.carol].map { club.notifications(.eventReminder, $0).count }
             #expect(reminders == [0, 0, 1])
             club.time.milliseconds.withLock { $0 = club.plan.lastMoment.milliseconds + 1 }
             #expect(try await blog.events.next(inTopic: group.topic, for: club.carol.reader).isEmpty)
