@@ -27,7 +27,7 @@ class Community:
     def __init__(self, cluster: Cluster, members: Iterable[str], options: Sequence[str] = ()) -> None:
         self.cluster, self.server = cluster, cluster.servers["a"]
         self.group_ids = [BUILT_IN_GROUP[1:]]
-        cluster.start(options=["--no-request-limits", *options])
+        cluster.start(options=["--no-request-limits", "--password-rounds", "10", *options])
         cluster.wait()
         cluster.operate("admin", "user", "create", "keeper", "--role", "admin", given=PASSWORD + "\n")
         cluster.operate("admin", "sign-up", "open")

@@ -28,7 +28,7 @@ class Person:
         self.cookie: dict[str, str] = {}
 
     def enter(self, path: str, name: str) -> None:
-        """Signs up or signs in, and authorizes an app. This hashes the password only once, which is most of the set-up's time."""
+        """Signs up or signs in, and authorizes an app."""
         cookies = self.press(path, path, name=name, password=PASSWORD).headers.get_all("Set-Cookie", [])
         self.cookie = {"Cookie": "; ".join(cookie.partition(";")[0] for cookie in cookies)}
         app = self.api("POST", "/api/v1/apps", client_name="An app", redirect_uris="app://back", scopes="read write")
