@@ -51,7 +51,9 @@ def ninja_file(jobs: list[Job], durations: dict[str, int], cores: int) -> str:
     # No job writes its output file, so Ninja always runs it.
     for job in sorted(jobs, key=lambda job: -remaining_seconds(job.name)):
         inputs = " ".join(str(file_of(other.name, "end")) for other in jobs if waits_for(job, other))
-        lines += [f"build {file_of(job.name, 'end')}: job {inputs} {FOLDER}/start", f"  name = {job.name}", f"  pool = {job.kind.value}"]
+        lines += [f"build {file_of(job.name, 'end')}: job {inputs} {FOLDER}/start", f"  name = {job.name}"]
+        if job.takes_slot:
+            lines.append(f"  pool = {job.kind.value}")
     # Ninja would fill the first slots in another order, unless those jobs have waited for something, too.
     lines += ["rule start", "  command = true", f"build {FOLDER}/start: start"]
     return "\n".join(lines) + "\n"

@@ -7,7 +7,7 @@ from pathlib import Path
 import quick_plan
 import swift_tests
 from job import Job, Kind, parts_of
-from requirements import ROOT, conda_program, released_program
+from requirements import ROOT, Requirement, conda_program, released_program
 
 PROGRAM = ".build/release/starling"
 RELEASE = ("build/release",)
@@ -79,7 +79,7 @@ def network_jobs() -> list[Job]:
         job("chaos/posts", f"{chaos} --seconds 60 --posts", Kind.LOAD),
         job("chaos/recovery", f"{chaos} --recovery 20", Kind.LOAD),
         job("chaos/lasting", f"{chaos} --lasting", Kind.LOAD),
-        job("leaks", f"Tests/Leaks/run {PROGRAM}", Kind.LOAD),
+        job("leaks", f"Tests/Leaks/run {PROGRAM}", is_timed=False),
         job("dead-machine", f"Tests/DeadMachine/run {PROGRAM}", Kind.EXCLUSIVE),
         job("tls", f"Tests/TLS/run {PROGRAM}", is_timed=False),
         job("small-site", f"Tests/SmallSite/run {PROGRAM}", is_timed=False),
@@ -91,19 +91,23 @@ def package_jobs() -> list[Job]:
     def check(name: str, command: str, *needs: str, kind: Kind = Kind.WAITING, is_timed: bool = False) -> Job:
         return Job(f"packages/{name}", f"python3 packaging/{command}", kind, needs, (ROOT,), is_timed, downloads=True)
 
+    def build(name: str, command: str, *needs: str, requires: tuple[Requirement, ...] = ()) -> Job:
+        """It takes about a minute, and long checks wait for it. So it does not queue behind the compilers."""
+        return Job(f"build/{name}", command, Kind.BUILD, needs, requires, takes_slot=False)
+
     machines = ("build/deb", "build/bookworm")
     jobs = [
         Job("build/libvips", "python3 packaging/prepare.py libvips", Kind.BUILD),
-        Job("build/image", f"python3 packaging/container.py {DEB}", Kind.BUILD, ("build/deb", "build/trixie"), (ROOT,)),
+        build("image", f"python3 packaging/container.py {DEB}", "build/deb", "build/trixie", requires=(ROOT,)),
         check("archive", "check_archive.py .build/package/starling-*.tar.xz", "build/archive", "build/bookworm", "build/trixie"),
         check("libraries", f"check_libraries.py {DEB}", "build/deb", "build/trixie", "build/tests", kind=Kind.REAL),
         replace(check("upgrade", f"check_upgrade.py {DEB}", *machines), requires=(ROOT, released_program("8c4b1786"))),
         replace(check("failover/upgrade", f"check_failover.py {DEB} upgrade", *machines), requires=(ROOT, released_program("13764c83"))),
     ]
     for form in ("deb", "archive"):
-        jobs.append(Job(f"build/{form}", f"script/package {form} --program {PROGRAM}", Kind.BUILD, (*RELEASE, "build/libvips")))
+        jobs.append(build(form, f"script/package {form} --program {PROGRAM}", *RELEASE, "build/libvips"))
     for suite in ("bookworm", "trixie"):
-        jobs.append(Job(f"build/{suite}", f"python3 packaging/prepare.py {suite}", Kind.BUILD, requires=(ROOT,)))
+        jobs.append(build(suite, f"python3 packaging/prepare.py {suite}", requires=(ROOT,)))
         job = check(suite, f"check_package.py {DEB} {suite}", "build/deb", f"build/{suite}", kind=Kind.REAL)
         jobs.append(replace(job, covers=("packaging/check_first_steps.py",)))
     jobs += [check(name, f"check_{name}.py {DEB}", *machines) for name in ("setup", "start", "repair", "nat")]

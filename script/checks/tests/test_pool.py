@@ -80,6 +80,11 @@ class PoolTests(unittest.TestCase):
         self.check([step("timed", "is_timed=True"), step("build", "Kind.BUILD", "sleep 1; echo built >>.build/ran; false")], status=1)
         self.assertEqual(self.ran(), ["build", "built", "timed"])
 
+    def test_a_job_without_a_slot_starts_while_all_are_taken(self):
+        waiting = "timeout 60 sh -c 'until grep -q pack .build/ran; do sleep 0.1; done'"
+        builds = [step(name, "Kind.BUILD", waiting) for name in ("long", "longer")]
+        self.assertIn("3 jobs passed;", self.check([*builds, step("pack", "Kind.BUILD, takes_slot=False")]))
+
     def test_an_exclusive_job_runs_only_beside_computing_jobs(self):
         computing = "Job('computing', 'until grep -q exclusive .build/ran; do sleep 0.1; done', Kind.COMPUTING)"
         self.check([step("exclusive", "Kind.EXCLUSIVE"), computing, step("real", then="sleep 1; echo ended >>.build/ran")])
