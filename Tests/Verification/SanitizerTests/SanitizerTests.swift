@@ -30,7 +30,7 @@ private func onTwoThreads(_ body: @escaping @Sendable (Int) -> Void) {
 }
 
 @Suite("The thread sanitizer")
-struct MutexTests {
+struct AnnotationTests {
     @Test("reports no race for a mutex that threads have to wait for")
     func contended() {
         let (count, lock, turns) = (Shared(0), Lock(), 200)
@@ -43,6 +43,22 @@ struct MutexTests {
             }
         }
         #expect(count.value == 2 * turns)
+    }
+
+    @Test("reports no race for a continuation that is resumed before its task suspends")
+    func resumedEarly() async {
+        let count = Shared(0)
+        let isResumed = Atomic(false)
+        await withCheckedContinuation { continuation in
+            Thread.detachNewThread {
+                count.value += 1
+                continuation.resume()
+                isResumed.store(true, ordering: .relaxed)
+            }
+            // A relaxed load orders nothing for the sanitizer.
+            while !isResumed.load(ordering: .relaxed) { sched_yield() }
+        }
+        #expect(count.value == 1)
     }
 }
 

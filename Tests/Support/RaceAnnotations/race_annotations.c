@@ -1,4 +1,4 @@
-// Tells the thread sanitizer about Swift's `Mutex`. script/sanitize links this file with `--wrap`.
+// Tells the thread sanitizer about Swift's `Mutex` and continuations. script/sanitize links this file with `--wrap`.
 //
 // A free mutex is locked and unlocked by inlined atomic operations, which the sanitizer sees. A contended one changes hands inside
 // libswiftSynchronization and the kernel, which it does not see. These wrappers report that handover at the address of the same atomic.
@@ -27,4 +27,15 @@ SWIFT_METHOD void annotated_lock(uint32_t thread, void *SELF mutex) {
 SWIFT_METHOD void annotated_unlock(void *SELF mutex) {
     __tsan_release(mutex);
     real_unlock(mutex);
+}
+
+// Swift reports the resumption of a continuation at the address of its task. But a task that was resumed before it could suspend never takes that
+// report. After each `await`, a task first frees the callee's frame, so this wrapper takes the report there.
+SWIFT_METHOD void *swift_task_getCurrent(void);
+SWIFT_METHOD void __real_swift_task_dealloc(void *frame);
+
+SWIFT_METHOD void __wrap_swift_task_dealloc(void *frame) {
+    void *task = swift_task_getCurrent();
+    if (task) __tsan_acquire(task);
+    __real_swift_task_dealloc(frame);
 }
