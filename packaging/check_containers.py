@@ -160,7 +160,15 @@ def check_compose() -> None:
     require_backup(servers[0], backup)
     print("  the site and its backups survived the loss of two data volumes")
     check_returning_volume(servers)
+    check_unready_server(servers[0])
     check_compose_upgrade(servers, backup)
+
+
+def check_unready_server(server: Visitor) -> None:
+    shell("docker compose down && docker compose up -d starling-a")
+    wait("a server without a majority is not ready", lambda: server.request("/readyz")[0] == HTTPStatus.SERVICE_UNAVAILABLE)
+    shell("! podman healthcheck run $(docker compose ps --quiet starling-a)")
+    print("  the health check failed for a server that was not ready")
 
 
 def check_returning_volume(servers: list[Visitor]) -> None:

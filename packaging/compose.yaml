@@ -16,14 +16,13 @@ x-server: &server
   security_opt: ["no-new-privileges:true"]
   command: [starling, serve, --data, /var/lib/starling/data, --open]
   healthcheck:
+    # With CMD, Podman 4.3 splits the script at its spaces, and the check always succeeds.
     test:
-      - CMD
-      - bash
-      - -c
+      - CMD-SHELL
       - >-
-        exec 3<>/dev/tcp/127.0.0.1/7480
+        bash -c "exec 3<>/dev/tcp/127.0.0.1/7480
         && printf 'GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' >&3
-        && grep -q '^HTTP/1.1 200' <&3
+        && grep -q '^HTTP/1.1 200' <&3"
     interval: 5s
     timeout: 3s
     start_period: 5m

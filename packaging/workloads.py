@@ -67,7 +67,7 @@ def compose(**variables: str) -> list[Workload]:
             volumes={mount["target"]: mount["source"] for mount in service["volumes"]},
             scratch=service["tmpfs"],
             grace_seconds=seconds(service["stop_grace_period"]),
-            readiness=service["healthcheck"]["test"][1:],
+            readiness=["sh", "-c", service["healthcheck"]["test"][1]],
         )
         for name, service in sorted(services.items())
     ]
