@@ -45,10 +45,11 @@ struct ProxyTests {
         let token = try #require(account.firstMatch(of: #/name="token" value="([^"]+)"/#)?.1, "\(account)")
         #expect(try await curl("\(page)/users/alice/atom").contains("<link href=\"\(page)/"))
 
-        // As large as the servers take it.
+        // As large as the servers take it. The unoptimised server needs three seconds of processor time for that.
         let data = try cluster.directory.write(
             "{\"posts\":[]" + String(repeating: " ", count: 16_700_000) + "}", to: "data.json")
-        let brought = try await curl("-F", "token=\(token)", "-F", "file=@\(data)", "\(page)/account/data")
+        let brought = try await curl(
+            "--max-time", "50", "-F", "token=\(token)", "-F", "file=@\(data)", "\(page)/account/data")
         #expect(brought.contains("0 new posts were imported."), "\(brought.suffix(2_000))")
 
         // An event comes while the stream is open: a proxy that kept it back would have nothing when the time is up.
