@@ -18,12 +18,13 @@ UNPACK = "Tests/Compatibility/released-program"
 def thorough_jobs() -> list[Job]:
     # Those with real clocks do much work within their time limits.
     jobs = {job.name: replace(job, is_timed=job.kind == Kind.REAL) for job in swift_tests.thorough_jobs()}
-    year, journey = jobs.pop("thorough/Command/Year.year"), jobs.pop("thorough/Command/Browser.wholeJourney")
+    year = jobs.pop("thorough/Command/Year.year")
+    exclusive = [jobs.pop(f"thorough/Command/{name}") for name in ("Browser.wholeJourney", "RecordFlood.thorough")]
     first = "aa2d04d7"
     return [
         *jobs.values(),
         replace(year, command=f"{UNPACK} {first} && {year.command}", requires=(released_program(first),)),
-        replace(journey, kind=Kind.EXCLUSIVE),
+        *(replace(job, kind=Kind.EXCLUSIVE) for job in exclusive),
     ]
 
 

@@ -63,8 +63,17 @@ extension RestoreService {
         await Task {
             // The other servers may have stopped already.
             let permit = await Task { await runner.permit() }.value(within: .milliseconds(100)) ?? nil
-            let isSaved = await Task { await saveLatestState(permit) }.value(within: .seconds(1))
-            // One member's records can make that too slow, and the process does not wait for `keepLatestState`.
+            var isSaved: Bool? = false
+            // Only a server that still answers is worth the longer wait.
+            let probe = Task { try await index.position(of: server, .local) }
+            if await probe.result(within: .seconds(1)) != nil {
+                isSaved = await Task { await saveLatestState(permit) }.value(within: .seconds(5))
+            }
+            if isSaved == nil {
+                let delay = Failure(.busy, "it took over 5 s, so a restore from it may lack the last changes")
+                log.record(delay, failingTo: "save the latest state before the stop")
+            }
+            // The process does not wait for `keepLatestState`.
             if isSaved != true { _ = await Task { await saveFromIndex() }.value(within: .seconds(2)) }
         }.value
     }
