@@ -14,7 +14,8 @@ from servers import BROKEN, Response
 from watch import Watch
 
 # With little memory and a short log, half a MiB causes a snapshot and a move, and leaves a paused follower behind.
-SETTINGS = ["--memory-mebibytes", "4", "--segment-mebibytes", "1", "--trailing-entries", "10", "--no-request-limits", "--password-rounds", "10"]
+SETTINGS = ["--memory-mebibytes", "4", "--segment-mebibytes", "1", "--trailing-entries", "10"]
+SETTINGS += ["--no-request-limits", "--password-rounds", "10"]
 # The statuses in RestartPreventExitStatus of the package's service, and crashes.
 FORBIDDEN_ENDS = (2, 6, -signal.SIGABRT, -signal.SIGSEGV, -signal.SIGBUS, -signal.SIGILL, -signal.SIGTRAP)
 FAILED_STARTS = 4
