@@ -18,8 +18,6 @@ from job import Job, Kind, file_of
 from result import Result, State, result_of
 
 ISOLATED = Path(__file__).with_name("isolated")
-# In seconds. Builds and computing jobs have none, because other jobs can delay them at will.
-TIMEOUT = 1800
 
 
 def lower_priority(job: Job) -> None:
@@ -70,10 +68,10 @@ def run_command(job: Job, log: TextIO, can_isolate: bool) -> list[str]:
     )
     problems = []
     try:
-        if status := process.wait(None if job.kind.has_low_priority else TIMEOUT):
+        if status := process.wait(None if job.kind.has_low_priority else job.timeout_seconds):
             problems = [f"the job ended with status {status}"]
     except subprocess.TimeoutExpired:
-        problems = [f"the job did not end within {TIMEOUT} seconds"]
+        problems = [f"the job did not end within {job.timeout_seconds} seconds"]
     finally:
         end(process)
         if problems and any(scratch.iterdir()):

@@ -42,6 +42,8 @@ class Job:
     requires: tuple[Requirement, ...] = ()
     # It asserts a duration, so it starts after all builds, and has priority.
     is_timed: bool = False
+    # Builds and computing jobs have no timeout, because other jobs can delay them at will.
+    timeout_seconds: int = 1800
     # Without a slot, it starts however many jobs of its kind are running.
     takes_slot: bool = True
     # It installs packages, so it needs the machine's network.

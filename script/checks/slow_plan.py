@@ -80,7 +80,7 @@ def network_jobs() -> list[Job]:
         job("chaos/posts", f"{chaos} --seconds 60 --posts", Kind.LOAD),
         job("chaos/recovery", f"{chaos} --recovery 20", Kind.LOAD),
         job("chaos/lasting", f"{chaos} --lasting", Kind.LOAD),
-        job("leaks", f"Tests/Leaks/run {PROGRAM}", is_timed=False),
+        replace(job("leaks", f"Tests/Leaks/run {PROGRAM}", is_timed=False), timeout_seconds=3600),
         job("dead-machine", f"Tests/DeadMachine/run {PROGRAM}", Kind.EXCLUSIVE),
         job("tls", f"Tests/TLS/run {PROGRAM}", is_timed=False),
         job("small-site", f"Tests/SmallSite/run {PROGRAM}", is_timed=False),

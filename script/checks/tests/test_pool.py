@@ -72,6 +72,9 @@ class PoolTests(unittest.TestCase):
         self.check(jobs, "a/bad", status=1)
         self.assertEqual(self.ran(), ["a/bad"])
 
+    def test_a_job_that_hangs_fails(self):
+        self.assertIn("did not end within 2 seconds", self.check([step("hangs", "timeout_seconds=2", "sleep 600")], status=1))
+
     def test_the_longest_jobs_go_first(self):
         self.check([step(name, "Kind.COMPUTING") for name in ("short", "longer", "long")])
         self.assertEqual(self.ran(), ["longer", "long", "short"])
