@@ -40,6 +40,17 @@ struct ClaimTests {
         #expect(try await other.finish(rememberedFor: .seconds(60)))
     }
 
+    @Test("A slow machine does not shorten the leases of these tests")
+    func slowMachine() async throws {
+        let test = TestMicroblog()
+        let (own, other) = claims(test)
+        #expect(try await own.take(for: .seconds(60)))
+        // This real time must not count.
+        try await Task.sleep(for: .milliseconds(5))
+        await test.store.pass(milliseconds: 59_999)
+        #expect(try await other.state() == .claimed)
+    }
+
     @Test("A server can renew its claim, but not after another one took it")
     func renewal() async throws {
         let test = TestMicroblog()

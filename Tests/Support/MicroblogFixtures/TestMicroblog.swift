@@ -7,6 +7,7 @@ import Testing
 import Waiting
 
 /// A microblog in this process's memory, with the policies and the state machine of the real one.
+/// Its leases end only through `store.pass`.
 struct TestMicroblog {
     let store: InMemoryTupleStore
     let microblog: Microblog
@@ -27,7 +28,9 @@ struct TestMicroblog {
         machine.memoryLimit = memoryLimit
         machine.diskLimit = diskLimit
         machine.featureLevel = level
-        store = clock.map { InMemoryTupleStore(clock: $0) } ?? InMemoryTupleStore(holding: machine)
+        store =
+            clock.map { InMemoryTupleStore(clock: $0, leaseTime: .manual) }
+            ?? InMemoryTupleStore(holding: machine, leaseTime: .manual)
         var settings = Microblog.Settings()
         if ProcessInfo.processInfo.environment["STARLING_SMALL_INDEX_CACHE"] != nil {
             settings.indexKeeper = IndexKeeper(

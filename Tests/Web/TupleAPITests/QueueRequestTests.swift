@@ -6,7 +6,7 @@ import TupleSpace
 /// The requests that the client libraries make for queues.
 @Suite("For queues, the HTTP API", .timeLimit(.minutes(5)))
 struct QueueRequestTests {
-    private let store = InMemoryTupleStore()
+    private let store = InMemoryTupleStore(leaseTime: .manual)
 
     private func count() async throws -> UInt64 {
         try await store.count(Template([.any]), in: "s", consistency: .linearizable).count

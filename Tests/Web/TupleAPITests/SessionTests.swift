@@ -6,7 +6,7 @@ import TupleSpace
 
 @Suite("A session over HTTP", .timeLimit(.minutes(5)))
 struct SessionTests {
-    private let store = InMemoryTupleStore()
+    private let store = InMemoryTupleStore(leaseTime: .manual)
 
     private func write(_ numbers: Int64...) async throws {
         for number in numbers { _ = try await store.write(Tuple([.string("job"), .int(number)]), to: "s", key: nil) }

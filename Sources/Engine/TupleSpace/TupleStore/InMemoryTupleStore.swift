@@ -1,5 +1,12 @@
 /// A tuplespace in this process's memory, without replication. It is for tests of code that uses a `TupleStore`.
 public struct InMemoryTupleStore: SharedTupleStore {
+    /// What moves the time by which leases, sessions and waiting takes end.
+    package enum LeaseTime: Sendable {
+        case real
+        /// Only `pass` does, so a busy machine cannot change a test's result.
+        case manual
+    }
+
     private let tuples: InMemoryTuples
     private let credential: Credential
     public let clock: ClusterClock
@@ -8,16 +15,21 @@ public struct InMemoryTupleStore: SharedTupleStore {
     /// - Parameter credential: the credential of the store's user, whose name appears in events.
     public init(as credential: Credential = .anonymous) { self.init(holding: StateMachine(), as: credential) }
 
+    package init(leaseTime: LeaseTime) { self.init(holding: StateMachine(), leaseTime: leaseTime) }
+
     /// Creates an empty store that uses this clock, even if the clock goes back.
-    package init(clock: ClusterClock) {
+    package init(clock: ClusterClock, leaseTime: LeaseTime = .real) {
         var machine = StateMachine()
         machine.featureLevel = FeatureLevels.clocks
-        self.init(holding: machine, clock: clock)
+        self.init(holding: machine, clock: clock, leaseTime: leaseTime)
     }
 
     /// Creates a store with the present contents of a state machine.
-    init(holding machine: StateMachine, as credential: Credential = .anonymous, clock: ClusterClock = ClusterClock()) {
-        self.init(InMemoryTuples(machine, clock), as: credential, clock)
+    init(
+        holding machine: StateMachine, as credential: Credential = .anonymous, clock: ClusterClock = ClusterClock(),
+        leaseTime: LeaseTime = .real
+    ) {
+        self.init(InMemoryTuples(machine, clock, leaseTime), as: credential, clock)
     }
 
     private init(_ tuples: InMemoryTuples, as credential: Credential, _ clock: ClusterClock) {

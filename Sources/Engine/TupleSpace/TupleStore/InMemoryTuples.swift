@@ -16,7 +16,8 @@ actor InMemoryTuples {
     private(set) var applied = Applied()
     var batch = BatchWriter()
     let clock: ClusterClock
-    private let started = ContinuousClock.now
+    /// nil if only `pass` moves the time.
+    private let started: ContinuousClock.Instant?
     /// The milliseconds that `pass` has added.
     private var skipped: UInt64 = 0
     private var nextSequence: UInt64 = 1
@@ -32,8 +33,9 @@ actor InMemoryTuples {
     private var timerAt: UInt64?
     var clientSessions = ClientSessions()
 
-    init(_ machine: StateMachine, _ clock: ClusterClock) {
+    init(_ machine: StateMachine, _ clock: ClusterClock, _ leaseTime: InMemoryTupleStore.LeaseTime) {
         self.clock = clock
+        started = leaseTime == .real ? .now : nil
         let open = Operation.openSession(timeoutMilliseconds: Limits.sessionTimeoutMilliseconds.upperBound)
         var writer = ByteWriter()
         open.encode(into: &writer)
@@ -145,6 +147,7 @@ actor InMemoryTuples {
 
     /// Milliseconds since this store was created, including skipped time.
     var now: UInt64 {
+        guard let started else { return skipped }
         let (seconds, attoseconds) = (ContinuousClock.now - started).components
         return UInt64(seconds) * 1_000 + UInt64(attoseconds) / 1_000_000_000_000_000 + skipped
     }
