@@ -27,7 +27,7 @@ import Testing
 
     @Test("If there are accounts, an adaptor acts with a user's token, and only under their name")
     func accounts() async throws {
-        try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
+        try await withCluster(servers: 1) { cluster in
             let password = "a horse on the battery"
             for (name, role) in [("alice", "admin"), ("bob", "user")] {
                 let made = try await cluster.run(["admin", "user", "create", name, "--role", role], input: password)

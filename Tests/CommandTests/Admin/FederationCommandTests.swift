@@ -21,7 +21,7 @@ import Testing
 
     @Test("The restore and the state of a restored site say that federation is paused, and how to resume it")
     func restored() async throws {
-        let settings = ["--password-rounds", "10", "--public-address", "https://blog.example"]
+        let settings = ["--public-address", "https://blog.example"]
         try await withCluster(servers: 1, settings) { cluster in
             try await federate(cluster)
             try await restore(cluster, settings)
@@ -69,7 +69,7 @@ import Testing
     func rules() async throws {
         let cluster = try await TestCluster(servers: 1)
         defer { cluster.end() }
-        try await cluster.startAll(["--password-rounds", "10", "--public-address", "https://blog.example"])
+        try await cluster.startAll(["--public-address", "https://blog.example"])
         _ = try await cluster.run(["admin", "user", "create", "ada", "--role", "admin"], input: AppUser.password)
         let on = try await cluster.run(["admin", "federation", "on", "--only-allowed", "on"])
         try #require(on.code == 0, "\(on.errors)")

@@ -10,7 +10,7 @@ struct MailCommandTests {
 
     private func withSite(servers: Int, _ body: (TestCluster, RunningProgram) async throws -> Void) async throws {
         try await withCluster(
-            servers: servers, ["--password-rounds", "10", "--public-address", "https://blog.example"]
+            servers: servers, ["--public-address", "https://blog.example"]
         ) { cluster in
             let script = Repository.url("Tests/CommandTests/Admin/mail_server.py").path
             let smtp = try RunningProgram(at: "/usr/bin/python3", [script, "\(port)"], in: cluster.directory)

@@ -5,7 +5,7 @@ import Testing
 struct SpamCommandTests {
     @Test("Operators change the rules, which hold for programs, too, and find a sender and suspend it")
     func spam() async throws {
-        try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
+        try await withCluster(servers: 1) { cluster in
             func run(_ arguments: String..., input: String = "") async throws -> Program.Result {
                 try await cluster.run(["admin"] + arguments, input: input)
             }

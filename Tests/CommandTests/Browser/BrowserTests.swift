@@ -101,7 +101,7 @@ struct BrowserTests {
         let cluster = try await TestCluster(servers: servers)
         defer { cluster.end() }
         cluster.takesVideo = true
-        try await cluster.startAll(["--password-rounds", "10"] + flags)
+        try await cluster.startAll(flags)
         try await cluster.waitUntil("a", says: "secret=")
         let secret = try #require(cluster.log("a").firstMatch(of: #/secret=([\w-]+)/#)?.1)
         let result = try await Program.run(

@@ -27,7 +27,7 @@ struct OperatorSignalTests {
 
     @Test("commands go by the cluster's feature level, and not by the servers' versions")
     func featureLevel() async throws {
-        try await withCluster(servers: 1, ["--password-rounds", "10", "--feature-level", "9"]) { cluster in
+        try await withCluster(servers: 1, ["--feature-level", "9"]) { cluster in
             let refused = try await cluster.run(["admin", "replace-secrets"])
             #expect(refused.errors.contains("have been updated"))
             #expect(try await cluster.run(["cluster", "status"]).output.contains("feature level 9\n"))
@@ -48,7 +48,7 @@ struct OperatorSignalTests {
 
     @Test("a site that is closed after a recovery shows in all signals")
     func closedSite() async throws {
-        try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
+        try await withCluster(servers: 1) { cluster in
             _ = try await cluster.run(admin, input: password)
             _ = try await cluster.stop("a")
             let arguments = cluster.serveArguments("a")

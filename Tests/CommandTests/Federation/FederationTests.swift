@@ -14,7 +14,7 @@ struct FederationTests {
         let cluster = try await TestCluster(servers: 3)
         defer { cluster.end() }
         let settings = [
-            "--password-rounds", "10", "--public-address", "https://blog.example", "--outgoing-host",
+            "--public-address", "https://blog.example", "--outgoing-host",
             "b.example=http://127.0.0.1:\(port)",
         ]
         try await cluster.startAll(settings)

@@ -8,7 +8,7 @@ struct AccountCommandTests {
 
     @Test("are created by the operator, and from then on every interface requires a signed-in user to write")
     func accounts() async throws {
-        try await withCluster(servers: 3, ["--password-rounds", "10"]) { cluster in
+        try await withCluster(servers: 3) { cluster in
             let open = try await cluster.run(["post", "--user", "mallory", "--topic", "t", "before"])
             #expect(open.code == 0, "\(open.errors)")
             let first = try await cluster.run(
@@ -118,7 +118,7 @@ struct AccountCommandTests {
                 cluster.kill(name)
                 let me = try await cluster.run(["whoami"])
                 #expect(me.output == "bob\n", "without \(name): \(me.errors)")
-                try cluster.start(name, ["--password-rounds", "10"])
+                try cluster.start(name)
                 try await cluster.waitUntilReady(name)
             }
             #expect(try await cluster.run(["logout"]).output == "bob is signed out\n")
@@ -128,7 +128,7 @@ struct AccountCommandTests {
 
     @Test("an operator restricts a topic to some users, and creates an invitation")
     func topics() async throws {
-        try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
+        try await withCluster(servers: 1) { cluster in
             for (name, role) in [("alice", "admin"), ("bob", "user")] {
                 #expect(
                     try await cluster.run(["admin", "user", "create", name, "--role", role], input: password).code == 0)
@@ -160,7 +160,7 @@ struct AccountCommandTests {
 
     @Test("an operator suspends several accounts, exports a user's data, and deletes accounts")
     func manyAccounts() async throws {
-        try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
+        try await withCluster(servers: 1) { cluster in
             for (name, role) in [("alice", "admin"), ("pills1", "user"), ("pills2", "user")] {
                 #expect(
                     try await cluster.run(["admin", "user", "create", name, "--role", role], input: password).code == 0)
@@ -190,7 +190,7 @@ struct AccountCommandTests {
 
     @Test("login uses the site's public address, unless --web names another one")
     func publicAddress() async throws {
-        let settings = ["--password-rounds", "10", "--public-address", "http://127.0.0.1:1"]
+        let settings = ["--public-address", "http://127.0.0.1:1"]
         try await withCluster(servers: 1, settings) { cluster in
             let made = try await cluster.run(["admin", "user", "create", "alice", "--role", "admin"], input: password)
             #expect(made.code == 0, "\(made.errors)")

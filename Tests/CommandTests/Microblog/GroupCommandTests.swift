@@ -6,7 +6,7 @@ struct GroupCommandTests {
 
     @Test("operators and members manage them, and no post for a group becomes public")
     func groups() async throws {
-        try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
+        try await withCluster(servers: 1) { cluster in
             /// - Parameter text: a last argument with spaces.
             @discardableResult
             func run(_ line: String, _ text: String..., code: Int = 0, says words: String = "") async throws -> String {

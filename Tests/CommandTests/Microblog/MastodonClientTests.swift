@@ -18,7 +18,7 @@ struct MastodonClientTests {
     ) async throws {
         let cluster = try await TestCluster(servers: servers)
         defer { cluster.end() }
-        try await cluster.startAll(["--password-rounds", "10"] + settings)
+        try await cluster.startAll(settings)
         try await cluster.waitUntil("a", says: "secret=")
         let secret = try #require(cluster.log("a").firstMatch(of: #/secret=([\w-]+)/#)?.1)
         let addresses = ["http://\(cluster.httpAddress("a"))"]
@@ -82,7 +82,7 @@ struct MastodonClientTests {
         defer { cluster.end() }
         let page = "https://localhost:\(port)"
         let settings =
-            ["--password-rounds", "10", "--public-address", page, "--trusted-proxies", "127.0.0.1"]
+            ["--public-address", page, "--trusted-proxies", "127.0.0.1"]
             + Self.pushing(to: phone)
         func start(_ name: String) throws {
             try cluster.launch(

@@ -9,7 +9,7 @@ struct MembersCommandTests {
 
     @Test("posts follow the site's default, and a closed site needs a token")
     func closing() async throws {
-        try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
+        try await withCluster(servers: 1) { cluster in
             _ = try await cluster.run(["admin", "user", "create", "ada", "--role", "admin"], input: password)
             let key = try await Program.run(
                 at: "/usr/bin/curl",
@@ -36,7 +36,7 @@ struct MembersCommandTests {
 
     @Test("a site does not close while an older server would stay open", .thorough)
     func upgrade() async throws {
-        try await withCluster(servers: 1, ["--password-rounds", "10", "--feature-level", "8"]) { cluster in
+        try await withCluster(servers: 1, ["--feature-level", "8"]) { cluster in
             _ = try await cluster.run(["admin", "user", "create", "ada", "--role", "admin"], input: password)
             #expect(try await cluster.run(["admin", "access", "closed"]).errors.contains("have been updated"))
         }

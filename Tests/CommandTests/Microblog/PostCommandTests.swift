@@ -31,7 +31,7 @@ struct PostCommandTests {
 
     @Test("takes as many characters as the site allows")
     func length() async throws {
-        try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
+        try await withCluster(servers: 1) { cluster in
             let password = "a horse on the battery"
             _ = try await cluster.run(["admin", "user", "create", "ada", "--role", "admin"], input: password)
             let request = ["-H", "Content-Type: application/json", "-d", #"{"name":"ada","password":"\#(password)"}"#]
@@ -52,7 +52,7 @@ struct PostCommandTests {
 
     @Test("A signed-in user sees what their page shows: content warnings first, and no blocked users")
     func signedIn() async throws {
-        try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
+        try await withCluster(servers: 1) { cluster in
             let web = "http://\(cluster.httpAddress("a"))"
             func send(_ path: String, _ fields: String, as token: String) async throws -> String {
                 let headers = ["-H", "Authorization: Bearer \(token)", "-H", "Content-Type: application/json"]

@@ -32,13 +32,13 @@ import Waiting
     private func startWithBackup(_ cluster: TestCluster, folders: [String: String]) async throws {
         // A server gets its folder only with a restart. Otherwise `a` could begin a backup before its restart, and leave its claim behind for ten
         // minutes; or another server could make the backup while `a` is down.
-        for name in cluster.names { try cluster.start(name, ["--password-rounds", "10"]) }
+        for name in cluster.names { try cluster.start(name) }
         for name in cluster.names { try await cluster.waitUntilReady(name) }
         try await makeAccount(cluster)
         // A server first looks some seconds after its start, and then only after a minute.
         for name in cluster.names {
             _ = try await cluster.stop(name)
-            try cluster.start(name, ["--password-rounds", "10", "--backups", folders[name] ?? ""])
+            try cluster.start(name, ["--backups", folders[name] ?? ""])
             try await cluster.waitUntilReady(name)
             try await waitForMetric(isSet: true, at: name, cluster)
         }
@@ -93,7 +93,7 @@ import Waiting
 
     @Test("A backup that was saved by hand counts until it is deleted, and not at all in a restored site without it")
     func byHand() async throws {
-        try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
+        try await withCluster(servers: 1) { cluster in
             try await makeAccount(cluster)
             for name in ["first", "second"] {
                 try #require(try await cluster.run(["operator", "snapshot", "save", "--out", name]).code == 0)

@@ -35,7 +35,7 @@ struct PagePortTests {
 
     @Test("User content is shown where it cannot run scripts, and password fields are masked and work with managers")
     func sandbox() async throws {
-        try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
+        try await withCluster(servers: 1) { cluster in
             let password = "a horse on the battery"
             let made = try await cluster.run(["admin", "user", "create", "alice", "--role", "admin"], input: password)
             #expect(made.code == 0, "\(made.errors)")
@@ -73,7 +73,7 @@ struct PagePortTests {
         try cluster.start(
             "a",
             [
-                "--password-rounds", "10", "--web-certificate", "plan/a.cert.pem", "--web-certificate-key",
+                "--web-certificate", "plan/a.cert.pem", "--web-certificate-key",
                 "plan/a.key.pem",
             ])
         try await cluster.waitUntil("a", says: "secret=")

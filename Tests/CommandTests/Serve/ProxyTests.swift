@@ -16,7 +16,7 @@ struct ProxyTests {
         let cluster = try await TestCluster(servers: 3)
         defer { cluster.end() }
         let page = "https://\(Self.name):\(port)"
-        let settings = ["--public-address", page, "--trusted-proxies", "127.0.0.1", "--password-rounds", "10"]
+        let settings = ["--public-address", page, "--trusted-proxies", "127.0.0.1"]
         try await cluster.startAll(settings)
         let running = try await proxy.start(as: Self.name, port, cluster)
         defer { running.kill() }

@@ -19,7 +19,7 @@ struct PushTests {
             receivers[name] = receiver
             try cluster.start(
                 name,
-                ["--password-rounds", "10", "--outgoing-host", "push.example=http://127.0.0.1:\(receiver.port)"])
+                ["--outgoing-host", "push.example=http://127.0.0.1:\(receiver.port)"])
         }
         for name in cluster.names { try await cluster.waitUntilReady(name) }
         for (name, role) in [("alice", "admin"), ("bob", "user")] {

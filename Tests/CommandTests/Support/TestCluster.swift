@@ -42,8 +42,12 @@ final class TestCluster {
 
     func httpPort(_ name: String) throws -> Int { base + 40 + (try #require(names.firstIndex(of: name))) }
 
+    /// At their usual cost, passwords would take much of a test's time.
     func serveArguments(_ name: String) -> [String] {
-        ["serve", "--data", "data-\(name)", "--name", name, "--plan", "plan/\(name).plan.json"]
+        [
+            "serve", "--data", "data-\(name)", "--name", name, "--plan", "plan/\(name).plan.json", "--password-rounds",
+            "10",
+        ]
     }
 
     func log(_ name: String) -> String {
