@@ -511,8 +511,10 @@ if Context.environment["STARLING_TESTS"] == "starling-fuzz" {
         cModule("AllocationMeter", path: "Fuzz/AllocationMeter"),
         program("starling-fuzz", imports: "AllocationMeter", "Fuzzing", path: "Fuzz/Runner"),
     ]
-    // The targets use little of the microblog, and optimising it would take minutes.
-    for target in social where target.name.starts(with: "Blog") || ["IndexRuntime", "Microblog"].contains(target.name) {
+    // Optimising takes minutes. The targets use little of the microblog, and the planted faults use only the base.
+    let blog = social.filter { $0.name.starts(with: "Blog") || ["IndexRuntime", "Microblog"].contains($0.name) }
+    let isSelfTest = Context.environment["STARLING_FUZZ_SELF_TEST"] != nil
+    for target in isSelfTest ? engine + social + web + verification : blog {
         target.swiftSettings = strictSwift() + [.unsafeFlags(["-Onone"])]
     }
 }

@@ -45,7 +45,7 @@ def jobs_with_own_builds() -> list[Job]:
         Job("build/application", "Tests/Compatibility/build-application", Kind.BUILD),
         Job("build/demo", "script/demo --help", Kind.BUILD),
         Job("demo", "script/demo --check", needs=("build/demo",)),
-        Job("build/fuzzers", "script/fuzz --list", Kind.BUILD),
+        Job("build/fuzzers", "script/fuzz --self-test --build", Kind.BUILD),
         Job("fuzzers", "script/fuzz --self-test", needs=("build/fuzzers",)),
     ]
     for name in ("address", "thread"):
