@@ -167,7 +167,7 @@ def check_compose() -> None:
 def check_unready_server(server: Visitor) -> None:
     shell("docker compose down && docker compose up -d starling-a")
     wait("a server without a majority is not ready", lambda: server.request("/readyz")[0] == HTTPStatus.SERVICE_UNAVAILABLE)
-    shell("! podman healthcheck run $(docker compose ps --quiet starling-a)")
+    shell('test "$(podman healthcheck run $(docker compose ps --quiet starling-a))" = unhealthy')
     print("  the health check failed for a server that was not ready")
 
 
