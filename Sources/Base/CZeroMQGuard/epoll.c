@@ -18,11 +18,12 @@ static bool is_zeromq_thread(void) {
     return prctl(PR_GET_NAME, name) == 0 && strncmp(name, prefix, sizeof prefix - 1) == 0;
 }
 
-// A broken socket is always readable. So a failure without EPOLLIN means that libzmq is not reading that socket.
+// libzmq calls its input handler once for a failure, and once more for EPOLLIN. Neither call may find the input paused, and the first
+// can pause it. A broken socket is always readable and writable, so libzmq needs no other report.
 int epoll_wait(int poller, struct epoll_event *events, int capacity, int milliseconds) {
     int count = epoll_pwait(poller, events, capacity, milliseconds, NULL);
     for (int i = 0; i < count; i++) {
-        if ((events[i].events & failures) && !(events[i].events & EPOLLIN) && is_zeromq_thread()) events[i].events &= ~failures;
+        if ((events[i].events & failures) && is_zeromq_thread()) events[i].events &= ~failures;
     }
     return count;
 }

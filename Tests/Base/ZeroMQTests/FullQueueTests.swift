@@ -4,10 +4,13 @@ import ZeroMQ
 
 /// Speaks ZMTP by hand, so that a test decides which frames arrive together.
 private struct RawDealer {
-    static let message: [UInt8] = [0, 1, 42]
     static let ping = command("\u{4}PING\0\0")
 
     private let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+
+    static func message(_ body: [UInt8]) -> [UInt8] {
+        [2] + withUnsafeBytes(of: UInt64(body.count).bigEndian, Array.init) + body
+    }
 
     private static func command(_ text: String) -> [UInt8] { [4, UInt8(text.utf8.count)] + Array(text.utf8) }
 
@@ -29,20 +32,26 @@ private struct RawDealer {
     func send(_ bytes: [UInt8]) { #expect(write(descriptor, bytes, bytes.count) == bytes.count) }
 
     /// The router's greeting is still unread, so the kernel resets the connection.
-    func die() { close(descriptor) }
+    func die() {
+        // A reset would discard the bytes that have not arrived yet.
+        var unsent: Int32 = 0
+        while ioctl(descriptor, UInt(TIOCOUTQ), &unsent) == 0, unsent > 0 { sched_yield() }
+        close(descriptor)
+    }
 }
 
 private func awaitEvent(_ event: SocketMonitor.Event, of monitor: SocketMonitor) throws {
     while try monitor.next()?.event != event { try #require(try awaitReadable(monitor.socket)) }
 }
 
-private func outliveSender() throws {
+private func outliveSender(messageBytes: Int) throws {
     let (router, endpoint) = try boundRouter(Context(), .receiveHighWaterMark(4))
     let monitor = try SocketMonitor(of: router)
     defer { monitor.close() }
     let dealer = try RawDealer(endpoint)
     try awaitEvent(.ready, of: monitor)
-    dealer.send(Array(repeatElement(RawDealer.message, count: 20).joined()) + RawDealer.ping + RawDealer.message)
+    let bodies = (1...9).map { [UInt8](repeating: $0, count: messageBytes) }
+    dealer.send(bodies.flatMap { RawDealer.message($0) + RawDealer.ping })
     try #require(try awaitReadable(router))
     dealer.die()
 
@@ -51,9 +60,11 @@ private func outliveSender() throws {
     try Poller().wait(milliseconds: 1_000)
     #expect(clock() - start < 50_000, "microseconds of processor time")
 
-    for _ in 0..<21 {
+    for body in bodies {
         try #require(try awaitReadable(router))
-        #expect(try router.receiveFrames()?.last == [42])
+        #expect(try router.receiveFrames()?.last == body)
+        // A slow reader lets the queue fill again.
+        try Poller().wait(milliseconds: 10)
     }
     try awaitEvent(.disconnected, of: monitor)
 }
@@ -62,6 +73,12 @@ private func outliveSender() throws {
 struct FullQueueTests {
     @Test("A sender that dies with a heartbeat behind the queue neither ends the process nor makes it spin")
     func senderDies() async {
-        await #expect(processExitsWith: .success) { try outliveSender() }
+        await #expect(processExitsWith: .success) { try outliveSender(messageBytes: 1) }
+    }
+
+    @Test("The process survives if the last bytes of a dead sender fill the queue")
+    func fillsAfterDeath() async {
+        // libzmq reads 8,192 bytes at a time, so it leaves some of these in the broken socket.
+        await #expect(processExitsWith: .success) { try outliveSender(messageBytes: 7_000) }
     }
 }
