@@ -45,7 +45,7 @@ struct ClaimTests {
         let test = TestMicroblog()
         let (own, other) = claims(test)
         #expect(try await own.take(for: .seconds(60)))
-        // This real time must not count.
+        // This sleep would end the lease early if the store counted real time.
         try await Task.sleep(for: .milliseconds(5))
         await test.store.pass(milliseconds: 59_999)
         #expect(try await other.state() == .claimed)

@@ -1,9 +1,9 @@
 /// A tuplespace in this process's memory, without replication. It is for tests of code that uses a `TupleStore`.
 public struct InMemoryTupleStore: SharedTupleStore {
-    /// What moves the time by which leases, sessions and waiting takes end.
+    /// The time by which leases, sessions and waiting takes end.
     package enum LeaseTime: Sendable {
         case real
-        /// Only `pass` does, so a busy machine cannot change a test's result.
+        /// Time moves only in `pass`, so a busy machine cannot change a test's result.
         case manual
     }
 
