@@ -18,11 +18,27 @@ extension String {
         }
         return pieces + [start == 0 ? all : Array(all[start...])]
     }
+
+    /// The texts before, between and after the occurrences of a separator.
+    public func pieces(separatedByBytesOf separator: String) -> [String] {
+        bytes(separatedBy: separator).map { String(decoding: $0, as: UTF8.self) }
+    }
+
+    public func replacingBytes(of part: String, with replacement: String) -> String {
+        containsBytes(of: part) ? pieces(separatedByBytesOf: part).joined(separator: replacement) : self
+    }
 }
 
 extension [UInt8] {
     fileprivate func offset(of part: [UInt8], from start: Int) -> Int? {
         guard let first = part.first, count - start >= part.count else { return nil }
-        return (start...count - part.count).first { self[$0] == first && self[$0...].starts(with: part) }
+        // Without optimisation, a loop over a range is many times slower.
+        let last = count - part.count
+        var offset = start
+        while offset <= last {
+            if self[offset] == first, self[offset...].starts(with: part) { return offset }
+            offset += 1
+        }
+        return nil
     }
 }

@@ -12,6 +12,7 @@ struct ByteSearchTests {
                 let pieces = text.split(separator: part, omittingEmptySubsequences: false).map { Array($0.utf8) }
                 #expect(text.bytes(separatedBy: part) == pieces)
                 #expect(text.containsBytes(of: part) == (pieces.count > 1))
+                #expect(text.replacingBytes(of: part, with: "ü") == text.replacing(part, with: "ü"))
             }
         }
     }

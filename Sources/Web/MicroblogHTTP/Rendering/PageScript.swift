@@ -1,5 +1,6 @@
 import TupleJSON
 import HTTPServer
+import WebBasics
 
 /// The page's script: the modules of `Sources/Social/WebResources/Assets/Script` in one file, without imports, comments and needless spaces.
 package enum PageScript {
@@ -47,15 +48,17 @@ package enum PageScript {
         Array("\"use strict\";\n(() => {\n\(before)\(modules.map(body).joined())\(after)})();\n".utf8)
     }
 
-    private static func lines(of module: String) -> [Substring] {
-        String(decoding: Resource.bytes("\(module).js"), as: UTF8.self).split(separator: "\n")
+    private static func lines(of module: String) -> [String] {
+        String(decoding: Resource.bytes("\(module).js"), as: UTF8.self).pieces(separatedByBytesOf: "\n").filter {
+            !$0.isEmpty
+        }
     }
 
     /// Signs that can lose their spaces outside of strings.
     private static let signs = [
         " => ", " = ", " === ", " !== ", " && ", " || ", " ?? ", " ? ", " : ", " + ", " - ", " < ", " > ", ", ", ": ",
         "; ", "{ ", " }", ") {", "if (", "for (",
-    ]
+    ].map { sign in (spaced: sign, packed: sign.filter { $0 != " " }) }
 
     private static func body(of module: String) -> String {
         lines(of: module).compactMap { line -> String? in
@@ -69,11 +72,11 @@ package enum PageScript {
 
     /// Every second part between quotes is a string, unless the line has a single quote in a regular expression. Such a line stays as it is.
     private static func packed(_ line: Substring) -> String {
-        let parts = line.split(separator: "\"", omittingEmptySubsequences: false).map(String.init)
+        let parts = String(line).pieces(separatedByBytesOf: "\"")
         guard !parts.count.isMultiple(of: 2) else { return String(line) }
         return parts.enumerated().map { index, part in
             guard index.isMultiple(of: 2) else { return part }
-            return signs.reduce(part) { text, sign in text.replacing(sign, with: sign.filter { $0 != " " }) }
+            return signs.reduce(part) { text, sign in text.replacingBytes(of: sign.spaced, with: sign.packed) }
         }.joined(separator: "\"")
     }
 }

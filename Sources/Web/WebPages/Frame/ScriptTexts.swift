@@ -2,11 +2,12 @@ import Microblog
 import Localization
 import MicroblogHTTP
 import TupleJSON
+import WebBasics
 
 /// The texts for a script. It asks for them with `say("New posts")`, and finds them on the page.
 enum ScriptTexts {
     static func json(of script: Asset = .script, in language: Language) -> String {
-        let calls = String(decoding: script.bytes, as: UTF8.self).split(separator: "say(\"").dropFirst()
+        let calls = String(decoding: script.bytes, as: UTF8.self).pieces(separatedByBytesOf: "say(\"").dropFirst()
         let keys = Set(calls.map { String($0.prefix { $0 != "\"" }) })
         let texts = Languages.texts(language.code).filter { keys.contains($0.key) }
         return JSON.object(

@@ -4,6 +4,7 @@ import Localization
 import Microblog
 import MicroblogHTTP
 import Synchronization
+import WebBasics
 
 /// The templates of `Sources/Social/WebResources/Templates`, compiled for each language when it is first needed. Texts such as `[[Reply]]` are translated,
 /// and constants such as `[[@name]]` are filled in.
@@ -40,8 +41,8 @@ final class Templates: Sendable {
     }
 
     static func fill(_ template: String, in language: Language) -> String {
-        let parts = template.split(separator: "[[", omittingEmptySubsequences: false)
-        return String(parts[0])
+        let parts = template.pieces(separatedByBytesOf: "[[")
+        return parts[0]
             + parts.dropFirst().map { part -> String in
                 let halves = part.split(separator: "]]", maxSplits: 1, omittingEmptySubsequences: false)
                 let (name, rest) = (String(halves[0]), halves.count > 1 ? String(halves[1]) : "")
