@@ -124,6 +124,9 @@ public struct Replica: Sendable {
         subscriptions.dispatched = self.machine.lastPosition
     }
 
+    /// Lends the replica without a copy. Unoptimised code copies even an `inout` value for each getter that it calls.
+    @inlinable package mutating func lend<Answer>(to question: (Replica) -> Answer) -> Answer { question(self) }
+
     public var status: Status { raft.status }
     /// For looking only. Do not keep the copy: the next append would then copy the log.
     package var consensus: Node { raft }

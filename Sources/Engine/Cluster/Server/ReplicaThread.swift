@@ -132,14 +132,14 @@ final class ReplicaThread<Files: FileSystem> {
 
     /// - Returns: the milliseconds to sleep if nothing happens.
     private func planPass() -> Int {
-        let within = ask { $0.planPass(at: .current) }
+        let within = replica.planPass(at: .current)
         // These tasks continue in each pass, and look at the time themselves.
         let isOccupied = stop != nil || !exports.isIdle || removedSince != nil && !hasToldRemoval
         return min(within, isOccupied ? 5 : boardIsBehind ? 100 : within)
     }
 
-    /// Reads a value that each pass needs. Without `inout`, even a call that changes nothing copies the whole value first, as this is a class.
-    private func ask<Answer>(_ question: (inout Replica) -> Answer) -> Answer { question(&replica) }
+    /// Reads a value that each pass needs. Otherwise, even a call that changes nothing copies the whole value first, as this is a class.
+    private func ask<Answer>(_ question: (Replica) -> Answer) -> Answer { replica.lend(to: question) }
 
     private func pass(fromPeers: Bool, fromClients: Bool) throws {
         let now = MonotonicTime.current
