@@ -36,7 +36,8 @@ static int find(void *library, void *place, const char *name) {
 }
 
 static int load(void) {
-    void *vips = dlopen("libvips.so.42", RTLD_NOW | RTLD_LOCAL);
+    // Each picture starts a process, which calls few of the functions in libvips' many libraries.
+    void *vips = dlopen("libvips.so.42", RTLD_LAZY | RTLD_LOCAL);
     // The last two functions belong to GLib, which libvips loads.
     return vips && find(vips, &init, "vips_init") && find(vips, &block_untrusted_set, "vips_block_untrusted_set")
         && find(vips, &operation_block_set, "vips_operation_block_set")
@@ -82,7 +83,7 @@ int starling_vips_start(void) {
 }
 
 int starling_vips_reads(int codec) {
-    void *heif = dlopen("libheif.so.1", RTLD_NOW | RTLD_NOLOAD);
+    void *heif = dlopen("libheif.so.1", RTLD_LAZY | RTLD_NOLOAD);
     void *(*context_alloc)(void);
     void (*context_free)(void *);
     int (*has_decoder)(int);
