@@ -24,7 +24,12 @@ func firstIndex(among count: Int, _ isBelow: (Int) -> Bool) -> Int {
         low &+= below &* quarter
         rest &-= 3 &* quarter
     }
-    return (low..<low + rest).reduce(low) { $0 &+ one(ifBelow: $1) }
+    var index = low
+    while rest > 0 {
+        rest &-= 1
+        index &+= one(ifBelow: low &+ rest)
+    }
+    return index
 }
 
 /// A 64-bit number that may begin at any multiple of 4 bytes, so that a row with other small numbers has no gap.

@@ -52,11 +52,17 @@ import TupleSpace
     }
 
     private static func parts(of value: Any, at path: String) -> [(path: String, part: any StoredPart)] {
-        if let part = value as? any StoredPart { return [(path, part)] }
-        if let group = value as? any StoredGroup { return group.parts.map { (path, $0) } }
-        let mirror = Mirror(reflecting: value)
-        guard mirror.displayStyle == .struct || value is any IndexTable else { return [] }
-        return mirror.children.flatMap { parts(of: $0.value, at: "\(path).\($0.label ?? "")") }
+        // The first cast of each type to a protocol searches the whole program, so only classes and optionals are cast.
+        let style = type(of: value) is AnyClass ? .class : Mirror(reflecting: value).displayStyle
+        switch style {
+        case .struct: break
+        case .class, .optional:
+            if let part = value as? any StoredPart { return [(path, part)] }
+            if let group = value as? any StoredGroup { return group.parts.map { (path, $0) } }
+            guard value is any IndexTable else { return [] }
+        default: return []
+        }
+        return Mirror(reflecting: value).children.flatMap { parts(of: $0.value, at: "\(path).\($0.label ?? "")") }
     }
 
     /// Continues from the last save of the file.

@@ -30,9 +30,10 @@ package struct Routes: Sendable {
         case variable(prefix: String, name: String)
 
         init(_ text: String) {
-            let prefix = String(text.prefix { $0 == "@" })
-            let rest = text.dropFirst(prefix.count)
-            self = rest.hasPrefix(":") ? .variable(prefix: prefix, name: String(rest.dropFirst())) : .literal(text)
+            let prefix = text.hasPrefix("@") ? "@" : ""
+            let isVariable = text.hasPrefix(prefix + ":")
+            self =
+                isVariable ? .variable(prefix: prefix, name: String(text.dropFirst(prefix.count + 1))) : .literal(text)
         }
 
         func takes(_ component: String) -> Bool {
@@ -96,10 +97,11 @@ package struct Routes: Sendable {
         if threads ?? (method == .get ? .readers : .shared) == .readers {
             handler = { [handler] context in try await context.respondAmongReaders(handler) }
         }
-        add(
-            Route(
-                method: method, pattern: pattern, options: options ?? defaultOptions,
-                components: Self.components(pattern).map(Component.init), handler: handler))
+        let components = Self.components(pattern)
+        let route = Route(
+            method: method, pattern: pattern, options: options ?? defaultOptions,
+            components: components.map(Component.init), handler: handler)
+        add(route, with: Shape(components))
     }
 
     /// Serves documents at the URL of a page. Caches learn that the response depends on the header `Accept`.
@@ -129,13 +131,14 @@ package struct Routes: Sendable {
 
     /// Adds another table's routes. If several routes match a path, one without variables answers, or else the first that was added.
     package mutating func add(_ other: Routes) {
-        for route in other.routes.values.joined() { add(route) }
+        for (shape, routes) in other.routes {
+            for route in routes { add(route, with: shape) }
+        }
     }
 
-    private mutating func add(_ route: Route) {
-        let shape = Shape(Self.components(route.pattern))
+    private mutating func add(_ route: Route, with shape: Shape) {
         routes[shape, default: []].append(route)
-        if !route.pattern.utf8.contains(UInt8(ascii: ":")) {
+        if !route.pattern.containsBytes(of: ":") {
             literals[route.pattern, default: [:]][route.method] = route
         }
         common[shape.first] = common[shape.first]?.common(with: route.options) ?? route.options
