@@ -7,6 +7,8 @@ import uuid
 from pathlib import Path
 from typing import NamedTuple
 
+from servers import NODE_OPTIONS
+
 from .player import SOON, Player
 
 HERE = Path(__file__).resolve().parents[1]
@@ -50,7 +52,7 @@ def kinds(program):
         "python": Kind((python, "-S", player, "plain")),
         "python-asyncio": Kind((python, "-S", player, "asyncio")),
         "python-zeromq": Kind((with_pyzmq(), player, "zeromq"), is_native=True),
-        "javascript": Kind((shutil.which("node") or "node", str(CLIENTS / "javascript/player.mjs"))),
+        "javascript": Kind((shutil.which("node") or "node", *NODE_OPTIONS, str(CLIENTS / "javascript/player.mjs"))),
         "swift": Kind((str(Path(program).absolute().parent / "client-player"),), is_native=True),
     }
 

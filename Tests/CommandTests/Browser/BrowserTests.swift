@@ -15,7 +15,7 @@ struct BrowserTests {
     func wholeJourney() async throws { try await runJourney([]) }
 
     private func runJourney(_ options: [String]) async throws {
-        try await run("journey.py", servers: 3) {
+        try await run("journey.py", servers: 3, takesVideo: true) {
             ["http://\($0.httpAddress("b"))", String($0.pid("a") ?? 0)] + options
         }
     }
@@ -50,7 +50,7 @@ struct BrowserTests {
     @Test(
         "an author on a phone posts photos, a thread and a video that plays at another server, and gets notifications")
     func composing() async throws {
-        try await run("composing.py", servers: 3) { ["http://\($0.httpAddress("b"))"] }
+        try await run("composing.py", servers: 3, takesVideo: true) { ["http://\($0.httpAddress("b"))"] }
     }
 
     @Test("an admin, a phone user, a screen-reader user and a heavy reader complete their typical tasks", .thorough)
@@ -96,11 +96,12 @@ struct BrowserTests {
 
     /// - Parameter arguments: what the script needs besides the secret of the first account and the address of the first server.
     private func run(
-        _ script: String, servers: Int, flags: [String] = [], _ arguments: (TestCluster) -> [String]
+        _ script: String, servers: Int, takesVideo: Bool = false, flags: [String] = [],
+        _ arguments: (TestCluster) -> [String]
     ) async throws {
         let cluster = try await TestCluster(servers: servers)
         defer { cluster.end() }
-        cluster.takesVideo = true
+        cluster.takesVideo = takesVideo
         try await cluster.startAll(flags)
         try await cluster.waitUntil("a", says: "secret=")
         let secret = try #require(cluster.log("a").firstMatch(of: #/secret=([\w-]+)/#)?.1)

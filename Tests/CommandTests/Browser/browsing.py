@@ -19,6 +19,8 @@ def launch(playwright, *, is_whole=False):
     program = "/usr/bin/chromium" if is_whole else "/usr/bin/chromium-headless-shell"
     # It reaches this machine only, whatever a page names.
     arguments = ["--no-sandbox", "--disable-gpu", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost"]
+    # Pages live too briefly to gain from optimised JavaScript.
+    arguments.append("--js-flags=--disable-optimizing-compilers")
     return playwright.chromium.launch(executable_path=program, args=arguments)
 
 
@@ -70,7 +72,11 @@ def is_under_strip(page, node):
 
 
 def check_access(page, *what, within="html"):
-    found = Axe().run(page, within, {"runOnly": RULES, "resultTypes": ["violations"]}).response["violations"]
+    if not page.evaluate("'axe' in window"):
+        page.evaluate(Axe().axe_script)
+    # Axe.run would load the script each time, and transfer the results of all other rules, too.
+    options = {"runOnly": RULES, "resultTypes": ["violations"]}
+    found = page.evaluate("async ([within, options]) => (await axe.run(within, options)).violations", [within, options])
     # To axe, a control that is scrolling under the strip is too small.
     found = [one for one in found if one["id"] != "target-size" or not all(is_under_strip(page, node) for node in one["nodes"])]
     assert not found, (what, [(one["id"], one["nodes"][0]["html"], one["nodes"][0]["failureSummary"]) for one in found])

@@ -15,7 +15,7 @@ import tarfile
 from functools import cache
 from pathlib import Path
 
-from servers import Failed
+from servers import NODE_OPTIONS, Failed
 
 from . import recorded
 from .cluster import ANSWERING, Cluster
@@ -188,11 +188,10 @@ def output(language, program, packages, cluster, arguments=()):
     command = sys.executable if language == "python" else shutil.which("node")
     if not command:
         raise Failed("Node.js is missing: script/bootstrap test installs it")
+    words = [command, *(() if language == "python" else NODE_OPTIONS), program, *arguments]
     variables = {**cluster.program.environment, "STARLING_CLIENT_FILE": str(cluster.plan / "client.json")}
     try:
-        result = subprocess.run(
-            [command, program, *arguments], env=environment(packages, variables), capture_output=True, text=True, timeout=ANSWERING
-        )
+        result = subprocess.run(words, env=environment(packages, variables), capture_output=True, text=True, timeout=ANSWERING)
     except subprocess.TimeoutExpired as late:
         raise Failed(f"{program.name} did not end within {ANSWERING} s; it printed: {(late.stdout or b'').decode()[-600:]}") from None
     if result.returncode:

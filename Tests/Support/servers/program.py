@@ -9,6 +9,9 @@ from typing import Any
 from .process import Process
 from .waiting import PATIENCE, Failed
 
+# Otherwise each process of Node.js spends a fifth of a second on optimising its HTTP parser, which is WebAssembly.
+NODE_OPTIONS = ("--liftoff-only",)
+
 
 def clean_environment(home: Path) -> dict[str, str]:
     """This process's variables, without the user's settings and proxies."""
