@@ -1,6 +1,7 @@
 import Foundation
 import Testing
 import Waiting
+import WebBasics
 
 @Suite struct DeletedDataTests {
     /// The names of the log segments and snapshots that contain a text.
@@ -9,7 +10,8 @@ import Waiting
         return try FileManager.default.contentsOfDirectory(atPath: directory).filter { name in
             guard name.hasPrefix("segment-") || name.hasPrefix("snapshot-") else { return false }
             // The server may have deleted the file meanwhile.
-            return FileManager.default.contents(atPath: "\(directory)/\(name)")?.range(of: Data(text.utf8)) != nil
+            let content = FileManager.default.contents(atPath: "\(directory)/\(name)") ?? Data()
+            return String(decoding: content, as: UTF8.self).containsBytes(of: text)
         }
     }
 

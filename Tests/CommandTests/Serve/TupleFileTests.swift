@@ -10,7 +10,9 @@ import Waiting
     private static let small = ["--memory-mebibytes", "16", "--trailing-entries", "10", "--segment-mebibytes", "1"]
     private static let count = 160
 
-    private static func text(_ number: Int) -> String { "number \(number) " + String(repeating: "z", count: 100_000) }
+    private static let filler = String(repeating: "z", count: 100_000)
+
+    private static func text(_ number: Int) -> String { "number \(number) " + filler }
 
     private func send(_ route: String, _ body: String, to address: String) async throws -> (status: Int, text: String) {
         let reply = try await PageServer("http://" + address).send("/v1/spaces/relations/" + route, body: body)

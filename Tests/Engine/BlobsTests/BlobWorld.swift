@@ -198,5 +198,6 @@ final class BlobWorld {
 /// Bytes that differ for each seed.
 func bytes(_ count: Int, _ seed: UInt8 = 1) -> [UInt8] {
     var random = SplitMix(seed: UInt64(seed))
-    return (0..<count).map { _ in UInt8(truncatingIfNeeded: random.next()) }
+    let words = (0...count / 8).map { _ in random.next() }
+    return words.withUnsafeBytes { Array(UnsafeRawBufferPointer(rebasing: $0[..<count])) }
 }

@@ -114,8 +114,10 @@ struct ModelRun {
 
     // MARK: - Comparing
 
-    private func compare<Result: Equatable>(_ what: String, _ machine: Result, _ model: Result) -> String? {
-        machine == model ? nil : "\(what): \(machine) instead of \(model)"
+    private func compare<Result: Equatable>(_ what: @autoclosure () -> String, _ machine: Result, _ model: Result)
+        -> String?
+    {
+        machine == model ? nil : "\(what()): \(machine) instead of \(model)"
     }
 
     private func differenceOfReplies(_ answers: [Harness.Answer]) -> String? {

@@ -41,7 +41,14 @@ let tinyOptions: LogOptions = {
 }()
 
 func entry(_ index: UInt64, term: UInt64 = 1, bytes: Int = 24) -> Entry {
-    let payload = (0..<bytes).map { UInt8(truncatingIfNeeded: UInt64($0) &* 7 &+ index &* 31 &+ term) }
+    var payload: [UInt8] = []
+    var byte = UInt8(truncatingIfNeeded: index &* 31 &+ term)
+    while payload.count < min(bytes, 256) {
+        payload.append(byte)
+        byte &+= 7
+    }
+    // The bytes repeat after 256, and copying is much faster than an unoptimised loop.
+    while payload.count < bytes { payload += payload.prefix(bytes - payload.count) }
     return Entry(index: LogIndex(index), term: Term(term), kind: .command, payload: payload)
 }
 

@@ -1,4 +1,5 @@
 import StarlingSockets
+import WebBasics
 
 @testable import HTTPServer
 
@@ -79,7 +80,7 @@ struct RawClient: Sendable {
 
     static func parse(_ text: String) throws -> Reply {
         guard let end = text.firstRange(of: "\r\n\r\n") else { throw NoReply() }
-        let lines = text[..<end.lowerBound].split(separator: "\r\n")
+        let lines = String(text[..<end.lowerBound]).pieces(separatedByBytesOf: "\r\n")
         let words = lines[0].split(separator: " ")
         guard words.count >= 2, let status = Int(words[1]) else { throw NoReply() }
         let fields = lines.dropFirst().map { line in

@@ -1,4 +1,5 @@
 import Testing
+import WebBasics
 
 /// Somebody at a browser: keeps its cookies, and sends forms with what the page has hidden in them.
 final class TestBrowser {
@@ -65,7 +66,8 @@ final class TestBrowser {
 
     /// The token that the forms of this session carry.
     func token() async throws -> String {
-        try String(#require(try await get("/account").body.firstMatch(of: #/name="token" value="([^"]+)"/#)?.1))
+        let pieces = try await get("/account").body.pieces(separatedByBytesOf: "name=\"token\" value=\"")
+        return try String(#require(pieces.dropFirst().first).prefix { $0 != "\"" })
     }
 
     /// Makes the first account.

@@ -1,6 +1,7 @@
 import Foundation
 import Repository
 import Testing
+import WebBasics
 
 /// This fails if a decoder is not part of any fuzz target.
 @Suite("Decoders")
@@ -61,8 +62,9 @@ struct DecoderTests {
     private static func signatures(in text: String) -> [(type: String, signature: String)] {
         var result: [(String, String)] = []
         var types: [(indentation: Int, name: String)] = []
-        let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
-        for (number, line) in lines.enumerated() {
+        let lines = text.pieces(separatedByBytesOf: "\n").map { $0[...] }
+        let keywords = ["func ", "init", "extension ", "struct ", "enum ", "class "]
+        for (number, line) in lines.enumerated() where keywords.contains(where: String(line).containsBytes) {
             let words = line.split(separator: " ").map(String.init)
             let indentation = line.prefix { $0 == " " }.count
             if let keyword = words.prefix(3).firstIndex(where: {
