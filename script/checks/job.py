@@ -3,6 +3,7 @@
 import enum
 import subprocess
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
 
 from requirements import Requirement
@@ -54,6 +55,7 @@ class Job:
     covers: tuple[str, ...] = ()
 
 
+@cache
 def file_of(name: str, suffix: str) -> Path:
     return FOLDER / "jobs" / f"{name}.{suffix}"
 

@@ -76,7 +76,7 @@ def run(jobs: list[Job], sources: str, durations: dict[str, int], cores: int, sh
         try:
             while ninja.poll() is None:
                 # The jobs report through files.
-                time.sleep(0.5)
+                time.sleep(1)
                 show_progress()
         except KeyboardInterrupt:
             ninja.terminate()
