@@ -1,5 +1,4 @@
 import Testing
-import WebBasics
 
 /// Somebody at a browser: keeps its cookies, and sends forms with what the page has hidden in them.
 final class TestBrowser {
@@ -66,8 +65,7 @@ final class TestBrowser {
 
     /// The token that the forms of this session carry.
     func token() async throws -> String {
-        let pieces = try await get("/account").body.pieces(separatedByBytesOf: "name=\"token\" value=\"")
-        return try String(#require(pieces.dropFirst().first).prefix { $0 != "\"" })
+        try String(#require(try await get("/account").body.firstMatch(of: #/name="token" value="([^"]+)"/#)?.1))
     }
 
     /// Makes the first account.
