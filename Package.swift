@@ -306,6 +306,7 @@ let baseTests = folder(
         tests("HTTPMessagesTests", imports: "HTTPMessages"),
         tests("InputFilesTests", imports: "InputFiles", "Repository"),
         tests("LocalizationTests", imports: "Localization"),
+        tests("StarlingThreadsTests", imports: "StarlingThreads"),
         tests("TimeoutsTests", imports: "Timeouts"),
         tests("SemaphoresTests", imports: "Semaphores", "Waiting"),
         tests("WebBasicsTests", imports: "WebBasics"),

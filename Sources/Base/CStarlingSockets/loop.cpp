@@ -59,6 +59,7 @@ int starling_loop_start(starling_loop *loop, const char *name, starling_loop_wor
     loop->context = context;
     pthread_t thread;
     if (int error = pthread_create(&thread, nullptr, run, loop)) return error;
+    // These calls are safe only because the thread of a loop never ends.
     pthread_setname_np(thread, std::string(name).substr(0, thread_name_bytes).c_str());
     pthread_detach(thread);
     return 0;

@@ -55,7 +55,7 @@ struct ProcessUsage {
             process.waitUntilExit()
             return (process.terminationStatus, output)
         }
-        #expect(status == 0 && output.contains("Test run with 1 test"), "\(output.suffix(4_000))")
+        #expect(status == 0 && output.contains("Test run with 1 test"), "\(output)")
     }
 
     private static func stopHarmlessGrowth() async {
