@@ -512,11 +512,16 @@ if Context.environment["STARLING_TESTS"] == "starling-fuzz" {
         cModule("AllocationMeter", path: "Fuzz/AllocationMeter"),
         program("starling-fuzz", imports: "AllocationMeter", "Fuzzing", path: "Fuzz/Runner"),
     ]
-    // Optimising takes minutes. The targets use little of the microblog, and the planted faults use only the base.
-    let blog = social.filter { $0.name.starts(with: "Blog") || ["IndexRuntime", "Microblog"].contains($0.name) }
+    // Swift obeys only the last -sanitize, so one argument names both.
+    let sanitize = ["-sanitize=fuzzer,address"]
+    // Optimising and instrumenting take minutes. The targets use little of the microblog, and the planted faults use no other Swift.
     let isSelfTest = Context.environment["STARLING_FUZZ_SELF_TEST"] != nil
-    for target in isSelfTest ? engine + social + web + verification : blog {
-        target.swiftSettings = strictSwift() + [.unsafeFlags(["-Onone"])]
+    for target in package.targets where target.swiftSettings != nil {
+        let isBlog = target.name.starts(with: "Blog") || ["IndexRuntime", "Microblog"].contains(target.name)
+        let isUnused = isSelfTest && !["Fuzzing", "starling-fuzz"].contains(target.name)
+        if isBlog || isUnused { target.swiftSettings?.append(.unsafeFlags(["-Onone"])) }
+        if !isUnused { target.swiftSettings?.append(.unsafeFlags(sanitize)) }
+        if target.type == .executable { target.linkerSettings = [.unsafeFlags(sanitize)] }
     }
 }
 
