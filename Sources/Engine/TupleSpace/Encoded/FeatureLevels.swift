@@ -62,8 +62,17 @@ public enum FeatureLevels {
     /// The state machine has the rules of jobs: see `JobRules`.
     public static let jobs: UInt32 = 11
 
+    /// A worker can say that it stops, and a suspect keeps only its own queue's worker from other jobs.
+    public static let deployments: UInt32 = 12
+
+    /// All steps of a chain answer to the id that `add` returned.
+    public static let chainIDs: UInt32 = 12
+
+    /// A schedule's next run is restored if it is lost, and follows the rules of its time zone.
+    public static let scheduleRepair: UInt32 = 12
+
     /// The highest level that any feature needs.
-    public static let highest: UInt32 = 11
+    public static let highest: UInt32 = 12
 
     /// - Parameter command: a command with its header, as it is sent to the leader. It may be malformed.
     /// - Returns: 0 for commands that the first release supports. A new cluster takes these, too, although it begins at level 1.

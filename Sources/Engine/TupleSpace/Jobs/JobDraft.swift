@@ -4,6 +4,8 @@
 package protocol JobDraft: AnyObject {
     /// The cluster's time in ms since 1970.
     var now: UInt64 { get }
+    /// A rule that changes must keep its old behaviour below the level of the change.
+    var featureLevel: UInt32 { get }
     var mutations: TupleMutations { get }
     /// The caller's name.
     var user: [UInt8] { get }

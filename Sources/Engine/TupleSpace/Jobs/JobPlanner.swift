@@ -31,6 +31,7 @@ final class JobPlanner: JobDraft {
     }
 
     var now: UInt64 { machine.wallStamp }
+    var featureLevel: UInt32 { machine.featureLevel }
     var mutations: TupleMutations { machine.mutations }
     var user: [UInt8] { Array(caller.name) }
     var seat: JobSeat { machine.jobs[session] }

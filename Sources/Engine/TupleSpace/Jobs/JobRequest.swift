@@ -6,6 +6,15 @@ package enum JobVerb: String, CaseIterable, Sendable {
     case check, state, counts, failed
 
     package var isQuery: Bool { self == .check || self == .state || self == .counts || self == .failed }
+
+    /// The feature level from which apply knows the verb.
+    package var level: UInt32 {
+        switch self {
+        case .finish, .take, .fail, .release, .progress, .report, .adopt, .add, .retry, .delete, .cancel, .clear,
+            .pause, .resume, .schedule, .unschedule, .check, .state, .counts, .failed:
+            FeatureLevels.jobs
+        }
+    }
 }
 
 /// One step in the life of a queue's jobs, or a question about them. docs/programming/queues.md describes the verbs.
