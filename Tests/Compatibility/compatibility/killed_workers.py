@@ -1,4 +1,4 @@
-"""Workers of 0.2.0, 0.3.0 and today share one queue, while they and the servers are killed.
+"""Workers of 0.2.0 and all later releases share one queue, while they and the servers are killed.
 
 The programs `files/killed_worker.*` take these arguments: their name, the file in which they note each run, their concurrency, their
 session timeout, and the seconds that a job takes.
@@ -15,11 +15,11 @@ from . import job_journal, packages, recorded
 from .cluster import Cluster
 from .comparison import Difference
 
-RELEASES = {"0.2.0": "13764c83", "0.3.0": "8c4b1786"}
+RELEASES = {"0.2.0": "13764c83", "0.3.0": "8c4b1786", "0.4.0": "54ea7d5a"}
 TODAY = "today"
 PROGRAMS = {"python": (sys.executable, "killed_worker.py"), "javascript": ("node", "killed_worker.mjs")}
 # Each release inherits jobs from today's workers, and leaves jobs to them.
-RELAY = ("0.2.0", TODAY, "0.3.0", TODAY, "0.2.0")
+RELAY = ("0.2.0", TODAY, "0.3.0", TODAY, "0.4.0", TODAY, "0.2.0")
 
 
 class Worker(NamedTuple):

@@ -143,7 +143,7 @@ def queue_check(path, release):
 def kill_check(path):
     """Returns the check of a queue whose workers are killed."""
     return Check(
-        "Workers of 0.2.0, 0.3.0 and today share a queue: no job is lost, and only a kill or a failure repeats one",
+        "Workers of 0.2.0 and all later releases share a queue: no job is lost, and only a kill or a failure repeats one",
         "killed workers",
         lambda folder: killed_workers.check(program_in(folder, path), folder),
     )

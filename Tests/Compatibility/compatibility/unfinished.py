@@ -1,4 +1,4 @@
-"""Sets of stored data with unfinished work: deliveries to remote instances, jobs, and mails.
+"""Sets of stored data with unfinished work: deliveries to remote instances, jobs, mails and reminders.
 
 This work expires or becomes due as time passes. So the servers always start with a clock that shows half an hour after the recording.
 """
@@ -10,7 +10,7 @@ from typing import Any
 
 from servers import Program
 
-from . import community, federating, queues, recorded, stored
+from . import community, federating, groups, jobs, queues, recorded, stored
 from .clock import Clock
 from .cluster import Cluster
 from .comparison import Difference, differences
@@ -18,7 +18,7 @@ from .filling import Filling
 from .mail_server import MailServer
 from .peer import RETRY_AFTER, Peer
 
-SETS = ("federating", "queues", "community")
+SETS = ("federating", "queues", "community", "groups", "jobs")
 # Seconds between the end of the recorded cluster and its next start. All waiting deliveries are due then.
 DOWNTIME = 2 * RETRY_AFTER
 
@@ -61,7 +61,7 @@ def restarted(name: str, known: dict[str, Any], program: Program, folder: Path) 
 
 def options(name: str, peer: Peer) -> list[str]:
     """The settings of a set's servers."""
-    return [] if name.endswith("queues") else peer.options
+    return [] if name.endswith(("queues", "jobs")) else peer.options
 
 
 def fill(kind: str, peer: Peer, mail: MailServer) -> tuple[Filling, dict[str, Any]]:
@@ -70,6 +70,10 @@ def fill(kind: str, peer: Peer, mail: MailServer) -> tuple[Filling, dict[str, An
         return federating.fill(peer.cluster, peer)
     if kind == "community":
         return community.fill(peer.cluster, peer, mail)
+    if kind == "groups":
+        return groups.fill(peer)
+    if kind == "jobs":
+        return jobs.fill(peer.cluster)
     return queues.fill(peer.cluster), {}
 
 
@@ -79,4 +83,8 @@ def resume(name: str, known: dict[str, Any], peer: Peer, mail: MailServer) -> di
         return federating.resume(peer.cluster, peer, known["keys"], known["notes"])
     if name.endswith("community"):
         return community.resume(peer.cluster, peer, mail, known["keys"], known["notes"])
+    if name.endswith("groups"):
+        return groups.resume(peer, known["keys"], known["notes"])
+    if name.endswith("jobs"):
+        return jobs.resume(peer.cluster, known["notes"])
     return queues.resume(peer.cluster)
