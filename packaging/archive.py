@@ -17,6 +17,7 @@ README = """Starling {version} for Linux on {machine}, with the C library glibc 
 
 It runs from any folder. To install it, copy bin, lib and share to /usr/local.
 To reach other hosts with TLS, it needs your system's package ca-certificates.
+For the time zones of events and schedules, it needs tzdata.
 """
 
 

@@ -50,6 +50,7 @@ starling post --user ada 'from a container'
 starling timeline | grep 'from a container'
 starling cluster invite b >/dev/null
 starling picture --formats | grep 'sandbox seccomp'
+test -s /usr/share/zoneinfo/tzdata.zi
 trap - EXIT
 kill $server
 wait $server

@@ -12,7 +12,7 @@ import libvips
 from contents import Program, fill, install, output
 
 # The dependencies that are not libraries.
-DEPENDS = ("passwd", "ca-certificates")
+DEPENDS = ("passwd", "ca-certificates", "tzdata")
 # `starling setup` installs these for a failover.
 FAILOVER = "gdnsd, bind9-dnsutils, keepalived, iputils-arping, curl"
 # fortunes is for large demos.
