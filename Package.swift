@@ -36,6 +36,7 @@ let base = folder(
         module("StarlingCollections"),
         module("WebBasics", imports: "ByteCoding"),
         module("ServerLogging", imports: "WebBasics"),
+        module("ZoneInfo", imports: "ByteCoding", "WebBasics"),
         module("PluralNouns"),
         module("CommandArguments"),
         module("HTMLTemplates"),
@@ -82,7 +83,7 @@ let engine = folder(
         module(
             "Blobs", imports: "ByteCoding", "FileSystems", "HexCoding", "Raft", "Sodium", "StarlingCollections",
             exclude: "README.md"),
-        module("Queues", imports: "TupleSpace", "WebBasics", exclude: "README.md"),
+        module("Queues", imports: "TupleSpace", "WebBasics", "ZoneInfo", exclude: "README.md"),
         module(
             "StarlingClient", imports: "ByteCoding", "ClientProtocol", "InputFiles", "Queues", "Raft", "ServerLogging",
             "StarlingThreads", "Timeouts", "TupleSpace", "ZeroMQ"),
@@ -120,7 +121,7 @@ let social = folder(
         module(
             "BlogModel", imports: "Base64Coding", "Blobs", "BlogText", "ByteCoding", "Federation", "Localization",
             "Pictures", "RecordCoding", "RichText", "Semaphores", "SMTP", "Sodium", "StarlingCrypto", "TupleJSON",
-            "TupleSpace", "WebBasics", exclude: "README.md"),
+            "TupleSpace", "WebBasics", "ZoneInfo", exclude: "README.md"),
         module(
             "IndexRuntime", imports: "BlogModel", "ByteCoding", "FileSystems", "StarlingCollections", "Storage",
             "Timeouts", "TupleSpace", exclude: "README.md"),
@@ -151,8 +152,8 @@ let social = folder(
             "BlogText", "BlogTimelines", "ByteCoding", "Federation", "Localization", "RecordCoding", "RichText",
             "Sodium", "Timeouts", "TupleJSON", "TupleSpace", "WebBasics", exclude: "README.md"),
         module(
-            "BlogEvents", imports: "BlogActions", "BlogIndexing", "BlogModel", "BlogStore", "BlogText", "BlogTimelines",
-            "Localization", "TupleSpace", "WebBasics", exclude: "README.md"),
+            "BlogEvents", imports: "BlogActions", "BlogIndexing", "BlogJobs", "BlogModel", "BlogStore", "BlogText",
+            "BlogTimelines", "Localization", "TupleSpace", "WebBasics", "ZoneInfo", exclude: "README.md"),
         module(
             "BlogFederation", imports: "BlogActions", "BlogIndexing", "BlogJobs", "BlogModel", "BlogSignIn",
             "BlogStore", "BlogText", "BlogTimelines", "Federation", "IndexRuntime", "InputFiles", "Localization",
@@ -216,7 +217,7 @@ let web = folder(
             "StarlingCollections", "TupleJSON", "TupleSpace", "WebBasics", "Zlib"),
         module(
             "EventPages", imports: "HTMLTemplates", "HTTPMessages", "HTTPServer", "Localization", "Microblog",
-            "MicroblogHTTP", "Sodium", "TupleSpace", "WebBasics", "WebPages"),
+            "MicroblogHTTP", "Sodium", "TupleSpace", "WebBasics", "WebPages", "ZoneInfo"),
         module(
             "GroupPages", imports: "EventPages", "HTMLTemplates", "HTTPMessages", "HTTPServer", "Localization",
             "Microblog", "MicroblogHTTP", "TupleSpace", "WebBasics", "WebPages", exclude: "README.md"),
@@ -276,6 +277,7 @@ let testSupport = folder(
         module("Repository"),
         module("TestKeys", imports: "Federation"),
         module("TestPlan"),
+        module("TestZones", imports: "ZoneInfo"),
         cModule("CTestTLS", links: "ssl", "crypto"),
         module("TestReceiver", imports: "CTestTLS", "Sodium", "StarlingCrypto"),
         module(
@@ -310,6 +312,7 @@ let baseTests = folder(
         tests("TimeoutsTests", imports: "Timeouts"),
         tests("SemaphoresTests", imports: "Semaphores", "Waiting"),
         tests("WebBasicsTests", imports: "WebBasics"),
+        tests("ZoneInfoTests", imports: "TestZones", "ZoneInfo"),
         tests("SodiumTests", imports: "Sodium"),
         tests("ZeroMQTests", imports: "ZeroMQ", needs: "CZeroMQGuard"),
         tests("ZlibTests", imports: "Zlib"),
@@ -352,7 +355,7 @@ let engineTests = folder(
             "PeerTransport", "Raft", "Recipes", "Replica", "Sodium", "StarlingClient", "TestPlan", "TupleSpace",
             "TupleStoreConformance", "Waiting", "WriteAheadLog", "ZeroMQ"),
         tests("BlobsTests", imports: "Blobs", "ByteCoding", "FileSystems", "Raft", "Simulation"),
-        tests("QueuesTests", imports: "Queues", "Repository"),
+        tests("QueuesTests", imports: "Queues", "Repository", "TestZones", "TupleSpace"),
         tests("ClusterStatusTests", imports: "ClusterStatus", "Raft"),
         tests(
             "ObjectStorageTests", imports: "Blobs", "ObjectStorage", "OutgoingHTTP", "Repository", "TestReceiver",
@@ -376,8 +379,8 @@ let socialTests = folder(
             "BlogText", "BlogTimelines", "ByteCoding", "Federation", "FileSystems", "HTMLTemplates", "IndexFixtures",
             "IndexRuntime", "InputFiles", "Localization", "Microblog", "MicroblogFixtures", "Pictures", "PluralNouns",
             "RecordCoding", "Repository", "RichText", "Semaphores", "Simulation", "Sodium", "StarlingCollections",
-            "StarlingCrypto", "StarlingThreads", "Storage", "TestIDs", "TestPlan", "Timeouts", "TupleJSON",
-            "TupleSpace", "Waiting"),
+            "StarlingCrypto", "StarlingThreads", "Storage", "TestIDs", "TestPlan", "TestZones", "Timeouts", "TupleJSON",
+            "TupleSpace", "Waiting", "ZoneInfo"),
         tests(
             "FederationTests", imports: "BlogText", "Federation", "Raft", "Replica", "RichText", "Simulation", "Sodium",
             "StarlingCrypto", "TestIDs", "TestPlan", "TupleJSON", "TupleSpace"),
@@ -476,7 +479,7 @@ let otherTests: [Target] = [
         "Browser/second_factors.py", "Browser/club.py", "Browser/people.py", "Browser/composing.py", "Browser/place.py",
         "Browser/reading.py", "Browser/moving_on.py", "Browser/slow_instance.py", "Browser/viewer.py",
         "Federation/peer.py", "Federation/being_followed.py",
-        "Federation/following.py", "Federation/moving.py"),
+        "Federation/following.py", "Federation/moving.py", "Microblog/time_zones.py"),
 ]
 
 // MARK: The package

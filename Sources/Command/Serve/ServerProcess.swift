@@ -334,6 +334,10 @@ struct ServerProcess {
                 await HealthWatch(server: server, gateway: gateway, log: log).run()
                 return .asked
             }
+            group.addTask {
+                await ScheduleKeeper.run(at: server) { log.say($0, $1) }
+                return .asked
+            }
             if let list {
                 group.addTask {
                     let isReplaced = await list.run { gateway.withhold(as: $0.map(ViewState.superseded)) }

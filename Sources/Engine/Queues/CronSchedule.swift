@@ -1,10 +1,18 @@
 import Foundation
 import TupleSpace
 import WebBasics
+import ZoneInfo
 
 /// The due times of a schedule: the five fields of cron, in a time zone. Tests/Clients/cron.json contains cases in which the
 /// client libraries of all languages must agree.
 public struct CronSchedule: Sendable {
+    /// Both times are ms since 1970.
+    struct Run: Hashable {
+        var time: Int
+        /// The local time that the schedule names, counted as if it were UTC.
+        var local: Int
+    }
+
     private let minutes: [Int]
     private let hours: [Int]
     private let days: Set<Int>
@@ -13,7 +21,7 @@ public struct CronSchedule: Sendable {
     private let weekdays: Set<Int>
     /// Whether both day fields are restricted. A day then matches if one of them does.
     private let matchesEither: Bool
-    private let zone: TimeZone
+    let zone: ZoneRules
 
     private static let short = [
         "@hourly": "0 * * * *", "@daily": "0 0 * * *", "@midnight": "0 0 * * *", "@weekly": "0 0 * * 0",
@@ -21,13 +29,17 @@ public struct CronSchedule: Sendable {
     ]
     /// The number of days to search. The 29th of February falls on a given day of the week after 40 years at the latest.
     private static let horizon = 41 * 366
-    private static let day: TimeInterval = 86_400
+    private static let day = 86_400_000
 
     /// - Parameters:
     ///   - text: minute, hour, day of the month, month and day of the week, such as `0 7 * * mon-fri`, or `@daily`.
     ///   - zone: the name of a time zone, such as `Europe/Berlin`.
     /// - Throws: if the text is no schedule, or never due. The error names the invalid part.
     public init(_ text: String, zone name: String = "UTC") throws(Failure) {
+        try self.init(text, zone: name, tables: .system)
+    }
+
+    init(_ text: String, zone name: String, tables: ZoneTables) throws(Failure) {
         let trimmed = text.trimmingCharacters(in: .whitespaces)
         let fields = (Self.short[trimmed.lowercased()] ?? trimmed).split(whereSeparator: \.isWhitespace)
         guard fields.count == CronField.all.count else {
@@ -37,60 +49,60 @@ public struct CronSchedule: Sendable {
         }
         var numbers: [Set<Int>] = []
         for (text, field) in zip(fields, CronField.all) { numbers.append(try field.numbers(text)) }
-        guard let zone = TimeZone(ofSchedule: name) else {
-            throw .schedule("the time zone '\(name.prefix(100))' is not known: write one such as Europe/Berlin")
-        }
+        do { zone = try Self.fixedZone(name) ?? tables.zone(name) } catch { throw .schedule("\(error)") }
         minutes = numbers[0].sorted()
         hours = numbers[1].sorted()
         days = numbers[2]
         months = numbers[3]
         weekdays = Set(numbers[4].map { $0 % 7 })
         matchesEither = !fields[2].hasPrefix("*") && !fields[4].hasPrefix("*")
-        self.zone = zone
         guard days(from: 0).first(where: { _ in true }) != nil else {
             throw .schedule("'\(text.prefix(100))' never occurs: none of its months has that day")
         }
     }
 
+    /// Reads an offset such as `+05:30` or `UTC-3`. The clients of all languages accept the same.
+    private static func fixedZone(_ name: String) -> ZoneRules? {
+        guard name.last?.isNumber == true,
+            let offset = name.uppercased().wholeMatch(of: /(?:UTC|GMT)?([+-])([0-9]{1,2})(?:[:.]?([0-5][0-9]))?/),
+            let hours = Int(offset.2), let minutes = Int(offset.3 ?? "0"),
+            // Release 0.4.0 also stored names such as `GMT+5.30`.
+            name.contains(".") ? hours <= 18 && name.first?.isLetter == true : hours <= 14
+        else { return nil }
+        return .fixed(name, offset: (offset.1 == "-" ? -60 : 60) * (hours * 60 + minutes))
+    }
+
     /// The first due time after the given one. Both are milliseconds since 1970.
     public func next(after milliseconds: UInt64) -> UInt64 {
-        let after = TimeInterval(milliseconds) / 1_000
-        // The local time, counted as if it were UTC.
-        let local = after + offset(at: after)
-        for day in days(from: Int((local / Self.day).rounded(.down))) {
+        guard milliseconds < 1 << 60, let run = run(after: Int(milliseconds)) else { return .max }
+        return UInt64(run.time)
+    }
+
+    /// - Parameter limit: the search may end after this time.
+    func run(after time: Int, until limit: Int = .max) -> Run? {
+        let start = run(at: time).local
+        for day in days(from: max(0, start / Self.day), before: limit / Self.day + 2) {
             for hour in hours {
                 for minute in minutes {
-                    let wall = TimeInterval(day) * Self.day + TimeInterval(hour * 3_600 + minute * 60)
+                    let local = day * Self.day + (hour * 60 + minute) * 60_000
                     // If clocks go back, a repeated time is due only once. The next due time may then be much later.
-                    guard wall >= (local / 60).rounded(.down) * 60 else { continue }
-                    let due = instant(wall)
-                    if due > after { return UInt64(due * 1_000) }
+                    if local > start, case let run = run(showing: local), run.time > time { return run }
                 }
             }
         }
-        return .max
+        return nil
     }
 
-    private func offset(at time: TimeInterval) -> TimeInterval {
-        TimeInterval(zone.secondsFromGMT(for: Date(timeIntervalSince1970: time)))
-    }
+    func run(at time: Int) -> Run { Run(time: time, local: time + zone.offset(at: time / 1_000) * 1_000) }
+    func run(showing local: Int) -> Run { Run(time: zone.moment(reaching: local / 1_000) * 1_000, local: local) }
+    func isDue(at time: Int) -> Bool { run(after: time - 1, until: time)?.time == time }
 
-    /// The first moment at which clocks show this local time. If they skip it, the end of the gap.
-    private func instant(_ wall: TimeInterval) -> TimeInterval {
-        let (before, after) = (offset(at: wall - Self.day), offset(at: wall + Self.day))
-        let times = [wall - max(before, after), wall - min(before, after)]
-        if let shown = times.first(where: { $0 + offset(at: $0) == wall }) { return shown }
-        var (low, high) = (times[0], times[1])
-        while high - low > 1 {
-            let middle = ((low + high) / 2).rounded(.down)
-            if offset(at: middle) == before { low = middle } else { high = middle }
-        }
-        return high
-    }
+    /// Whether every hour of the year has the same runs.
+    var isHourly: Bool { (hours.count, days.count, months.count, weekdays.count) == (24, 31, 12, 7) }
 
     /// All matching days from `first` on, as days since 1970.
-    private func days(from first: Int) -> some Sequence<Int> {
-        (first..<first + Self.horizon).lazy.filter { day in
+    private func days(from first: Int, before end: Int = .max) -> some Sequence<Int> {
+        (first..<max(first, min(end, first + Self.horizon))).lazy.filter { day in
             let date = CivilDate(daysSince1970: day)
             guard months.contains(date.month) else { return false }
             let matches = (days.contains(date.day), weekdays.contains(date.weekday))

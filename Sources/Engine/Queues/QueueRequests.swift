@@ -4,6 +4,12 @@ extension CronSchedule: ScheduleCalendar {
     package static func next(_ cron: String, zone: String, after time: UInt64) throws(Failure) -> UInt64 {
         try CronSchedule(cron, zone: zone).next(after: time)
     }
+
+    package static func next(after tick: ScheduleState.Tick, of schedule: ScheduleState, at now: UInt64) throws(Failure)
+        -> UInt64
+    {
+        try ScheduleTiming(schedule, at: now).next(after: tick)
+    }
 }
 
 extension QueueSpaces {

@@ -4,6 +4,7 @@ import BlogModel
 import BlogStore
 import BlogTimelines
 import TupleSpace
+import ZoneInfo
 
 /// An event as one reader sees it.
 package struct ShownEvent: Sendable {
@@ -35,6 +36,7 @@ package struct EventService: BlogService {
     }
 
     package var areOffered: Bool { database.offers(.events) }
+    package var areCorrected: Bool { database.offers(.eventCorrections) }
     package var redrafts: EventRedrafts { EventRedrafts(database: database) }
 
     // MARK: - Reading
@@ -73,13 +75,14 @@ package struct EventService: BlogService {
     /// - Parameter url: the address of the event's page.
     package func calendarFile(of event: ShownEvent, at url: String) -> String {
         let post = event.post
-        let changed = clock.time(of: post.edited ?? event.id)
+        let changed = max(clock.time(of: post.edited ?? event.id), event.plan.corrected ?? .epoch)
         // The number of edits alone would go back with a restore, and two edits can be in the same second.
         let edits = index.read { $0.claims.newestEdits(of: event.id, upTo: 1_000).count }
         return CalendarFile(
             plan: event.plan, title: event.title, description: post.details.withoutMarkup(post.ownText),
             uid: "starling-\(event.status.account.id)-\(event.id)", url: url, changed: changed,
             sequence: Int(changed.since(clock.time(of: event.id)).wholeSeconds) + edits
+                + (event.plan.corrected == nil ? 0 : 1)
         ).text
     }
 
@@ -88,6 +91,8 @@ package struct EventService: BlogService {
     /// The answers stay, and a cancelled event stays cancelled.
     package func change(_ id: TupleID, to new: EventPlan, saying text: String, as user: SignedInUser) async throws {
         try await revise(id, saying: text, as: user) { plan in
+            let former = plan.zone == new.zone ? plan.edition : nil
+            plan.edition = (areCorrected ? new.edition?.orNewer(former) : nil) ?? former
             (plan.start, plan.end, plan.zone, plan.place) = (new.start, new.end, new.zone, new.place)
         }
     }
@@ -108,7 +113,7 @@ package struct EventService: BlogService {
             let now = clock.now
             try plan.check(replacing: former, now: now)
             if plan.start.moment != former.start.moment || former.isCancelled && !plan.isCancelled {
-                plan.rescheduled = now
+                plan.restartReminders(at: now)
             }
             return plan
         }

@@ -24,7 +24,7 @@ struct IrreversibleJobs: BlogService {
         let jobs: [@Sendable () async -> Void] = [
             publishScheduledPosts, deleteOldPosts, finishPostDeletions, finishAccountDeletions, endDecisions,
             pruneDecisions, pruneReports, prunePreviews, maintainFederation, pruneRemoteData, deleteUnusedFiles,
-            resizeProfilePictures, giveUpConversions, keepLatestState, continueImports,
+            resizeProfilePictures, giveUpConversions, keepLatestState, continueImports, correctEvents,
         ]
         await withTaskGroup(of: Void.self) { group in
             for job in jobs { group.addTask { await job() } }
@@ -37,6 +37,13 @@ struct IrreversibleJobs: BlogService {
         let isDue = { index.read { !$0.scheduledPosts.due(at: clock.now, limit: 1).isEmpty } }
         await runner.run("publish scheduled posts", every: .seconds(1), if: isDue) {
             await Task.pause(for: blog.posts.postScheduled($0))
+        }
+    }
+
+    private func correctEvents() async {
+        let corrector = EventCorrector(posts: blog.posts)
+        await runner.run("keep events at their local times", every: .seconds(5), if: { corrector.search() }) {
+            await corrector.correct($0)
         }
     }
 

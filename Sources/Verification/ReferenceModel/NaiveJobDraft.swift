@@ -32,6 +32,7 @@ final class NaiveJobDraft: JobDraft {
     var featureLevel: UInt32 { model.level }
     var mutations: TupleMutations { model.jobMutations }
     var user: [UInt8] { Array(who.name.utf8) }
+    var mayRepair: Bool { who.isAdmin }
     var seat: JobSeat { session?.seat ?? JobSeat() }
 
     // MARK: - Reading
@@ -69,6 +70,15 @@ final class NaiveJobDraft: JobDraft {
 
     func hiddenTicks(in space: String) -> [TupleID] {
         items.filter { $0.standing == .held && $0.space == space && $0.tuple.fields.count == 3 }.map(\.id)
+    }
+
+    func ticks(of schedule: TupleID, in space: String) -> [TupleID] {
+        let all = items.filter { $0.space == space && $0.tuple.scheduleOfTick == schedule }
+        let held = all.map(\.id).filter { place(of: $0, in: space) == .held }
+        let delayed = all.filter { $0.standing != .visible && !held.contains($0.id) }.suffix(JobLimits.ticks)
+        let visible = all.filter { $0.standing == .visible }.prefix(JobLimits.ticks)
+        let found = visible + delayed.filter { $0.leaseEnd ?? .max > model.leaseTime }
+        return found.isEmpty ? held : found.map(\.id)
     }
 
     func counts(of space: String) throws(Failure) -> SpaceCounts {

@@ -1,6 +1,7 @@
 import Localization
 import Microblog
 import MicroblogHTTP
+import ZoneInfo
 
 /// The fields of the event form as their author typed them, and the problem of each.
 struct EnteredEvent {
@@ -38,8 +39,10 @@ struct EnteredEvent {
     /// The text of the post.
     var text: String { self[.description].isEmpty ? self[.title] : "\(self[.title])\n\n\(self[.description])" }
 
+    var zone: ZoneRules? { try? ZoneTables.system.zone(ofEvent: self[.zone]) }
+
     /// The moments that a field may mean.
-    func times(_ field: Field) -> [EventTime]? { EventZone(self[.zone])?.times(showing: self[field]) }
+    func times(_ field: Field) -> [EventTime]? { zone?.times(showing: self[field]) }
 
     /// Checks all fields.
     /// - Returns: nil if any has a problem.
@@ -52,22 +55,31 @@ struct EnteredEvent {
             problems[.description] = PostRules.problem(message: text, limit: textLimit)?.phrase.sentence
         }
         problems[.place] = EventPlan.problem(place: self[.place])
-        guard let zone = EventZone(self[.zone]) else {
-            problems[.zone] = Phrase("Choose the time zone of the place.")
+        let zone: ZoneRules
+        do { zone = try ZoneTables.system.zone(ofEvent: self[.zone]) } catch {
+            problems[.zone] =
+                error == .unknown(name: self[.zone])
+                ? Phrase("Choose the time zone of the place.")
+                : Phrase("This server cannot read its time zones. Ask an admin to install the package tzdata.")
             return nil
         }
-        let end = self[.end].isEmpty ? nil : time(.end, offset: .endOffset)
-        guard let start = time(.start, offset: .startOffset) else { return nil }
+        let stored = former?.zone == zone.name ? former : nil
+        let end = self[.end].isEmpty ? nil : time(.end, offset: .endOffset, in: zone, stored: stored?.end)
+        guard let start = time(.start, offset: .startOffset, in: zone, stored: stored?.start) else { return nil }
         if start.moment != former?.start.moment { problems[.start] = EventPlan.problem(start: start, now: now) }
         if let end { problems[.end] = EventPlan.problem(end: end, after: start, now: now) }
-        return problems.isEmpty ? EventPlan(start: start, end: end, zone: zone.name, place: self[.place]) : nil
+        var plan = EventPlan(start: start, end: end, zone: zone.name, place: self[.place])
+        plan.edition = zone.edition
+        return problems.isEmpty ? plan : nil
     }
 
-    private mutating func time(_ field: Field, offset: Field) -> EventTime? {
-        guard let times = times(field) else {
+    private mutating func time(_ field: Field, offset: Field, in zone: ZoneRules, stored: EventTime?) -> EventTime? {
+        guard let times = zone.times(showing: self[field]) else {
             problems[field] = Phrase("Enter a date and a time, such as 2030-05-31 19:00.")
             return nil
         }
+        // The stored time may follow other rules than this server's. Its author has not moved it.
+        if times.count < 2, stored?.localText == self[field] { return stored }
         if let time = times.first(where: { times.count == 1 || $0.offsetText == self[offset] }) { return time }
         if times.isEmpty {
             problems[field] = Phrase("The clocks skip this time on that day. Choose an earlier or a later one.")

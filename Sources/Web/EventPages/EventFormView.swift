@@ -3,6 +3,7 @@ import Localization
 import Microblog
 import MicroblogHTTP
 import WebPages
+import ZoneInfo
 
 /// The page on which an event is made or changed.
 struct EventFormView: FramedView {
@@ -58,7 +59,7 @@ struct EventFormView: FramedView {
             return list(name, label, zip(times, labels).map { ($0.offsetText, "\($1) (\($0.offsetText))") })
         }
         var zones = Self.zones
-        if let zone = EventZone(entered[.zone])?.name, !zones.contains(where: { $0.value == zone }) {
+        if let zone = entered.zone?.name, !zones.contains(where: { $0.value == zone }) {
             zones.append((zone, zone))
         }
         let all: [Field?] = [
@@ -73,11 +74,12 @@ struct EventFormView: FramedView {
     }
 
     /// The city comes first, so that people can type its name in the list.
-    private static let zones: [(value: String, label: String)] =
-        (EventZone.names + ["UTC"]).map { name in
+    private static var zones: [(value: String, label: String)] {
+        (ZoneTables.system.names + ["UTC"]).map { name in
             (
                 value: name,
                 label: name.split(separator: "/").reversed().joined(separator: ", ").replacing("_", with: " ")
             )
         }.sorted { $0.label < $1.label }
+    }
 }

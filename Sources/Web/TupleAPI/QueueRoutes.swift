@@ -7,7 +7,7 @@ import TupleSpace
 /// The verbs of queues. These routes only translate: the state machine checks the arguments, and has the rules.
 extension TupleRoutes {
     func addQueues(to routes: inout Routes) {
-        for verb in JobVerb.allCases {
+        for verb in JobVerb.allCases where verb != .repair {
             routes.on(.post, "/v1/queues/:queue/\(verb.rawValue)") { context in
                 try await acting(for: context) { routes in
                     if verb.isQuery { return try await routes.ask(verb, context) }

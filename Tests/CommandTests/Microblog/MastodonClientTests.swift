@@ -14,11 +14,15 @@ struct MastodonClientTests {
     /// - Parameter killsServer: whether the script kills a server. Only then may it repeat requests.
     private func converse(
         _ environment: String, _ script: String, servers: Int, killsServer: Bool = false,
-        serving settings: [String] = [], _ more: (TestCluster) -> [String]
+        serving settings: [String] = [], hasOwnZones: Bool = false, _ more: (TestCluster) -> [String]
     ) async throws {
         let cluster = try await TestCluster(servers: servers)
         defer { cluster.end() }
-        try await cluster.startAll(settings)
+        for name in cluster.names {
+            let zones: [String: String] = hasOwnZones ? ["TZDIR": "\(cluster.directory.path)/zones-\(name)"] : [:]
+            try cluster.launch(name, cluster.serveArguments(name) + settings, environment: zones)
+        }
+        for name in cluster.names { try await cluster.waitUntilReady(name) }
         try await cluster.waitUntil("a", says: "secret=")
         let secret = try #require(cluster.log("a").firstMatch(of: #/secret=([\w-]+)/#)?.1)
         let addresses = ["http://\(cluster.httpAddress("a"))"]
@@ -53,6 +57,11 @@ struct MastodonClientTests {
 
     @Test("events work in forms and apps, and icalendar reads their files, also when the clocks change")
     func events() async throws { try await converse("clients", "events.py", servers: 1) { _ in ["0"] } }
+
+    @Test("events and schedules keep their local times when one server gets new rules for their zone")
+    func timeZones() async throws {
+        try await converse("clients", "time_zones.py", servers: 3, hasOwnZones: true) { _ in [] }
+    }
 
     @Test("Mastodon.py takes part in a club's first week, with a group and an event")
     func club() async throws { try await converse("clients", "mastodon_club.py", servers: 1) { _ in [] } }

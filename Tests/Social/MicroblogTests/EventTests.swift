@@ -5,8 +5,10 @@
 @testable import MicroblogFixtures
 import Synchronization
 import TestIDs
+import TestZones
 import Testing
 import TupleSpace
+import ZoneInfo
 
 @Suite("Events")
 struct EventTests {
@@ -36,6 +38,24 @@ struct EventTests {
         func go(before lead: TimeSpan) {
             time.milliseconds.withLock { $0 = (plan.start.moment - lead).milliseconds }
             blog.index.endPolls(upTo: plan.start.moment - lead)
+        }
+
+        /// Posts the event again, in the zone of `TestZones`, as release 0.4.0 stores it.
+        mutating func postInZone() async throws {
+            plan.zone = TestZones.name
+            id = try await post()
+        }
+
+        /// - Returns: whether a server with these rules has found anything to correct.
+        @discardableResult
+        mutating func correct(by rule: String, version: String = "2026f") async throws -> Bool {
+            let zones = try TestZones(rule, version: version)
+            defer { withExtendedLifetime(zones) {} }
+            let corrector = EventCorrector(posts: blog.posts, tables: zones.tables)
+            guard corrector.search() else { return false }
+            await corrector.correct(try await blog.database.permit())
+            plan = try await blog.events.event(id, for: nil).plan
+            return true
         }
 
         func names(for reader: Reader?) async throws -> [[AccountName]]? {
@@ -189,10 +209,68 @@ struct EventTests {
         }
     }
 
+    @Test(
+        "keep their local time by the newest rules, without an edit, and remind once", arguments: [-1, 1],
+        [1_600, 1_470, 1_410])
+    func newRules(hours: Int, minutesLeft: Int) async throws {
+        try await use { club in
+            // An equal event must not get the other one's correction.
+            for _ in 0..<2 { try await club.postInZone() }
+            try await club.answer(.coming, as: club.bob)
+            club.go(before: .minutes(minutesLeft))
+            let (local, sent) = (club.plan.start.local, club.notifications(.eventReminder, club.bob))
+            try await club.correct(by: "NEW\(-hours)")
+            #expect(club.plan.start == EventTime(local: local, offsetMinutes: 60 * hours))
+            #expect(try await club.correct(by: "OLD0", version: "2025b") == false)
+            #expect(try await club.correct(by: "NEW\(-hours)") == false)
+            #expect(try await club.blog.events.event(club.id, for: nil).post.edited == nil)
+            club.go(before: .hours(22))
+            let reminders = club.notifications(.eventReminder, club.bob)
+            #expect(reminders.count == 1 && reminders.starts(with: sent))
+            club.go(before: .minutes(1))
+            try await club.answer(.maybe, as: club.carol)
+            club.go(before: .zero)
+            await expectProblem(.invalid) { try await club.answer(.coming, as: club.carol) }
+            let next = Microblog(store: club.test.store)
+            try await club.test.following(next) {
+                next.index.endPolls(upTo: club.plan.start.moment)
+                for server in [club.blog, next] {
+                    #expect(club.notifications(.eventReminder, club.bob, at: server) == reminders)
+                    #expect(club.notifications(.eventChange, club.bob, at: server).isEmpty)
+                }
+            }
+        }
+    }
+
+    @Test("keep their answers if they have begun by the new rules, and stay as they are once they have ended")
+    func begunByNewRules() async throws {
+        try await use { club in
+            try await club.postInZone()
+            club.go(before: .minutes(10))
+            try await club.answer(.coming, as: club.bob)
+            #expect(try await club.correct(by: "NEW-1"))
+            #expect(try await club.names(for: club.carol.reader) == [["bob"], [], []])
+            club.time.milliseconds.withLock { $0 = club.plan.lastMoment.milliseconds }
+            #expect(try await club.correct(by: "NEW-2", version: "2026g") == false)
+        }
+    }
+
+    @Test(
+        "keep a local time that new rules skip or repeat",
+        arguments: ["STD1DST,J153/11:30,J300", "STD2DST,J60,J153/12:30"])
+    func unclearByNewRules(rule: String) async throws {
+        try await use { club in
+            try await club.postInZone()
+            try await club.correct(by: rule)
+            #expect(club.plan.start.localText == "2026-06-02T12:00" && club.plan.start.offsetMinutes == -60)
+            #expect(try await club.correct(by: rule) == false)
+        }
+    }
+
     @Test("know the times that clocks skip or repeat")
     func zones() {
         func offsets(_ zone: String, _ time: String) -> [Int]? {
-            EventZone(zone)?.times(showing: time)?.map(\.offsetMinutes)
+            try? ZoneTables.system.zone(ofEvent: zone).times(showing: time)?.map(\.offsetMinutes)
         }
         #expect(offsets("Europe/Berlin", "2024-03-31T01:59") == [60])
         #expect(offsets("Europe/Berlin", "2024-03-31T02:00") == [])
@@ -200,6 +278,5 @@ struct EventTests {
         #expect(offsets("America/New_York", "2024-11-03T01:30") == [-240, -300])
         #expect(offsets("Australia/Lord_Howe", "2024-04-07T01:45") == [660, 630])
         #expect(offsets("UTC", "2024-02-30T12:00") == nil && offsets("Mars/Olympus", "2024-02-03T12:00") == nil)
-        #expect(EventZone.names.count > 300 && EventZone.names.allSatisfy { EventZone($0) != nil })
     }
 }

@@ -278,7 +278,7 @@ public final class Server: Sendable {
         await ask { $0.machine.waiting(in: space, limit: limit) }
     }
 
-    private func ask<Answer: Sendable>(
+    func ask<Answer: Sendable>(
         within milliseconds: UInt64 = 2_000, _ question: @escaping @Sendable (borrowing Replica) -> Answer
     ) async -> Answer? {
         let answers = AsyncStream<Answer> { continuation in

@@ -9,6 +9,8 @@ package protocol JobDraft: AnyObject {
     var mutations: TupleMutations { get }
     /// The caller's name.
     var user: [UInt8] { get }
+    /// Whether the caller may send `repair`.
+    var mayRepair: Bool { get }
     /// What the command's session has.
     var seat: JobSeat { get }
 
@@ -26,6 +28,9 @@ package protocol JobDraft: AnyObject {
     func delayed(in space: String, after id: TupleID, limit: Int) throws(Failure) -> [TupleID]
     /// The tuples of three fields that sessions hold, or that are among the next `JobLimits.examined` to appear.
     func hiddenTicks(in space: String) throws(Failure) -> [TupleID]
+    /// The visible and delayed ticks of a schedule, or if there is none, those that sessions hold. A delayed tick whose lease has ended will
+    /// never appear, and is left out. Needs no rights.
+    func ticks(of schedule: TupleID, in space: String) throws(Failure) -> [TupleID]
     func counts(of space: String) throws(Failure) -> SpaceCounts
     /// When a tuple was written, in ms since 1970.
     func time(of id: TupleID) -> UInt64

@@ -26,6 +26,10 @@ package enum JobLimits {
     package static let examined = 1_000
     /// The ticks for which a server attaches the next run. Other workers may run the first ones meanwhile.
     static let attachedRuns = 4
+    /// The visible ticks of one schedule that a repair examines, and the delayed ones.
+    package static let ticks = 8
+    /// The lease of a tick's local time. Clients of earlier releases leave it behind when they remove a schedule.
+    static let markLease = 360 * day
 
     static let resultBytes = Limits.tupleBytes - 512
     /// The longest text of a job that its running tuple repeats.

@@ -34,12 +34,18 @@ final class JobPlanner: JobDraft {
     var featureLevel: UInt32 { machine.featureLevel }
     var mutations: TupleMutations { machine.mutations }
     var user: [UInt8] { Array(caller.name) }
+    var mayRepair: Bool { caller.isKeeper }
     var seat: JobSeat { machine.jobs[session] }
 
     // MARK: - Reading
 
     func find(_ template: [TemplateField], in space: String, _ page: Page, toTake: Bool) throws(Failure) -> [TupleID] {
-        let permission = try permission(in: space, toTake: toTake)
+        try find(template, in: space, page, permission(in: space, toTake: toTake))
+    }
+
+    private func find(_ template: [TemplateField], in space: String, _ page: Page, _ permission: Permission)
+        throws(Failure) -> [TupleID]
+    {
         guard let number = number(of: space), machine.tuples.count(inSpace: number, fields: template.count) > 0 else {
             return []
         }
@@ -77,7 +83,9 @@ final class JobPlanner: JobDraft {
         guard let number = machine.reservation(of: id), let reservation = machine.reservations[number] else {
             return .held
         }
-        let mayRemove = reservation.caller.isEmpty || caller.isAdmin || caller.name.elementsEqual(reservation.caller)
+        let mayRemove =
+            reservation.caller.isEmpty || caller.isAdmin || caller.isKeeper
+            || caller.name.elementsEqual(reservation.caller)
         return .delayed(milliseconds: machine.rest(until: reservation.end), mayRemove: mayRemove)
     }
 
@@ -106,6 +114,21 @@ final class JobPlanner: JobDraft {
             + machine.hiddenIDs(in: number, .nextToAppear, limit: JobLimits.examined)
         try spend(found.count * WorkPrices.search)
         return found.filter { machine.tuples.shape(of: $0.rawValue)?.fields == 3 }
+    }
+
+    func ticks(of schedule: TupleID, in space: String) throws(Failure) -> [TupleID] {
+        guard let number = number(of: space) else { return [] }
+        let template: [TemplateField] = [.word("tick"), .number(of: schedule), .type(.int)]
+        let delayed = machine.reservations.newestTicks(of: schedule, in: number, limit: JobLimits.ticks)
+        try spend((1 + delayed.count) * WorkPrices.search)
+        let found =
+            try find(template, in: space, Page(limit: JobLimits.ticks), .everything)
+            + delayed.filter { machine.tuples.leaseEnd(of: $0.rawValue) ?? .max > machine.leaseTime }
+        guard found.isEmpty else { return found }
+        try spend(machine.priceOfSessionHolders)
+        return machine.hiddenIDs(in: number, .heldBySessions, limit: .max).filter {
+            machine.schedule(ofTick: $0.rawValue) == schedule
+        }
     }
 
     func counts(of space: String) throws(Failure) -> SpaceCounts {

@@ -3,6 +3,8 @@ import ByteCoding
 package enum JobVerb: String, CaseIterable, Sendable {
     case finish, take, fail, release, progress, report, adopt
     case add, retry, delete, cancel, clear, pause, resume, schedule, unschedule
+    /// Only servers send it, so it has no route.
+    case repair
     case check, state, counts, failed
 
     package var isQuery: Bool { self == .check || self == .state || self == .counts || self == .failed }
@@ -13,6 +15,7 @@ package enum JobVerb: String, CaseIterable, Sendable {
         case .finish, .take, .fail, .release, .progress, .report, .adopt, .add, .retry, .delete, .cancel, .clear,
             .pause, .resume, .schedule, .unschedule, .check, .state, .counts, .failed:
             FeatureLevels.jobs
+        case .repair: FeatureLevels.scheduleRepair
         }
     }
 }

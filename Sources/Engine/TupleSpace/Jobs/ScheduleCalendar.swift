@@ -4,6 +4,18 @@ import ByteCoding
 package protocol ScheduleCalendar: Sendable {
     /// The first due time after the given one. Both are milliseconds since 1970.
     static func next(_ cron: String, zone: String, after time: UInt64) throws(Failure) -> UInt64
+    /// The due time after that of a tick. All runs that were missed become one.
+    static func next(after tick: ScheduleState.Tick, of schedule: ScheduleState, at now: UInt64) throws(Failure)
+        -> UInt64
+}
+
+extension ScheduleCalendar {
+    /// This is enough for a calendar whose rules never change.
+    package static func next(after tick: ScheduleState.Tick, of schedule: ScheduleState, at now: UInt64) throws(Failure)
+        -> UInt64
+    {
+        try next(schedule.cron, zone: schedule.zone, after: max(tick.due, now))
+    }
 }
 
 /// A calendar's answer, which the server that was asked attaches to a command.
@@ -16,7 +28,10 @@ package struct NextRun: Equatable, Sendable {
     /// Why there is no time; empty if there is one.
     var problem = ""
 
-    init(tick: TupleID, cron: String, zone: String, after start: UInt64, by calendar: (any ScheduleCalendar.Type)?) {
+    init(
+        tick: TupleID, cron: String, zone: String, by calendar: (any ScheduleCalendar.Type)?,
+        _ ask: (any ScheduleCalendar.Type) throws(Failure) -> UInt64
+    ) {
         self.tick = tick
         digest = Self.digest(cron: cron, zone: zone)
         do throws(Failure) {
@@ -24,7 +39,7 @@ package struct NextRun: Equatable, Sendable {
             guard cron.utf8.count + zone.utf8.count <= JobLimits.cronBytes else {
                 throw Failure(.malformed, "a schedule's times and zone have at most \(JobLimits.cronBytes) bytes")
             }
-            time = try calendar.next(cron, zone: zone, after: min(start, StateMachine.highestWallStamp))
+            time = try ask(calendar)
         } catch {
             problem = error.message
         }

@@ -48,6 +48,7 @@ extension StateMachine {
     func plan(_ request: JobRequest, for caller: Caller, session: UInt64, _ allowance: inout WorkAllowance)
         -> Result<JobPlan, Failure>
     {
+        let caller = request.verb == .repair && caller.isAdmin ? .keeper : caller
         let draft = JobPlanner(self, caller: caller, session: session, allowance)
         defer { allowance = draft.planner.allowance }
         do {
@@ -116,6 +117,16 @@ extension StateMachine {
     func reservation(of id: TupleID) -> UInt64? {
         guard reservations.count > 0, let shape = tuples.shape(of: id.rawValue) else { return nil }
         return reservations.id(ofTuple: id.rawValue, in: shape.space)
+    }
+
+    /// The schedule that a tuple names; nil unless it is a tick.
+    func schedule(ofTick id: UInt64) -> TupleID? {
+        tuples.with(id) { _, bytes -> TupleID? in
+            // A tick has three small fields, so no job is decoded here.
+            guard bytes.first == 3, bytes.count <= 40 else { return nil }
+            var reader = ByteReader(bytes)
+            return (try? Tuple(from: &reader))?.scheduleOfTick
+        } ?? nil
     }
 
     // MARK: - Waiting

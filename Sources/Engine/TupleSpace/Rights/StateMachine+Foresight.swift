@@ -96,6 +96,7 @@ extension StateMachine {
 
     /// - Returns: nil if the caller may change something in the queue, and may do the request's steps.
     private func refusal(of request: JobRequest, for caller: Caller) -> Failure? {
+        if request.verb == .repair { return caller.isAdmin ? nil : .notAdmin }
         if let transaction = request.transaction, let failure = refusal(of: transaction, for: caller) { return failure }
         var first: Failure?
         for part in ["jobs", "control", "failed", "results"] {

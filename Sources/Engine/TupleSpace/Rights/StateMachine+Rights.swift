@@ -9,6 +9,11 @@ struct Caller {
     var roles = UnsafeBufferPointer<String>(start: nil, count: 0)
     /// The name of the user for whom a server works; empty for all other callers.
     var payer = UnsafeRawBufferPointer(start: nil, count: 0)
+    var isKeeper = false
+
+    /// Repairs schedules. No policy applies, because a queue's policy may keep operators out. Members can cause repairs, so it has only the
+    /// shares of one user.
+    static var keeper: Caller { Caller(name: UnsafeRawBufferPointer(start: nil, count: 0), isKeeper: true) }
 
     var isAdmin: Bool { roles.contains(TokenRecord.adminRole) }
     /// The caller whose shares this one uses.
@@ -91,7 +96,9 @@ extension StateMachine {
 
     /// Whether a caller may do something in a space that needs all of these rights.
     func permission(_ rights: Right..., in space: UnsafeRawBufferPointer, for caller: Caller) -> Permission {
-        guard self.rights.hasPolicies, let policy = self.rights.policy(of: tuples.spaces.number(of: space)) else {
+        guard self.rights.hasPolicies, !caller.isKeeper,
+            let policy = self.rights.policy(of: tuples.spaces.number(of: space))
+        else {
             return .everything
         }
         var permission = Permission()

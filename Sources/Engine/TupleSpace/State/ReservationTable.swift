@@ -7,6 +7,8 @@ struct ReservationTable: Sendable {
         var end: UInt64
         /// The name of the user who made the reservation, in UTF-8. If it is empty, anybody who knows the reservation's number can use it.
         var caller: [UInt8]
+        /// The schedule whose tick the tuple is; 0 for other tuples.
+        var schedule: UInt64 = 0
         var shape = Shape(space: 0, fields: 0)
     }
 
@@ -35,6 +37,8 @@ struct ReservationTable: Sendable {
     private var ends = OrderedChunks<Deadline>()
     private var byTuple = OrderedChunks<Entry>()
     private var byEnd = OrderedChunks<Entry>()
+    /// The ids of ticks, by their schedules.
+    private var ticks = OrderedChunks<Entry>()
     private var counts: [Shape: Int] = [:]
     private(set) var shares = CallerCounts()
 
@@ -99,11 +103,27 @@ struct ReservationTable: Sendable {
         }
     }
 
+    func newestTicks(of schedule: TupleID, in space: UInt16, limit: Int) -> [TupleID] {
+        var found: [TupleID] = []
+        let key = schedule.rawValue
+        ticks.forEach(above: Entry(space: space, key: key, id: 0), below: Entry(space: space, key: key, id: .max)) {
+            found.append(TupleID(~$0.id))
+            return found.count < limit
+        }
+        return found
+    }
+
+    /// The id is inverted, so that the newest tick comes first.
+    private static func tick(_ reservation: Reservation) -> Entry {
+        Entry(space: reservation.shape.space, key: reservation.schedule, id: ~reservation.tuple)
+    }
+
     /// - Precondition: no reservation has that id.
     mutating func insert(_ id: UInt64, _ reservation: Reservation) {
         shards[Self.shard(id)][id] = reservation
         shares.add(1, to: CallerCounts.key(reservation.caller))
         counts[reservation.shape, default: 0] += 1
+        if reservation.schedule != 0 { ticks.insert(Self.tick(reservation)) }
         ends.insert(Deadline(time: reservation.end, id: id))
         byTuple.insert(Entry(space: reservation.shape.space, key: reservation.tuple, id: id))
         byEnd.insert(Entry(space: reservation.shape.space, key: reservation.end, id: id))
@@ -115,6 +135,7 @@ struct ReservationTable: Sendable {
         shares.remove(1, from: CallerCounts.key(reservation.caller))
         let left = count(of: reservation.shape) - 1
         counts[reservation.shape] = left > 0 ? left : nil
+        if reservation.schedule != 0 { ticks.remove(Self.tick(reservation)) }
         ends.remove(Deadline(time: reservation.end, id: id))
         byTuple.remove(Entry(space: reservation.shape.space, key: reservation.tuple, id: id))
         byEnd.remove(Entry(space: reservation.shape.space, key: reservation.end, id: id))

@@ -25,6 +25,7 @@ extension StateMachine {
     mutating func insertReservation(_ id: UInt64, of tuple: UInt64, until end: UInt64, caller: UnsafeRawBufferPointer) {
         var reservation = ReservationTable.Reservation(tuple: tuple, end: end, caller: [UInt8](caller))
         if let shape = tuples.shape(of: tuple) { reservation.shape = shape }
+        if reservation.shape.fields == 3 { reservation.schedule = schedule(ofTick: tuple)?.rawValue ?? 0 }
         reservations.insert(id, reservation)
     }
 

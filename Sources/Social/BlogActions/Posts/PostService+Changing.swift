@@ -1,4 +1,5 @@
 import BlogIndexing
+import BlogJobs
 import BlogMedia
 import BlogModel
 import BlogStore
@@ -81,6 +82,30 @@ extension PostService {
             try await database.takeAll(Vote.template(post: id, question: poll.question), BlogSpaces.relations)
         }
         await pictures.leave(old.images.map(\.id).filter { !shown.contains($0) }, of: id, by: user.name)
+    }
+
+    /// Changes an event's plan in the server's name. This is no edit: the post gets no new version, and nobody is notified.
+    /// - Parameter correct: must keep the plan's `lines`. It returns nil to change nothing.
+    package func correctEvent(_ id: TupleID, _: JobPermit, _ correct: (EventPlan) -> EventPlan?) async throws {
+        let space = BlogSpaces.limited
+        guard let tuple = index.read({ $0.limited.tuple(of: id) }),
+            let stored = try await server.readAll(LimitedPost.template, from: space, page: Page(only: tuple)).tuples
+                .first,
+            var post = Post(stored, in: space), let plan = post.limited?.details.event.flatMap(correct)
+        else { return }
+        // The transaction finds the oldest of equal events, so the others must wait for their turn.
+        let template = Template(exactly: stored.tuple.fields)
+        guard try await server.readAll(template, from: space, page: Page(limit: 1)).tuples.first?.id == tuple else {
+            return
+        }
+        post.limited?.details.event = plan
+        var transaction = BlogTransaction(federating: .correct(id, by: post.user)).charged(to: post.user).essential
+        transaction.replace(template, in: space, with: post.fields)
+        do {
+            try await database.commit(transaction)
+        } catch let failure as Failure where failure.code == .statementFailed {
+            // The author or another server was faster. The next search examines the result.
+        }
     }
 
     func editable(_ id: TupleID, by user: SignedInUser) async throws -> Post {

@@ -18,6 +18,15 @@ package struct Events {
         return found
     }
 
+    /// The next events of all topics, whoever may read them.
+    package func plans(endingAfter time: WallTime, from cursor: inout AgendaCursor) -> [(
+        post: TupleID, plan: EventPlan
+    )] {
+        state.polls.events.posts(endingAfter: time, from: &cursor).compactMap { post in
+            state.details(of: post)?.event.map { (post, $0) }
+        }
+    }
+
     /// Authors still read their event after they have left its private group, but no longer take part in it.
     func readsTopic(_ name: AccountName?, of post: TupleID) -> Bool {
         state.limited[post].map { state.topicRules.isVisible($0.topic, to: name) } ?? false

@@ -18,7 +18,7 @@ package struct VoteCounts {
     /// The same test, without the check that the voter may read the post now.
     func isGiven(in poll: Poll, of post: TupleID) -> (Vote) -> Bool {
         let (author, question) = (state.author(ofPost: post), poll.question)
-        let end = poll.event == nil ? poll.end : poll.end + Self.lateAnswers
+        let end = poll.event.map { $0.endOfAnswers + Self.lateAnswers } ?? poll.end
         let mayAuthorVote = poll.event != nil && state.events.readsTopic(author, of: post)
         return { vote in
             vote.question == question && state.clock.time(of: vote.id) < end && (vote.by != author || mayAuthorVote)

@@ -12,6 +12,10 @@ package struct EventTime: Hashable, Sendable {
         self.offsetMinutes = offsetMinutes
     }
 
+    package init(local: WallTime, offsetMinutes: Int) {
+        self.init(EventTime(local, offsetMinutes: -offsetMinutes).local, offsetMinutes: offsetMinutes)
+    }
+
     /// The moment at which a clock in UTC shows the same time.
     package var local: WallTime {
         offsetMinutes < 0 ? moment - .minutes(-offsetMinutes) : moment + .minutes(offsetMinutes)

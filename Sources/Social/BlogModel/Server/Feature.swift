@@ -15,6 +15,7 @@ package enum Feature: Sendable {
     case backgroundImports, collectionMarks, events, kindsInLatestState, replacedRules, sentIDs
     case boostApprovals, chargedWrites, droppingHiddenTuples, storedAudiences
     case groups, logIndexInLatestState
+    case eventCorrections
 
     package var level: UInt32 {
         switch self {
@@ -32,6 +33,7 @@ package enum Feature: Sendable {
         case .backgroundImports, .collectionMarks, .events, .kindsInLatestState, .replacedRules, .sentIDs: 11
         case .boostApprovals, .chargedWrites, .droppingHiddenTuples, .storedAudiences: 11
         case .groups, .logIndexInLatestState: 11
+        case .eventCorrections: 12
         }
     }
 

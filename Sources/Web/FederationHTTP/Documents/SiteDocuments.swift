@@ -82,7 +82,8 @@ struct SiteDocuments: Sendable {
             audience: Note.Audience(rawValue: post.visibility.rawValue) ?? .direct, content: html.markup)
         // Earlier releases kept such posts from remote followers. A mentioned user's instance would show them to its followers.
         if note.audience == .private, !microblog.outbox.reachesRemoteFollowers(id) { note.audience = .direct }
-        note.updated = post.edited.map { microblog.clock.time(of: $0).milliseconds }
+        let changes = [post.edited.map { microblog.clock.time(of: $0) }, post.details.event?.corrected]
+        note.updated = changes.compactMap { $0?.milliseconds }.max()
         note.warning = post.details.warning
         note.isSensitive = post.details.isSensitive
         note.language = post.details.language ?? PostDetails.language(of: post.ownText)

@@ -22,6 +22,7 @@ struct JobArguments {
         case .failed: ["after"]
         case .schedule: ["name", "cron", "zone", "job"] + Self.options
         case .unschedule: ["name"]
+        case .repair: ["id", "seen", "due", "local", "edition"]
         case .pause, .resume, .counts: []
         }
     }

@@ -52,6 +52,7 @@ package enum JobRules {
         case .cancel: .replies(try JobDeleting(queue: queue).cancel(arguments.id("id")))
         case .clear: .replies(try JobDeleting(queue: queue).clear(arguments))
         case .schedule: .replies(try JobSchedules(queue: queue).set(arguments))
+        case .repair: .replies(try ScheduleRepair(queue: queue).repair(arguments))
         case .unschedule: .replies(try JobSchedules(queue: queue).remove(arguments.string("name")))
         case .check: .replies(try JobQueries(queue: queue).check(arguments.id("ticket")))
         case .state: .replies(try JobQueries(queue: queue).state(of: arguments.id("id")))

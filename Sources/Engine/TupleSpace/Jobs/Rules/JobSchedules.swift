@@ -1,29 +1,8 @@
 /// Sets schedules, and runs them.
 ///
 /// Each schedule has a *tick*: a tuple that names it, and that is hidden among the jobs until it is due. The take that finds the tick adds the job
-/// and the next tick. It drops a tick whose schedule is gone.
+/// and the next tick. It drops a tick whose schedule is gone. `ScheduleRepair` replaces a tick that is lost.
 struct JobSchedules: JobRule {
-    private struct Schedule {
-        var id: TupleID
-        /// They match `template`.
-        var fields: [Value]
-
-        var name: Value { fields[1] }
-        var cron: String { fields[2].asString ?? "" }
-        var zone: String { fields[3].asString ?? "" }
-
-        var job: StoredJob {
-            var job = StoredJob(text: fields[4].asString ?? "", options: fields[5].asFields ?? [:])
-            job.priority = StoredJob.priority(job.options["priority"]) ?? job.priority
-            job.options["priority"] = nil
-            return job
-        }
-
-        static func template(name: TemplateField) -> [TemplateField] {
-            [.word("schedule"), name, .type(.string), .type(.string), .type(.string), .type(.map)]
-        }
-    }
-
     private enum TickState {
         case due, later
         /// The tick is postponed, or with a worker of an earlier release. That worker drops it when it sees that the schedule has changed.
@@ -48,12 +27,21 @@ struct JobSchedules: JobRule {
             throw Failure(.unsupported, "No server has attached the time of the schedule's first run.")
         }
         var due = try time(of: run)
-        if let old = try draft.first(Schedule.template(name: .word(name)), in: queue.control) {
+        if let old = try draft.first(StoredSchedule.template(name: .word(name)), in: queue.control) {
             let oldFields = try draft.fields(of: old)
-            guard oldFields != fields else { return .reply(.done) }
+            let repairs = draft.featureLevel >= FeatureLevels.scheduleRepair
+            guard oldFields != fields else {
+                if repairs, try draft.ticks(of: old, in: queue.jobs).isEmpty {
+                    draft.room = .reserve
+                    try queue.writeTick(of: old, due: due)
+                }
+                return .reply(.done)
+            }
             if !draft.mutations.contains(.schedulesDropDueRuns) {
                 let tick = try tick(of: old)
-                if tick == .dueButHidden {
+                // With other times, the old tick would look as if it followed outdated rules of the zone.
+                let misleads = repairs && oldFields[2...3] != fields[2...3] && fields[3] != .string(Self.defaultZone)
+                if tick == .dueButHidden || tick == .due && misleads {
                     due = draft.now
                 } else if tick == .due || tick == .later && oldFields[2...3] == fields[2...3] {
                     // The tuple keeps its id, so its tick stays valid.
@@ -61,16 +49,21 @@ struct JobSchedules: JobRule {
                     return .reply(.done)
                 }
             }
-            try draft.remove(old, from: queue.control)
+            try remove(old)
         }
-        try writeTick(of: draft.write(fields, to: queue.control), due: due)
+        try queue.writeTick(of: draft.write(fields, to: queue.control), due: due)
         return .reply(.done)
     }
 
     func remove(_ name: String) throws(Failure) -> JobFields {
-        let found = try draft.page(Schedule.template(name: .word(name)), in: queue.control, toTake: true)
-        for id in found { try draft.remove(id, from: queue.control) }
+        let found = try draft.page(StoredSchedule.template(name: .word(name)), in: queue.control, toTake: true)
+        for id in found { try remove(id) }
         return .reply(found.isEmpty ? .unknown : .done)
+    }
+
+    private func remove(_ schedule: TupleID) throws(Failure) {
+        try draft.remove(schedule, from: queue.control)
+        try draft.remove(queue.mark(of: schedule), from: queue.control)
     }
 
     private func tick(of schedule: TupleID) throws(Failure) -> TickState {
@@ -108,7 +101,7 @@ struct JobSchedules: JobRule {
             try draft.remove(tick, from: queue.jobs)
             let (adding, job) = (JobAdding(queue: queue), schedule.job)
             if try adding.rival(of: job) == nil { try adding.write(job) } else { notice = ["kind": .string("skipped")] }
-            try writeTick(of: schedule.id, due: time(of: next))
+            try queue.writeTick(of: schedule.id, due: time(of: next))
             if let failure = draft.shortage { throw failure }
         } catch {
             guard error.code != .busy else { throw error }
@@ -126,28 +119,31 @@ struct JobSchedules: JobRule {
         -> [NextRun]
     {
         if request.verb == .schedule {
-            let (cron, zone) = (request.arguments.string("cron"), request.arguments.string("zone"))
-            return [
-                NextRun(tick: TupleID(0), cron: cron ?? "", zone: zone ?? Self.defaultZone, after: now, by: calendar)
-            ]
+            let cron = request.arguments.string("cron") ?? ""
+            let zone = request.arguments.string("zone") ?? Self.defaultZone
+            let run = NextRun(tick: TupleID(0), cron: cron, zone: zone, by: calendar) { calendar throws(Failure) in
+                try calendar.next(cron, zone: zone, after: min(now, StateMachine.highestWallStamp))
+            }
+            return [run]
         }
         guard request.needsSession, try !queue.isPaused else { return [] }
         var runs: [NextRun] = []
         for tick in try dueTicks(limit: JobLimits.attachedRuns) {
             guard let schedule = try schedule(of: tick) else { continue }
-            // All runs that were missed become one. The state's time is never ahead, so no later run is skipped.
-            let start = max(UInt64(try draft.fields(of: tick)[2].asCount), draft.now)
-            runs.append(NextRun(tick: tick, cron: schedule.cron, zone: schedule.zone, after: start, by: calendar))
+            let state = try queue.state(of: schedule, ticks: [tick])
+            let run = NextRun(tick: tick, cron: state.cron, zone: state.zone, by: calendar) {
+                calendar throws(Failure) in
+                // The state's time is never ahead, so no later run is skipped.
+                try calendar.next(after: state.ticks[0], of: state, at: draft.now)
+            }
+            runs.append(run)
         }
         return runs
     }
 
-    private func schedule(of tick: TupleID) throws(Failure) -> Schedule? {
-        let template = Schedule.template(name: .type(.string))
-        guard let id = try draft.fields(of: tick)[1].asID,
-            try draft.find(template, in: queue.control, Page(only: id), toTake: false) == [id]
-        else { return nil }
-        return Schedule(id: id, fields: try draft.fields(of: id))
+    private func schedule(of tick: TupleID) throws(Failure) -> StoredSchedule? {
+        guard let id = try draft.fields(of: tick)[1].asID else { return nil }
+        return try queue.schedule(id)
     }
 
     private func time(of run: NextRun) throws(Failure) -> UInt64 {
@@ -155,10 +151,5 @@ struct JobSchedules: JobRule {
             throw Failure(.malformed, run.problem.firstCharacters(JobLimits.errorCharacters))
         }
         return run.time
-    }
-
-    private func writeTick(of schedule: TupleID, due: UInt64) throws(Failure) {
-        let tick = [Value.string("tick"), .number(of: schedule), .int(Int64(clamping: due))]
-        _ = try draft.write(tick, to: queue.jobs, lease: nil, until: .at(milliseconds: due))
     }
 }

@@ -1,6 +1,7 @@
 /// Finds the tuples of one queue. docs/programming/queues.md lists them. Workers of earlier releases read and write the same ones.
 final class StoredQueue {
     static let jobsSuffix = " jobs"
+    static let controlSuffix = " control"
     static let plainJob: [TemplateField] = [.word("job"), .type(.string)]
     static let jobWithOptions = plainJob + [.type(.string), .type(.map)]
     static let tick: [TemplateField] = [.word("tick"), .type(.int), .type(.int)]
@@ -19,7 +20,7 @@ final class StoredQueue {
     init(_ name: String, _ draft: any JobDraft) {
         self.name = name
         self.draft = draft
-        (jobs, running, control) = (name + Self.jobsSuffix, name + " running", name + " control")
+        (jobs, running, control) = (name + Self.jobsSuffix, name + " running", name + Self.controlSuffix)
     }
 
     var isPaused: Bool { get throws(Failure) { try draft.first(Self.paused, in: control) != nil } }

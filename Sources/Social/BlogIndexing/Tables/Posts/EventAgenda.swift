@@ -4,7 +4,7 @@ import TupleSpace
 
 /// The events of each topic, in the order in which they end.
 struct EventAgenda {
-    private struct Row: FlatRow, FlatKey {
+    fileprivate struct Row: FlatRow, FlatKey {
         /// A hash of the topic's key.
         var topic: UInt64
         var end: WallTime
@@ -38,4 +38,28 @@ struct EventAgenda {
             descending: latestFirst
         ) { visit($0.post) }
     }
+
+    /// The next events of all topics. After the last one, the cursor begins again.
+    func posts(endingAfter time: WallTime, from cursor: inout AgendaCursor) -> [TupleID] {
+        var (found, examined, next): ([TupleID], Int, AgendaCursor) = ([], 0, AgendaCursor())
+        rows.forEach(from: cursor.row, to: Row(topic: .max, end: .distantFuture, post: .max)) { row in
+            guard found.count < AgendaCursor.step.found, examined < AgendaCursor.step.examined else {
+                next.row = row
+                return false
+            }
+            examined += 1
+            if row.end > time { found.append(row.post) }
+            return true
+        }
+        cursor = next
+        return found
+    }
+}
+
+/// A place among the events of all topics.
+package struct AgendaCursor {
+    fileprivate static let step: (found: Int, examined: Int) = (250, 10_000)
+    fileprivate var row = EventAgenda.Row(topic: 0, end: .epoch, post: .zero)
+
+    package init() {}
 }
