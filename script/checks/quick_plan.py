@@ -70,6 +70,7 @@ def client_jobs() -> list[Job]:
 def server_jobs() -> list[Job]:
     compatibility = f"Tests/Compatibility/run {PROGRAM} --modules {BUILT}/Modules"
     commands = {f"compatibility/{part}": f"{compatibility} --part {part}" for part in parts_of("Tests/Compatibility/run")}
+    commands["compatibility/logs"] = f"Tests/Compatibility/compare {PROGRAM}"
     commands["framing"] = f"Tests/Framing/run {PROGRAM} --seeds {FRAMING_SEEDS}"
     commands["audience"] = f"Tests/Audience/run {PROGRAM}"
     commands["timeline"] = f"Tests/Timeline/run {PROGRAM}"

@@ -63,8 +63,10 @@ def server_jobs() -> list[Job]:
     jobs = [Job(name, command, needs=RELEASE) for name, command in commands.items()]
     jobs.append(Job("killed-workers", f"Tests/Compatibility/run {PROGRAM} --killed-workers", Kind.LOAD, RELEASE, has_tests=True))
     for commit in sorted(file.parent.name for file in Path("Tests/Compatibility").glob("*/help.json")):
-        command = f'old=$({UNPACK} {commit}) && Tests/Compatibility/run {PROGRAM} --old-program "$old"'
-        jobs.append(Job(f"upgrade/{commit}", command, needs=RELEASE, requires=(released_program(commit),), has_tests=True))
+        # The recorded logs are those of seed 1.
+        for name, check in (("upgrade", "run"), ("same-state", "compare --start 2")):
+            command = f'old=$({UNPACK} {commit}) && Tests/Compatibility/{check} {PROGRAM} --old-program "$old"'
+            jobs.append(Job(f"{name}/{commit}", command, needs=RELEASE, requires=(released_program(commit),), has_tests=True))
     return jobs
 
 

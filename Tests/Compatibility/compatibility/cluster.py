@@ -27,13 +27,13 @@ class Cluster(servers.Cluster):
         """Small log segments spare the disk."""
         super().start(*names, options=["--no-request-limits", "--segment-mebibytes", "1", *options])
 
-    def run(self, *options):
-        """Starts all servers, waits for them and hands leadership to the first: a leader says more of itself than others do."""
+    def run(self, *options, leader="a"):
+        """Starts all servers, waits for them and hands leadership to one: a leader says more of itself than others do."""
         self.start(options=options)
         self.wait()
-        transfer = ["cluster", "transfer", self.names[0], *self.connection(operator=True)]
+        transfer = ["cluster", "transfer", leader, *self.connection(operator=True)]
         # Raft abandons a transfer that takes longer than an election timeout. `commands.txt` checks the command itself.
-        wait_until(lambda: self.program.run(*transfer).returncode == 0, "the first server has taken the leadership", ANSWERING)
+        wait_until(lambda: self.program.run(*transfer).returncode == 0, f"server {leader} has taken the leadership", ANSWERING)
 
     def damage(self):
         """Files that servers could not read and set aside. They get what was in them from others: nobody else would notice."""

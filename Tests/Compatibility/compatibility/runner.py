@@ -28,8 +28,8 @@ class Check(NamedTuple):
 class Runner:
     """Counts what passed."""
 
-    def __init__(self, ordered):
-        self.ordered, self.passed, self.failed = ordered, 0, 0
+    def __init__(self, ordered, time_limit=TIME_LIMIT):
+        self.ordered, self.time_limit, self.passed, self.failed = ordered, time_limit, 0, 0
         self.speaking = threading.Lock()
 
     def run(self, checks, at_once=1):
@@ -44,8 +44,8 @@ class Runner:
             try:
                 for sentence in self.ordered.judge(check.file, check.differences(Path(folder))):
                     wrong.append(sentence)
-                    if time.monotonic() > began + TIME_LIMIT:
-                        wrong.append(f"and perhaps more: the check was stopped after {TIME_LIMIT} s")
+                    if time.monotonic() > began + self.time_limit:
+                        wrong.append(f"and perhaps more: the check was stopped after {self.time_limit} s")
                         break
             except Failed as problem:
                 wrong.append(str(problem))
