@@ -105,6 +105,11 @@ final class NaiveJobDraft: JobDraft {
         return load
     }
 
+    func jobs(of worker: [UInt8]) -> [(job: HeldJob, space: String)] {
+        let jobs = model.sessions.values.compactMap(\.seat.job).filter { !worker.isEmpty && $0.worker == worker }
+        return jobs.sorted { $0.tuple < $1.tuple }.map { ($0, item($0.tuple)?.space ?? "") }
+    }
+
     func isHeldByTake(_ id: TupleID) -> Bool { session?.held.values.contains(id) ?? false }
 
     // MARK: - Changing

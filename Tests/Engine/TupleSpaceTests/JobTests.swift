@@ -43,7 +43,7 @@ struct JobTests {
         let third = q.take()
         #expect(third["id"] == id && third["attempt"] == 1)
         q.send(.finish, ["ticket": third["ticket"], "result": "r"])
-        #expect(q.status(id) == .done)
+        #expect(q.tuples("results") == [[id ?? .null, "r"]])
         let options: JobFields = ["attempts": 2, "backoff": .list([5]), "id": id]
         #expect(q.tuples("b jobs") == [["job", "r", "normal", options.value]])
     }

@@ -15,12 +15,14 @@ private enum PeriodicCalendar: ScheduleCalendar {
 struct TestQueue {
     var test = TestMachine()
     var caller = ""
+    /// The queue that gets the verbs.
+    var name = "q"
     private var lastSession: UInt64 = 3
 
-    init(_ mutations: TupleMutations = []) {
+    init(_ mutations: TupleMutations = [], level: UInt32 = FeatureLevels.highest) {
         test.harness.machine = StateMachine(mutations: mutations)
         for session in 1...lastSession { test.harness.open(session) }
-        test.harness.apply(0, 0, .raiseLevel(FeatureLevels.highest))
+        test.harness.apply(0, 0, .raiseLevel(level))
     }
 
     /// - Returns: the reply; a refusal as `refused` with its code; nothing if the verb waits.
@@ -32,7 +34,7 @@ struct TestQueue {
             test.harness.machine = try restore(
                 encoded(test.machine), pieceBytes: 1 << 22, mutations: test.machine.mutations)
         } catch { Issue.record(error) }
-        let (request, machine) = (JobRequest(verb, queue: "q", arguments, steps: steps), test.machine)
+        let (request, machine) = (JobRequest(verb, queue: name, arguments, steps: steps), test.machine)
         if verb.isQuery { return Self.fields(machine.pictureWithHolders().answer(.job(request), as: .operator)) }
         var command = bytes(TupleSpace.Operation.job(request).encode)
         if command.withUnsafeBytes(machine.needsCalendar) {
@@ -42,6 +44,16 @@ struct TestQueue {
         }
         let operation = command.withUnsafeBytes { TupleSpace.Operation(encoded: $0) } ?? .acknowledge
         return Self.fields(test.send(operation, as: caller, session: session, below: test.sequence + 1))
+    }
+
+    /// Another queue of the same state machine.
+    subscript(other: String) -> TestQueue {
+        get {
+            var queue = self
+            queue.name = other
+            return queue
+        }
+        set { self = newValue[name] }
     }
 
     static func fields(_ reply: Reply?) -> JobFields {
@@ -96,7 +108,7 @@ struct TestQueue {
     func tuples(_ part: String) -> [[Value]] {
         (1...6).flatMap { count -> [[Value]] in
             let template = Template([TemplateField](repeating: .any, count: count))
-            let query = Query.readAll(space: "q \(part)", template: template, page: Page(limit: 1_000))
+            let query = Query.readAll(space: "\(name) \(part)", template: template, page: Page(limit: 1_000))
             guard case .tuples(let found, _) = test.machine.answer(query, as: .operator) else { return [] }
             return found.map(\.tuple.fields)
         }

@@ -19,7 +19,8 @@ struct WorkerSeedTests {
         var missing: Set = [
             "take job", "take died", "take alone", "take skipped", "finish done", "finish lost", "finish limit-reached",
             "fail retry", "fail failed", "release done", "add duplicate", "add limit-reached", "retry done",
-            "cancel done", "delete running", "old take", "old take limit-reached",
+            "cancel done", "delete running", "old take", "old take limit-reached", "stopping done",
+            "take beside a suspect", "cancel in a chain",
         ]
         var options = SimulationOptions()
         options.servers = 1

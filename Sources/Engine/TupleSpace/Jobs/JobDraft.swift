@@ -37,6 +37,8 @@ package protocol JobDraft: AnyObject {
     /// The held job with this tuple or ticket, and whether the caller may use its session.
     func holder(of id: TupleID) -> (job: HeldJob, isCallers: Bool)?
     func load(of worker: [UInt8]) -> WorkerLoad
+    /// The worker's running jobs in all queues, ascending by their tuples.
+    func jobs(of worker: [UInt8]) throws(Failure) -> [(job: HeldJob, space: String)]
     /// Whether the session holds the tuple by a take or a transaction that it has not acknowledged.
     func isHeldByTake(_ id: TupleID) -> Bool
 

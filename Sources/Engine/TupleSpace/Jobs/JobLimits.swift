@@ -19,6 +19,10 @@ package enum JobLimits {
     static let polling: UInt64 = 2_000
     /// After so many deaths beside others, a job waits for a worker without jobs, but only for so long.
     package static let isolation: (deaths: Int, milliseconds: UInt64) = (2, 300_000)
+    /// After so many deaths, each further one uses an attempt. Otherwise a job that never gets a process to itself could kill workers for ever.
+    static let excusedDeaths = 10
+    /// The earlier steps of a chain whose links one command renews.
+    static let renewedLinks = 100
     /// The delay of a tick that cannot run.
     static let postponing: UInt64 = 60_000
 

@@ -150,6 +150,15 @@ final class JobPlanner: JobDraft {
 
     func load(of worker: [UInt8]) -> WorkerLoad { machine.jobs.load(of: worker) }
 
+    func jobs(of worker: [UInt8]) throws(Failure) -> [(job: HeldJob, space: String)] {
+        try spend(load(of: worker).jobs * WorkPrices.search)
+        return machine.jobs.jobs(of: worker).compactMap { job in
+            machine.tuples.shape(of: job.tuple.rawValue).map { shape in
+                (job, String(decoding: machine.tuples.spaces.names[Int(shape.space)], as: UTF8.self))
+            }
+        }
+    }
+
     func isHeldByTake(_ id: TupleID) -> Bool {
         guard let slot = machine.table.slot(of: session) else { return false }
         return machine.table[slot].window.contains { $0.outcome.heldTuple == id.rawValue }

@@ -1,7 +1,7 @@
 import ByteCoding
 
 package enum JobVerb: String, CaseIterable, Sendable {
-    case finish, take, fail, release, progress, report, adopt
+    case finish, take, fail, release, progress, report, adopt, stopping
     case add, retry, delete, cancel, clear, pause, resume, schedule, unschedule
     /// Only servers send it, so it has no route.
     case repair
@@ -16,6 +16,7 @@ package enum JobVerb: String, CaseIterable, Sendable {
             .pause, .resume, .schedule, .unschedule, .check, .state, .counts, .failed:
             FeatureLevels.jobs
         case .repair: FeatureLevels.scheduleRepair
+        case .stopping: FeatureLevels.deployments
         }
     }
 }

@@ -5,9 +5,9 @@ package struct HeldJob: Equatable, Sendable {
     package var tuple: TupleID
     /// The id of the running tuple; nil for a job that is only set aside.
     package var ticket: TupleID?
-    /// The user and the name of a worker that runs several jobs at once; empty for other workers.
+    /// The user and the name of its worker. Below `FeatureLevels.deployments`, it is empty if the worker has one place.
     package var worker: [UInt8] = []
-    /// Whether the worker gets no other jobs meanwhile.
+    /// Whether the worker gets no other jobs of this queue meanwhile.
     package var isAlone = false
 
     package init(setAside tuple: TupleID) { self.tuple = tuple }
@@ -42,12 +42,21 @@ struct JobTable: Sendable {
     private var seats: [UInt64: JobSeat] = [:]
     /// The session of each held tuple, and of each ticket.
     private var holders: [TupleID: UInt64] = [:]
-    private var loads: [[UInt8]: WorkerLoad] = [:]
+    private var workers: [[UInt8]: (tuples: Set<TupleID>, alone: Int)] = [:]
 
     var sessions: [UInt64] { seats.keys.sorted() }
 
     func session(holding id: TupleID) -> UInt64? { holders[id] }
-    func load(of worker: [UInt8]) -> WorkerLoad { loads[worker] ?? WorkerLoad() }
+
+    func load(of worker: [UInt8]) -> WorkerLoad {
+        var load = WorkerLoad()
+        if let found = workers[worker] { (load.jobs, load.jobsAlone) = (found.tuples.count, found.alone) }
+        return load
+    }
+
+    func jobs(of worker: [UInt8]) -> [HeldJob] {
+        (workers[worker]?.tuples ?? []).sorted().compactMap { holders[$0].flatMap { seats[$0]?.job } }
+    }
 
     subscript(session: UInt64) -> JobSeat {
         get { seats[session] ?? JobSeat() }
@@ -68,11 +77,11 @@ struct JobTable: Sendable {
         holders[job.tuple] = session
         if let ticket = job.ticket { holders[ticket] = session }
         guard !job.worker.isEmpty else { return }
-        var load = load(of: job.worker)
-        let change = session == nil ? -1 : 1
-        load.jobs += change
-        if job.isAlone { load.jobsAlone += change }
-        loads[job.worker] = load.jobs > 0 ? load : nil
+        // Removing the entry first spares a copy of its set.
+        var (tuples, alone) = workers.removeValue(forKey: job.worker) ?? ([], 0)
+        if session == nil { tuples.remove(job.tuple) } else { tuples.insert(job.tuple) }
+        if job.isAlone { alone += session == nil ? -1 : 1 }
+        if !tuples.isEmpty { workers[job.worker] = (tuples, alone) }
     }
 }
 

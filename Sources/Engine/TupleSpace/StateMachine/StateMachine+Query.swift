@@ -251,6 +251,7 @@ extension StateMachine {
         picture.wallStamp = wallStamp
         picture.table = table
         picture.jobs = jobs
+        picture.featureLevel = featureLevel
         picture.corrections = corrections
         picture.reservations = reservations
         return picture

@@ -17,6 +17,7 @@ struct JobLedger {
         case noIdling = "a free worker gets the most urgent job"
         case cancellations = "a cancelled job does not begin again"
         case keys = "a unique key exists exactly as long as its job"
+        case chains = "a chain's id leads to its present step"
         case schedules = "each due run of a schedule happens once"
     }
 
@@ -30,6 +31,8 @@ struct JobLedger {
     private var booked: Set<NaiveModel.CommandName> = []
     /// The transactions by which workers of earlier releases take jobs.
     private var oldTakes: Set<NaiveModel.CommandName> = []
+    /// The account of the second step, by the id of each chain that a verb has continued.
+    private var chains: [TupleID: Int] = [:]
     /// The first one.
     private(set) var breach: Breach?
     /// Each verb with each of its outcomes so far, such as "finish lost".
@@ -52,6 +55,7 @@ struct JobLedger {
                 try book(reply, to: name, hasWaited: name != step.command?.name)
             }
             for number in accounts.indices { try accounts[number].close() }
+            try checkChains(machine)
         } catch {
             let cause = step.command.map { "\($0.operation.words) in session \($0.name.session)" } ?? "the expiries"
             breach = Breach(promise: error.promise, details: "\(error.details), after \(cause)")
@@ -96,8 +100,15 @@ struct JobLedger {
         let fields = if case .job(let fields)? = reply { fields } else { JobFields.reply(.nothing) }
         if request.verb == .take { return try bookTake(request.arguments, fields, number, session) }
         outcomes.insert("\(request.verb) \(fields.string("status") ?? "")")
-        let successor = try accounts[number].book(request, fields, in: session)
-        if let next = accounts.firstIndex(where: { .string($0.name) == successor }) { accounts[next].expectJobs(1) }
+        let step = request.arguments.id("id").flatMap { chains[$0] }
+        if step != nil, fields.status == .done { outcomes.insert("\(request.verb) in a chain") }
+        let successor = try accounts[step ?? number].book(request, fields, in: session)
+        if let next = accounts.firstIndex(where: { .string($0.name) == successor }) {
+            accounts[next].expectJobs(1)
+            if accounts[next].level >= FeatureLevels.chainIDs, let id = accounts[next].now.jobs.last?.options.id("id") {
+                chains[id] = next
+            }
+        }
         if let take = request.arguments.fields("next"), let next = fields.fields("next") {
             try bookTake(take, next, number, session)
         }
@@ -110,6 +121,22 @@ struct JobLedger {
         outcomes.insert("take \(notice ?? (reply.flag("alone") ? "alone" : reply.string("status") ?? ""))")
         let others = accounts.flatMap { $0.runs(of: take.string("worker")) }
         try accounts[number].bookTake(take, reply, in: session, beside: others)
+        guard reply.status == .job, !others.isEmpty else { return }
+        if others.contains(where: \.isAlone) { outcomes.insert("take beside a suspect") }
+        for number in accounts.indices { accounts[number].noteCompany(of: take.string("worker")) }
+    }
+
+    /// Asks the first queue about each second step that has just appeared or moved.
+    private func checkChains(_ machine: StateMachine) throws(Breach) {
+        for account in accounts.dropFirst() {
+            for job in account.now.jobs where account.before.job(job.id) != job {
+                guard let id = job.options.id("id"), chains[id] != nil else { continue }
+                let question = JobRequest(.state, queue: accounts[0].name, ["id": .decimal(id)])
+                let reply = machine.answer(.job(question), as: .operator)
+                let state: JobFields = if case .job(let fields) = reply { fields } else { [:] }
+                try Promise.chains.require(state.id("tuple") == job.id, "chain \(id) has the state \(reply)")
+            }
+        }
     }
 }
 

@@ -90,7 +90,7 @@ final class ProgramSession {
         client.submit(.command(.cancel(sequence: sequence)), in: cluster)
     }
 
-    private func killProcess() {
+    func killProcess() {
         cluster.trace.fault(cluster.now, "the process of client \(client.number) dies, and starts again")
         // A job can die only a few times in a run if its sessions must expire first.
         let endsSessions = program is SimulatedWorker && random.chance(percent: 60)

@@ -15,6 +15,14 @@ struct QueueAccount {
         let worker: String?
         let isAlone: Bool
         let hasOnePlace: Bool
+        /// The feature level at its beginning.
+        let level: UInt32
+        /// Whether its process has run another job meanwhile.
+        var hadCompany = false
+        var isStopping = false
+
+        /// Whether the cluster knows the run's process.
+        var isKnown: Bool { !hasOnePlace || level >= FeatureLevels.deployments }
     }
 
     private struct Claims {
@@ -28,6 +36,7 @@ struct QueueAccount {
     let name: String
     private(set) var before = QueueCensus()
     private(set) var now = QueueCensus()
+    private(set) var level: UInt32 = 0
     private var sessions: Set<SessionID> = []
     private var claims = Claims()
     private var runs: [Run] = []
@@ -44,16 +53,27 @@ struct QueueAccount {
     mutating func open(_ machine: StateMachine, sessions: Set<SessionID>) {
         (before, now) = (now, QueueCensus(of: name, in: machine))
         self.sessions = sessions
+        level = machine.featureLevel
         claims = Claims()
     }
 
     func runs(of worker: String?) -> [Run] { runs.filter { $0.worker == worker && sessions.contains($0.session) } }
 
+    mutating func noteCompany(of worker: String?) {
+        if level >= FeatureLevels.deployments { changeRuns(of: worker) { $0.hadCompany = true } }
+    }
+
+    private mutating func changeRuns(of worker: String?, _ change: (inout Run) -> Void) {
+        for (number, run) in runs.enumerated() where run.worker == worker && sessions.contains(run.session) {
+            change(&runs[number])
+        }
+    }
+
     mutating func expectJobs(_ count: Int) { claims.added += count }
 
     func needsMemory(_ request: JobRequest) -> Bool {
         switch request.verb {
-        case .take, .release, .pause, .resume, .cancel, .delete, .clear, .unschedule: return false
+        case .take, .release, .pause, .resume, .cancel, .delete, .clear, .unschedule, .stopping: return false
         case .finish:
             guard let run = runs.first(where: { $0.ticket == request.arguments.id("ticket") }),
                 let job = before.job(run.job), case .string(let text) = job[1]
@@ -95,6 +115,7 @@ struct QueueAccount {
         throws(Breach)
     {
         let notice = reply.fields("notice") ?? [:]
+        let others = level >= FeatureLevels.deployments ? runs(of: take.string("worker")) : others
         if notice.string("kind") == "died" { try bookDeath(notice) }
         let used = before.marks("schedule").count { before.ticks(of: $0).map(\.id) != now.ticks(of: $0).map(\.id) }
         claims.added += max(0, used - (notice["schedule"] == nil ? 0 : 1))
@@ -128,7 +149,7 @@ struct QueueAccount {
             Run(
                 job: job.id, ticket: reply.id("ticket"), session: session, worker: take.string("worker"),
                 isAlone: isAlone,
-                hasOnePlace: take.int("concurrency") ?? 1 == 1))
+                hasOnePlace: take.int("concurrency") ?? 1 == 1, level: level))
     }
 
     private func rank(_ job: Job) -> Int { job.text(2) == "high" ? 0 : job.text(2) == "low" ? 2 : 1 }
@@ -140,14 +161,17 @@ struct QueueAccount {
         try requireNoWorker(job.id)
         let (run, isCounted) = (runs.first { $0.job == job.id }, notice["attempt"] != nil)
         if !touched.contains(job.id) {
-            let isToBlame = run.map { $0.isAlone || $0.hasOnePlace || notice.flag("cancelled") }
-            // After five minutes, an isolated job runs beside others, and is still blamed.
-            let isOverdue = run != nil && isCounted && deaths[job.id, default: 0] >= 2
+            let isToBlame = run.map { run -> Bool in
+                notice.flag("cancelled") || !run.isStopping && (run.hasOnePlace || run.isAlone && !run.hadCompany)
+            }
+            // A job that keeps dying beside others is blamed in the end.
+            let excused = (run?.level ?? 0) >= FeatureLevels.deployments ? 10 : 2
+            let isOverdue = run?.isStopping == false && isCounted && deaths[job.id, default: 0] >= excused
             try Promise.attempts.require(
                 isToBlame == isCounted || isOverdue, "\(notice) is wrong for the run \(String(describing: run))")
         }
         runs.removeAll { $0.job == job.id }
-        deaths[job.id, default: 0] += 1
+        if run?.isStopping != true { deaths[job.id, default: 0] += 1 }
         if isCounted { try bookFailure(notice, of: job, isPermanent: false) }
     }
 
@@ -166,6 +190,7 @@ struct QueueAccount {
         claims.mayRemoveFailed = [.retry, .delete, .cancel, .clear].contains(request.verb)
         switch (request.verb, reply.status) {
         case (.finish, _), (.fail, _), (.release, _): return try bookEnding(request, reply, in: session)
+        case (.stopping, .done): changeRuns(of: arguments.string("worker")) { $0.isStopping = $0.isKnown }
         case (.add, .added): claims.added += max(1, arguments.list("jobs").count)
         case (.add, .duplicate):
             let owner = before.jobs.first { $0.options["unique"] == arguments["unique"] }
@@ -174,8 +199,8 @@ struct QueueAccount {
             claims.added += 1
             try Promise.oneState.require(now.failed.count == before.failed.count - 1, "a retried job stays failed")
         case (.delete, .done), (.cancel, .done):
-            claims.ended = before.jobs.filter { [$0.name, $0.id].contains(arguments.id("id")) && !hasWorker($0.id) }
-                .map(\.id)
+            let named = before.jobs.filter { [$0.name, $0.id, $0.options.id("id")].contains(arguments.id("id")) }
+            claims.ended = named.map(\.id).filter { !hasWorker($0) }
         case (.clear, .done) where !arguments.flag("results"):
             claims.ended = before.jobs.filter { $0.place != .held && now.job($0.id) == nil }.map(\.id)
         case (.schedule, .done) where before.isDue(arguments["name"]):

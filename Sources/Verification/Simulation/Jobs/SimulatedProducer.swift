@@ -46,6 +46,10 @@ final class SimulatedProducer: QueueProgram {
             arguments["job"] = nil
             arguments["unique"] = nil
         case 34..<44: arguments["delay"] = .double(0.3)
+        case 44..<50:
+            let chains = queue.marks("chain").suffix(3).map { $0[1] }
+            guard let verb = session.random.pick([JobVerb.retry, .delete, .cancel]) else { return nil }
+            return session.random.pick(chains).map { (verb, ["id": $0]) }
         default: break
         }
         return jobs.count < Self.backlog ? (.add, arguments) : nil

@@ -32,6 +32,8 @@ final class SimulatedWorker: QueueProgram {
     func receive(_ reply: Reply, _ session: ProgramSession) {
         mustTakeAgain = false
         let request = requests.isEmpty ? nil : requests.removeFirst()
+        // The platform kills a worker whose job takes too long for a deployment.
+        if request?.verb == .stopping { return session.misbehaves(percent: 70) ? session.killProcess() : () }
         guard case .job(let fields) = reply else { return react(toRefusalOf: request, session) }
         guard let taken = request == nil ? fields : fields.fields("next") else { return }
         if taken.status == .nothing { return session.rest(milliseconds: 5...50) }
@@ -39,6 +41,11 @@ final class SimulatedWorker: QueueProgram {
         guard let ticket = taken["ticket"] else { return mustTakeAgain = true }
         if session.misbehaves(percent: 10) {
             requests = [JobRequest(.progress, queue: queue, ["ticket": ticket, "progress": .string("half")])]
+        }
+        if session.misbehaves(percent: 3),
+            session.cluster.queueAccounts.allSatisfy({ $0.level >= JobVerb.stopping.level })
+        {
+            requests.append(JobRequest(.stopping, queue: queue, ["worker": session.workerName]))
         }
         requests.append(ending(ticket, session))
         session.work(on: taken.string("job") ?? "")

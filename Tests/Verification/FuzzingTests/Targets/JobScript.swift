@@ -146,7 +146,8 @@ struct JobScript {
         case 21: return request(.progress, ["ticket": .decimal(recent(tickets)), "progress": text()])
         default:
             let rare: [(JobVerb, JobFields)] = [
-                (.pause, [:]), (.resume, [:]), (.resume, [:]), (.clear, [:]), (.clear, ["results": .bool(true)]),
+                (.pause, [:]), (.resume, [:]), (.resume, [:]), (.stopping, ["worker": take["worker"]]), (.clear, [:]),
+                (.clear, ["results": .bool(true)]),
                 (.unschedule, ["name": .string("s")]), (.report, ["worker": .string("w")]),
             ]
             let (verb, arguments) = pick(rare)
@@ -190,6 +191,7 @@ struct JobScript {
             ("running", [number, value, value, value]), ("errors", [.decimal(id), value, text, text]),
             ("failed", [.decimal(id), text, text]), ("results", [.decimal(id), text]),
             ("control", [.string("cancel"), number]),
+            ("control", [.string("chain"), number, other, value, .string("b")]),
             ("control", [.string("deaths"), number, value]), ("control", [.string("retried"), number, other]),
             ("control", [.string("unique"), .string("u"), number]),
             ("control", [.string("options"), number, normal, options.value, value]),

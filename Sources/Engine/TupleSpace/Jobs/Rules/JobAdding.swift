@@ -36,8 +36,11 @@ struct JobAdding: JobRule {
     }
 
     /// The job gets a new tuple, and so fresh attempts.
-    func retry(_ id: TupleID) throws(Failure) -> JobFields {
-        let old = try queue.tuple(ofJob: id)
+    static func retry(_ step: JobChains.Step) throws(Failure) -> JobFields {
+        try JobAdding(queue: step.queue).retry(step.tuple, ofChain: step.isLinked ? step.id : nil)
+    }
+
+    private func retry(_ old: TupleID, ofChain chain: TupleID?) throws(Failure) -> JobFields {
         guard let record = try queue.failedTuple(of: old) else { return .reply(.unknown) }
         let (first, options) = try (queue.jobID(of: old), queue.optionsTuple(of: old))
         var job = StoredJob(tuple: first, text: try draft.fields(of: record)[1].asString ?? "")
@@ -53,7 +56,8 @@ struct JobAdding: JobRule {
         try draft.remove(queue.link(of: first), from: queue.control)
         let link = [Value.string("retried"), .number(of: first), .number(of: try write(job))]
         try draft.write(link, to: queue.control, lease: Limits.leaseMilliseconds)
-        return .reply(.done, ["id": .decimal(first)])
+        try JobChains(queue: queue).keepLinks(to: job, for: max(JobLimits.failedLease, job.keep ?? 0))
+        return .reply(.done, ["id": .decimal(chain ?? first)])
     }
 
     /// The tuple of another job with the same unique key. Frees the key if somebody has taken that job directly from its space.

@@ -16,6 +16,7 @@ struct JobArguments {
         case .progress: ["ticket", "progress"]
         case .check: ["ticket"]
         case .report: ["worker", "leave"]
+        case .stopping: ["worker"]
         case .add: ["job", "jobs", "delay", "at"] + Self.options
         case .retry, .delete, .cancel, .state: ["id"]
         case .clear: ["after", "results"]

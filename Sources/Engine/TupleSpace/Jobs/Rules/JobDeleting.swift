@@ -2,8 +2,15 @@
 struct JobDeleting: JobRule {
     let queue: StoredQueue
 
-    func delete(_ id: TupleID) throws(Failure) -> JobFields {
-        let tuple = try queue.tuple(ofJob: id)
+    static func delete(_ step: JobChains.Step) throws(Failure) -> JobFields {
+        try JobDeleting(queue: step.queue).delete(step.tuple)
+    }
+
+    static func cancel(_ step: JobChains.Step) throws(Failure) -> JobFields {
+        try JobDeleting(queue: step.queue).cancel(step.tuple)
+    }
+
+    private func delete(_ tuple: TupleID) throws(Failure) -> JobFields {
         if let place = try place(ofJob: tuple) {
             guard !queue.isRunning(tuple, at: place) else { return .reply(.running) }
             try queue.remove(tuple)
@@ -17,8 +24,7 @@ struct JobDeleting: JobRule {
         return .reply(.done)
     }
 
-    func cancel(_ id: TupleID) throws(Failure) -> JobFields {
-        let tuple = try queue.tuple(ofJob: id)
+    private func cancel(_ tuple: TupleID) throws(Failure) -> JobFields {
         guard let place = try place(ofJob: tuple) else { return .reply(.unknown) }
         if !queue.isRunning(tuple, at: place) {
             try queue.remove(tuple)
@@ -42,6 +48,8 @@ struct JobDeleting: JobRule {
         case counted
         /// A tuple that goes unless the job in this field exists.
         case leftover(field: Int)
+        /// It goes unless its chain goes on.
+        case link
     }
 
     /// Goes through the tuples of all spaces in the order of their ids. So one cursor is enough, and a delayed job that appears is not missed.
@@ -62,6 +70,9 @@ struct JobDeleting: JobRule {
             case (.counted, _):
                 try draft.remove(id, from: space)
                 deleted += 1
+            case (.link, _):
+                if let chain = fields[1].asID, try JobChains(queue: queue).goesOn(chain) { continue }
+                try draft.remove(id, from: space)
             case (.leftover(let field), _):
                 if let job = fields[field].asID, draft.exists(job, in: queue.jobs) { continue }
                 try draft.remove(id, from: space)
@@ -80,6 +91,9 @@ struct JobDeleting: JobRule {
             try add([.any, .any], in: queue.results, .counted)
             try add([.any, .any], in: queue.errors, .leftover(field: 0))
             try add([.any, .any, .any, .any], in: queue.errors, .leftover(field: 0))
+            if JobChains(queue: queue).hasLinks {
+                try ifAllowed { () throws(Failure) -> Void? in try add(JobChains.anyLink, in: queue.control, .link) }
+            }
         } else {
             try add(StoredQueue.plainJob, in: queue.jobs, .job)
             try add(StoredQueue.jobWithOptions, in: queue.jobs, .job)

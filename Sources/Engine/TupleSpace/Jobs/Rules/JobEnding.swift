@@ -14,9 +14,14 @@ struct JobEnding: JobRule {
         let successor = job.successor(with: result)
         if steps == nil || arguments.has("result") {
             guard try queue.resultTuple(under: job.resultID) == nil else { return .reply(.duplicate) }
-            try draft.write(
-                [job.resultID, .string(result)], to: queue.results, lease: job.keep ?? keep ?? JobLimits.week)
-            if let successor { try draft.write(successor.job.fields, to: successor.queue + StoredQueue.jobsSuffix) }
+            let (lease, chains) = (job.keep ?? keep ?? JobLimits.week, JobChains(queue: queue))
+            try draft.write([job.resultID, .string(result)], to: queue.results, lease: lease)
+            if let successor {
+                let next = try draft.write(successor.job.fields, to: successor.queue + StoredQueue.jobsSuffix)
+                try chains.link(job, to: next, in: successor.queue, keep: lease)
+            } else {
+                try chains.keepLinks(to: job, for: lease)
+            }
         }
         if let steps, !steps.isEmpty {
             // Steps can write anything, so they get no more room than a transaction.

@@ -37,6 +37,7 @@ struct JobFailing: JobRule {
         try draft.write([.decimal(job.tuple), .string(error)], to: queue.errors, lease: lease)
         try draft.write(
             [.decimal(job.tuple), .whole(attempt), .string(error), .string(traceback)], to: queue.errors, lease: lease)
+        try JobChains(queue: queue).keepLinks(to: job, for: max(lease, job.keep ?? 0))
         return .reply(
             pause == nil ? .failed : .retry,
             ["attempt": .whole(attempt), "error": .string(error), "retry_in": pause.map(Value.inSeconds)])

@@ -7,8 +7,14 @@ struct JobQueries: JobRule {
         return .reply(try queue.cancelMark(of: tuple) == nil ? .running : .cancelled)
     }
 
-    func state(of id: TupleID) throws(Failure) -> JobFields {
-        let tuple = try queue.tuple(ofJob: id)
+    func state(of step: JobChains.Step) throws(Failure) -> JobFields {
+        var state = try JobQueries(queue: step.queue).state(of: step.id, step.tuple)
+        if !step.queue.name.hasSameUTF8(as: queue.name) { state["queue"] = .string(step.queue.name) }
+        if JobChains(queue: queue).hasLinks, step.tuple != step.id { state["tuple"] = .decimal(step.tuple) }
+        return state
+    }
+
+    private func state(of id: TupleID, _ tuple: TupleID) throws(Failure) -> JobFields {
         var found = try stateInQueue(tuple)
         if found == nil { found = try stateAfterEnd(of: id, tuple) }
         guard var state = found else { return .reply(.unknown, ["attempts": .int(0), "id": .decimal(id)]) }
@@ -65,7 +71,8 @@ struct JobQueries: JobRule {
             bytes += fields.tupleBytes
             if number + 1 == JobLimits.examined || bytes >= Limits.takeAllBytes { cursor = record }
             guard let tuple = fields[0].asID else { continue }
-            let job: JobFields = ["error": fields[2], "id": .decimal(try queue.jobID(of: tuple)), "job": fields[1]]
+            let id = try JobChains(queue: queue).addedID(of: tuple)
+            let job: JobFields = ["error": fields[2], "id": .decimal(id), "job": fields[1]]
             jobs.append(job.value)
         }
         return .reply(.done, ["after": cursor.map(Value.decimal), "jobs": .list(jobs)])

@@ -25,14 +25,17 @@ package enum JobRules {
 
     /// Whether a waiting take may keep a tuple for its session. A job with deaths may have to go to another worker.
     package static func maySetAside(_ id: TupleID, in space: String, _ draft: any JobDraft) -> Bool {
-        let name = String(decoding: space.utf8.dropLast(StoredQueue.jobsSuffix.utf8.count), as: UTF8.self)
-        let queue = StoredQueue(name, draft)
+        let queue = StoredQueue(ofJobs: space, draft)
         do {
             guard draft.seat.job == nil, try queue.job(id) != nil else { return false }
             return try queue.runningTuple(of: id) == nil && queue.deathsTuple(of: id) == nil && !queue.isPaused
         } catch {
             return false
         }
+    }
+
+    private static func step(_ arguments: JobArguments, from queue: StoredQueue) throws(Failure) -> JobChains.Step {
+        try JobChains(queue: queue).step(of: arguments.id("id"))
     }
 
     private static func decide(_ arguments: JobArguments, in queue: StoredQueue) throws(Failure) -> JobVerdict {
@@ -44,18 +47,19 @@ package enum JobRules {
         case .release: .replies(try JobEnding(queue: queue).release(arguments))
         case .progress: .replies(try JobMarks(queue: queue).progress(arguments))
         case .report: .replies(try JobMarks(queue: queue).report(arguments))
+        case .stopping: .replies(try StoredWorker(arguments.worker(), of: queue).noteStop())
         case .pause: .replies(try JobMarks(queue: queue).pause())
         case .resume: .replies(try JobMarks(queue: queue).resume())
         case .add: .replies(try JobAdding(queue: queue).add(arguments))
-        case .retry: .replies(try JobAdding(queue: queue).retry(arguments.id("id")))
-        case .delete: .replies(try JobDeleting(queue: queue).delete(arguments.id("id")))
-        case .cancel: .replies(try JobDeleting(queue: queue).cancel(arguments.id("id")))
+        case .retry: .replies(try JobAdding.retry(step(arguments, from: queue)))
+        case .delete: .replies(try JobDeleting.delete(step(arguments, from: queue)))
+        case .cancel: .replies(try JobDeleting.cancel(step(arguments, from: queue)))
         case .clear: .replies(try JobDeleting(queue: queue).clear(arguments))
         case .schedule: .replies(try JobSchedules(queue: queue).set(arguments))
         case .repair: .replies(try ScheduleRepair(queue: queue).repair(arguments))
         case .unschedule: .replies(try JobSchedules(queue: queue).remove(arguments.string("name")))
         case .check: .replies(try JobQueries(queue: queue).check(arguments.id("ticket")))
-        case .state: .replies(try JobQueries(queue: queue).state(of: arguments.id("id")))
+        case .state: .replies(try JobQueries(queue: queue).state(of: step(arguments, from: queue)))
         case .counts: .replies(try JobQueries(queue: queue).counts())
         case .failed: .replies(try JobQueries(queue: queue).failed(after: arguments.cursor()))
         }

@@ -4,13 +4,17 @@
 struct JobTaking: JobRule {
     let queue: StoredQueue
     private let arguments: JobArguments
-    private let name: String
     private let concurrency: Int
     /// The worker's defaults.
     private let attempts: Int?
     private let limit: Value?
-    /// See `HeldJob.worker`.
-    private let worker: [UInt8]
+    private let worker: StoredWorker
+
+    /// What a take has learned from the jobs that it has passed over.
+    private struct Search {
+        var passedOver = 0
+        var isIdle: Bool?
+    }
 
     /// The templates of each priority, the most urgent first.
     private static let kinds: [(priority: String, templates: [[TemplateField]])] = StoredJob.priorities.map {
@@ -22,16 +26,17 @@ struct JobTaking: JobRule {
     init(_ queue: StoredQueue, _ arguments: JobArguments) throws(Failure) {
         self.queue = queue
         self.arguments = arguments
-        name = try arguments.worker()
+        let name = try arguments.worker()
         concurrency = try arguments.count("concurrency") ?? 1
         attempts = try arguments.count("attempts")
         limit = try arguments.limit()
-        worker = concurrency > 1 ? queue.draft.user + [0] + Array(name.utf8) : []
+        worker = StoredWorker(name, of: queue, concurrency: concurrency)
     }
 
     func take() throws(Failure) -> JobVerdict {
         let timeout = try arguments.timeout()
-        let mustRest = try queue.isPaused || draft.load(of: worker).jobsAlone > 0
+        var mustRest = try queue.isPaused
+        if !mustRest, concurrency > 1 { mustRest = try worker.runsSuspect }
         if let held = draft.seat.job {
             guard held.ticket == nil else { throw .sessionHasJob }
             if !mustRest, try draft.place(of: held.tuple, in: queue.jobs) != nil, let reply = try? begin(held.tuple),
@@ -49,12 +54,13 @@ struct JobTaking: JobRule {
         let schedules = JobSchedules(queue: queue)
         let tick = try schedules.dueTicks(limit: 1).first
         if let tick, let reply = try schedules.run(tick, arguments.request.nextRuns) { return .replies(reply) }
-        var passedOver = 0
-        if let reply = try takeMostUrgent(&passedOver) { return .replies(reply) }
+        var search = Search()
+        if let reply = try takeMostUrgent(&search) { return .replies(reply) }
         // The server that was asked did not know of this tick yet.
         if tick != nil { return .replies(.reply(.again)) }
         return wait(
-            for: [StoredQueue.plainJob, StoredQueue.jobWithOptions, StoredQueue.tick], timeout, polls: passedOver > 0)
+            for: [StoredQueue.plainJob, StoredQueue.jobWithOptions, StoredQueue.tick], timeout,
+            polls: search.passedOver > 0)
     }
 
     /// Begins a job that the program has taken directly from its space.
@@ -73,14 +79,14 @@ struct JobTaking: JobRule {
 
     // MARK: - Choosing
 
-    private func takeMostUrgent(_ passedOver: inout Int) throws(Failure) -> JobFields? {
+    private func takeMostUrgent(_ search: inout Search) throws(Failure) -> JobFields? {
         for (priority, templates) in Self.kinds {
             for start in starts(for: priority) {
                 var after = start
-                while passedOver < JobLimits.examined, let tuple = try oldest(templates, after: after) {
-                    if let reply = try take(tuple) { return reply }
+                while search.passedOver < JobLimits.examined, let tuple = try oldest(templates, after: after) {
+                    if let reply = try take(tuple, &search) { return reply }
                     after = tuple
-                    passedOver += 1
+                    search.passedOver += 1
                 }
             }
         }
@@ -107,24 +113,31 @@ struct JobTaking: JobRule {
     }
 
     /// - Returns: nil if this worker must pass over the job.
-    private func take(_ tuple: TupleID) throws(Failure) -> JobFields? {
+    private func take(_ tuple: TupleID, _ search: inout Search) throws(Failure) -> JobFields? {
         let deaths = JobDeaths(queue: queue)
         if let notice = try deaths.count(tuple, defaultAttempts: attempts) {
             return .reply(.again, ["notice": notice.value])
         }
         guard concurrency > 1, let isolation = try deaths.isolation(of: tuple) else { return try begin(tuple) }
-        let isIdle = draft.load(of: worker).jobs == 0 || draft.mutations.contains(.orphansStopWorkers)
-        return isIdle || isolation == .overdue ? try begin(tuple, isSuspect: true, isAlone: isIdle) : nil
+        let load = worker.loadOfProcess
+        if isolation.avoidsSuspects, load.jobsAlone > 0 { return nil }
+        if search.isIdle == nil { search.isIdle = try worker.loadInQueue().jobs == 0 }
+        let isIdle = search.isIdle == true || draft.mutations.contains(.orphansStopWorkers)
+        guard isIdle || isolation.isOverdue else { return nil }
+        let takesBlame = load.jobs == 0 || draft.featureLevel < FeatureLevels.deployments
+        return try begin(tuple, takesBlame: takesBlame, isAlone: isIdle)
     }
 
     // MARK: - Beginning
 
-    /// - Parameter isSuspect: whether a death uses an attempt even if the worker has several places.
+    /// - Parameter takesBlame: whether a death uses an attempt even if the worker has several places.
     /// - Returns: nil if the tuple is no job.
-    private func begin(_ tuple: TupleID, isSuspect: Bool = false, isAlone: Bool = false) throws(Failure) -> JobFields? {
+    private func begin(_ tuple: TupleID, takesBlame: Bool = false, isAlone: Bool = false) throws(Failure) -> JobFields?
+    {
         guard let job = try queue.job(tuple) else { return nil }
-        let name = concurrency > 1 && !isSuspect ? "\(name) (\(concurrency)\(JobDeaths.sharedSuffix)" : name
+        let name = concurrency > 1 && !takesBlame ? worker.sharedName(places: concurrency) : worker.name
         func writeRunningTuple(text: String) throws(Failure) -> TupleID {
+            try worker.excuseSuspects()
             try queue.removeRunningTuple(of: tuple)
             return try draft.write(
                 [.number(of: tuple), .string(name), .string(text), .string("")], to: queue.running,
@@ -137,7 +150,7 @@ struct JobTaking: JobRule {
             ticket = try writeRunningTuple(text: "")
         }
         var held = HeldJob(setAside: tuple)
-        (held.ticket, held.worker, held.isAlone) = (ticket, worker, isAlone)
+        (held.ticket, held.worker, held.isAlone) = (ticket, worker.key, isAlone)
         draft.hold(held)
         if var returned = returned(of: job.priority), returned.last != nil {
             returned.last = nil

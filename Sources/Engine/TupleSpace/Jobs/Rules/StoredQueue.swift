@@ -23,6 +23,10 @@ final class StoredQueue {
         (jobs, running, control) = (name + Self.jobsSuffix, name + " running", name + Self.controlSuffix)
     }
 
+    convenience init(ofJobs space: String, _ draft: any JobDraft) {
+        self.init(String(decoding: space.utf8.dropLast(Self.jobsSuffix.utf8.count), as: UTF8.self), draft)
+    }
+
     var isPaused: Bool { get throws(Failure) { try draft.first(Self.paused, in: control) != nil } }
 
     /// Reads a tuple that was found among the jobs; nil if it is no job.
@@ -144,6 +148,18 @@ protocol JobRule {
 
 extension JobRule {
     var draft: any JobDraft { queue.draft }
+
+    /// Uses a space that the verb can do without, such as one of another queue.
+    /// - Returns: nil if the caller may not use the space, or if it cannot exist.
+    @discardableResult
+    func ifAllowed<Result>(_ body: () throws(Failure) -> Result?) throws(Failure) -> Result? {
+        do {
+            return try body()
+        } catch {
+            guard [.notAllowed, .invalidSpace, .tooManySpaces].contains(error.code) else { throw error }
+            return nil
+        }
+    }
 }
 
 extension [Value] {
