@@ -14,28 +14,36 @@ struct QueueJobCommand: AsyncParsableCommand {
     @OptionGroup var queue: QueueName
     @Argument(help: "The job's id, as starling queue add or starling queue show prints it.")
     var job: JobID
+    @Flag(help: "Wait until the job or its whole chain has ended. The exit status is 1 if it has failed.")
+    var wait = false
     @Flag(help: "Print JSON.")
     var json = false
 
     func run() async throws {
         let id = try job.id(in: queue.name)
         let state = try await QueueAccess.use(connection) { access in
-            try await access.actions(queue.name).state(of: TupleID(id))
+            try await access.actions(queue.name).finalState(of: TupleID(id), timeout: wait ? .forever : .none)
         }
         guard state.status != .unknown else {
             throw CLIError(
                 .notFound,
                 "there is no job \(id) in \(queue.name): it was deleted, or its result has expired")
         }
+        show(state)
+        if wait, state.status == .failed { throw CLIError(.failed, "the job \(id) has failed") }
+    }
+
+    private func show(_ state: JobState) {
         let all: [(name: String, text: String?)] = [
-            ("job", state.job), ("added", state.addedAt?.ISO8601Format()), ("due", state.dueAt?.ISO8601Format()),
+            ("queue", state.queue), ("job", state.job), ("added", state.addedAt?.ISO8601Format()),
+            ("due", state.dueAt?.ISO8601Format()),
             ("started", state.startedAt?.ISO8601Format()), ("finished", state.finishedAt?.ISO8601Format()),
             ("worker", state.worker), ("progress", state.progress), ("result", state.result), ("error", state.error),
         ]
         let facts: [(name: String, text: String)] = all.compactMap { fact in fact.text.map { (fact.name, $0) } }
         if json {
             var members: [JSON.Member] = [
-                .init("id", .string(String(id))), .init("state", .string(state.status.rawValue)),
+                .init("id", .string(state.id.description)), .init("state", .string(state.status.rawValue)),
                 .init("attempts", .count(state.attempts)),
             ]
             members += facts.map { .init($0.name, .string($0.text)) }

@@ -104,9 +104,7 @@ package struct ClientSession: Sendable {
                 return .again(mayBeDone: mayBeDone)
             // Servers send these errors before they check whether the number was done.
             case .unknownToken where mayBeDone, .unsupported where mayBeDone: return .unknown
-            case .unknownToken, .malformed, .tupleTooLarge, .unsupported:
-                // Servers send these errors before they read the command's acknowledgements.
-                numbers.abandoned(sequence)
+            case _ where code.mayAcknowledgeNothing: numbers.abandoned(sequence)
             default: break
             }
         }
@@ -145,6 +143,14 @@ package struct ClientSession: Sendable {
 }
 
 extension Failure.Code {
+    /// Whether a command with this refusal may have left its acknowledgements undone.
+    package var mayAcknowledgeNothing: Bool {
+        switch self {
+        case .unknownToken, .malformed, .tupleTooLarge, .unsupported, .sessionWindowFull: true
+        default: isPassing
+        }
+    }
+
     /// Whether the cluster could not do the request now, or does not know if it was done. The same request may be sent again.
     package var isPassing: Bool {
         switch self {

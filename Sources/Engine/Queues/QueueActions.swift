@@ -100,7 +100,9 @@ public struct QueueActions: Sendable {
         do {
             return try await send(verb, ["id": .decimal(id)]).status == .done
         } catch {
-            guard error.code == .notAllowed, try await deleteDelayed(tupleID(of: id)) else { throw error }
+            guard error.code == .notAllowed else { throw error }
+            let (actions, tuple) = try await locate(id)
+            guard try await actions.deleteDelayed(tuple) else { throw error }
             // This frees the job's key.
             try await send(.delete, ["id": .decimal(id)])
             return true
@@ -112,7 +114,8 @@ public struct QueueActions: Sendable {
     /// Makes a job that comes later available now.
     /// - Returns: false if there is no such job.
     public func hurry(_ id: TupleID) async throws(Failure) -> Bool {
-        guard let reservation = try await reservation(of: tupleID(of: id)) else { return false }
+        let (actions, tuple) = try await locate(id)
+        guard let reservation = try await actions.reservation(of: tuple) else { return false }
         let (reply, _) = try await (admin ?? store).perform(.reservation(reservation, .release), key: nil)
         return reply != .noMatch
     }

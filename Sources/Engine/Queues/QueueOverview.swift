@@ -98,7 +98,8 @@ extension QueueActions {
         for template in [Template([.literal(.string("job")), .type(.string)]), Self.optional] {
             found += try await store.readAll(template, from: spaces.jobs, page: Page(limit: limit)).tuples
         }
-        return found.sorted { $0.id < $1.id }.prefix(limit).compactMap { ListedJob($0) }
+        let jobs = found.sorted { $0.id < $1.id }.prefix(limit).compactMap { ListedJob($0) }
+        return try await withChainIDs(jobs, \.id)
     }
 
     /// Jobs that somebody works on, followed by those that come later, in the order of their time. This reads all of them.
@@ -139,7 +140,8 @@ extension QueueActions {
             }
             return job
         }
-        return jobs.sorted { ($0.secondsLeft ?? -1, $0.id) < ($1.secondsLeft ?? -1, $1.id) }
+        let sorted = jobs.sorted { ($0.secondsLeft ?? -1, $0.id) < ($1.secondsLeft ?? -1, $1.id) }
+        return try await withChainIDs(sorted, \.id)
     }
 
     /// The failed jobs, the oldest first.
@@ -162,11 +164,12 @@ extension QueueActions {
             }
             firstIDs[TupleID(UInt64(clamping: tuple))] = TupleID(UInt64(clamping: job))
         }
-        return records.compactMap { record in
+        let jobs = records.compactMap { record -> FailedJob? in
             guard var job = FailedJob(record) else { return nil }
             job.id = firstIDs[job.id] ?? job.id
             return job
         }
+        return try await withChainIDs(jobs, \.id)
     }
 
     static var given: Template { Template([.type(.string), .type(.string), .type(.string)]) }

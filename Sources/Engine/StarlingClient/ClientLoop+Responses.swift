@@ -92,6 +92,13 @@ extension ClientLoop {
         let kind: ClientSession.ReplyKind =
             if let failure { .failed(failure.code) } else { ReplyPeek.mayHold(response.payload) ? .found : .other }
         let next = state.session.replied(kind, to: sequence, for: entry.purpose, mayBeDone: entry.mayBeDone)
+        if next == .done || next == .held {
+            if failure?.code.mayAcknowledgeNothing == true {
+                acknowledgeAgain(after: entry, state)
+            } else if let held = entry.request.finishing {
+                state.session.acknowledge(held)
+            }
+        }
         switch (next, entry.request.completion) {
         case (.again, _): if let failure { tryAgain(response.id, failure) }
         case (.unknown, _):
@@ -119,6 +126,12 @@ extension ClientLoop {
             finish(response.id, failure.map { .failure($0) } ?? .success(answer(response, entry)))
             pump(state)
         }
+    }
+
+    /// The session may send no further command that could carry the acknowledgements of a refused one.
+    private func acknowledgeAgain(after entry: PendingRequest, _ state: SessionState) {
+        guard entry.carriesTakes, case .caller = entry.request.completion, state.acknowledgeAt == nil else { return }
+        state.acknowledgeAt = now + settings.acknowledgeWithin
     }
 
     /// Updates the session after a command that opens or ends it.
@@ -157,6 +170,7 @@ extension ClientLoop {
         if let header = entry.header, let state = sessions[header.session] {
             let undoing = state.session.giveUp(
                 header.sequence, isTake: entry.isTake, mayBeDone: entry.mayBeDone || entry.sentOn != 0)
+            acknowledgeAgain(after: entry, state)
             if let undoing { undo(undoing, in: state.id, nil) }
             if case .opened = entry.request.completion { drop(state, failure, isOverdue: isOverdue) }
             // There may be room for queued commands now.

@@ -84,9 +84,14 @@ extension ClientLoop {
 
     /// Gives a command its number and sends it.
     func begin(_ request: Request, _ state: SessionState) {
-        if let held = request.finishing { state.session.acknowledge(held) }
-        let header = state.session.begin(isLast: state.phase == .ending, telling: request.finishing)
-        start(PendingRequest(request, under: header, at: now))
+        var header = state.session.begin(isLast: state.phase == .ending)
+        // Only this command may acknowledge the tuple, so the session learns of that with the reply.
+        if let held = request.finishing, !state.session.isAcknowledged(held) {
+            header.acknowledged = (header.acknowledged + [held]).sorted()
+        }
+        var entry = PendingRequest(request, under: header, at: now)
+        entry.carriesTakes = state.acknowledgeAt != nil
+        start(entry)
         if !state.session.owesAcknowledgements { state.acknowledgeAt = nil }
     }
 

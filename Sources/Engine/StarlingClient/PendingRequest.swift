@@ -6,6 +6,8 @@ struct PendingRequest {
     var request: Request
     /// For a command: its session, its number, and the numbers that it acknowledges.
     var header: CommandHeader?
+    /// Whether the command acknowledges held takes that would otherwise have got a command of their own.
+    var carriesTakes = false
     let createdAt: UInt64
     /// The generation of the connection that has sent the request; 0 if it was not sent, or was refused since.
     var sentOn: UInt64 = 0

@@ -51,7 +51,8 @@ public final class TupleSession: TupleStore, Sendable {
     /// Runs a transaction whose guard may hold a tuple, as workers do to take jobs. A held tuple is hidden until it is finished or
     /// released, and returns when this session ends.
     ///
-    /// Use a separate session for each worker. With `finishing`, the tuple of an earlier transaction is deleted exactly if this transaction is done.
+    /// Use a separate session for each worker. With `finishing`, the tuple of an earlier transaction is deleted in the same step, even if a
+    /// step of this one fails. After `busy` or `no-leader` it is still held: repeat the call, or release it.
     /// - Returns: nil if no guard found anything in time. A cancelled task may still get a result: release its tuple.
     public func hold(
         _ transaction: Transaction, finishing earlier: HeldTransaction? = nil

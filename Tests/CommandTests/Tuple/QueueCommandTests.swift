@@ -35,6 +35,9 @@ import Testing
             let list = try await cluster.run(["queue", "list"]).output.split(separator: "\n")
             #expect(list.last?.split(separator: " ") == ["photos", "1", "0", "1", "1", "paused"], "\(list)")
 
+            let waited = try await queue("job", "7", "--wait")
+            #expect(waited.code == 1 && waited.output.contains("error: no such file"), "\(waited)")
+
             let elk = String(try await queue("add", "elk.png").output.dropLast())
             for (command, id) in [("retry", "7"), ("delete", cat), ("cancel", elk)] {
                 #expect(try await queue(command, id).code == 0, "\(command)")

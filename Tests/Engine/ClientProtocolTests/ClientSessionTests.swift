@@ -89,7 +89,7 @@ struct ClientSessionTests {
 
     @Test(
         "resends an acknowledgement whose command was refused before it was applied",
-        arguments: [Failure.Code.unknownToken, .malformed, .tupleTooLarge, .unsupported])
+        arguments: [Failure.Code.unknownToken, .malformed, .tupleTooLarge, .unsupported, .sessionWindowFull])
     func toldAgain(_ code: Failure.Code) {
         var session = ClientSession(SessionID(1))
         for _ in 1...2 { _ = session.begin() }

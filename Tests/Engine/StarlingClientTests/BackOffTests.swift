@@ -31,6 +31,26 @@ struct BackOffTests {
         await client.close()
     }
 
+    @Test("keeps a tuple whose finishing transaction was refused as busy", arguments: [false, true])
+    func busyFinish(isRepeated: Bool) async throws {
+        let cluster = try TestCluster()
+        defer { cluster.stop() }
+        let settings = ExactlyOnceTests.settings { ($0.operationTimeout, $0.silence) = (2_000, 10_000) }
+        let client = try StarlingClient(servers: cluster.endpoints, settings: settings)
+        _ = try await client.write(Tuple([.int(1)]), to: "jobs")
+        let session = try await client.openSession()
+        let held = try await session.hold(Transaction([.init(.hold(space: "jobs", .init([.plain(.any)])))]))
+        let finish = Transaction([.init(.always, [.write(space: "done", .init([.value(.int(1))]), lease: .forever)])])
+        cluster.setAll { $0.refusal = .busy }
+        await #expect(throws: Failure.self) { try await session.hold(finish, finishing: held) }
+        cluster.setAll { $0.refusal = nil }
+        _ = try await session.write(Self.job, to: "other")
+        if isRepeated { _ = try await session.hold(finish, finishing: held) }
+        try await session.end()
+        #expect(try await client.count(Template([.any]), in: "jobs").count == (isRepeated ? 0 : 1))
+        await client.close()
+    }
+
     @Test("has one cancellation of a take in flight at a time")
     func cancellation() async throws {
         let cluster = try TestCluster()

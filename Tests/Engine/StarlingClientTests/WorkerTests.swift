@@ -38,6 +38,47 @@ struct WorkerTests {
         #expect(notes.count("take") == 1 && notes.count("finish") == 3)
     }
 
+    @Test(
+        "tells the cluster that it stops, and returns its job after the grace",
+        arguments: [nil, Duration.milliseconds(50)])
+    func stopping(grace: Duration?) async throws {
+        let id = try await jobs.add("export", attempts: 1)
+        let worker = jobs.worker(grace: grace, log: { notes.add($0.text) }) { _ in
+            notes.add("begun")
+            try await notes.wait(for: "go on")
+            return ""
+        }
+        async let done = worker.run()
+        try await notes.wait(for: "begun")
+        worker.stop()
+        if grace == nil {
+            try await eventually("the mark") { try await jobs.state(of: id).worker?.contains("stopping") == true }
+            notes.add("go on")
+        }
+        let count = try await done
+        let state = try await jobs.state(of: id)
+        #expect(state.status == (grace == nil ? .done : .waiting) && state.attempts == count)
+    }
+
+    @Test("ends a wait for a chain when a later step fails, which admins find by the same id")
+    func waitingForChain() async throws {
+        let (id, second) = (try await jobs.add("a", attempts: 1, then: ["second"]), store.queue("second"))
+        #expect(try await jobs.wait(for: id, timeout: .milliseconds(10)) == nil)
+        let waiting = Task { try await jobs.wait(for: id) }
+        try await jobs.work(timeout: .none) { _ in "b" }
+        #expect(try await second.actions.waiting(limit: 1).map(\.id) == [id])
+        try await second.work(timeout: .none) { _ in throw RetryLater(after: .seconds(3_600)) }
+        #expect(try await jobs.actions.hurry(id))
+        try await second.work(timeout: .none, log: { _ in }) { _ in throw PermanentError("no") }
+        await #expect(throws: JobFailed.self) { try await waiting.value }
+        #expect(try await second.actions.failed().map(\.id) == [id])
+        #expect(try await jobs.actions.retry(id) == id)
+        try await second.work(timeout: .none) { _ in "c" }
+        #expect(try await jobs.wait(for: id) == "c")
+        #expect(try await jobs.result(of: id) == "b")
+        await #expect(throws: UnknownJob.self) { try await jobs.wait(for: TupleID(7)) }
+    }
+
     @Test("keeps a result for which there is no memory, until other results are cleared")
     func fullMemory() async throws {
         var machine = StateMachine()

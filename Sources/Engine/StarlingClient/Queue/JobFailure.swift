@@ -51,6 +51,8 @@ struct JobCancelled: Error, CustomStringConvertible {
 /// The worker can no longer end the job, usually because another one has it.
 struct JobLost: Error {}
 
+struct GraceIsOver: Error {}
+
 struct WorkerDied: Error, CustomStringConvertible {
     var description: String { "its worker died" }
 }

@@ -1,3 +1,4 @@
+import ClientProtocol
 import TupleSpace
 
 /// The session in which a worker holds one job at a time.
@@ -42,6 +43,7 @@ private actor NumberedJobSession: JobSession {
         do {
             return try await store.perform(operation, under: header).reply
         } catch {
+            if error.code.mayAcknowledgeNothing { answered += header.acknowledged }
             guard error.code == .outcomeUnknown, Task.isCancelled else { throw error }
         }
         // The command goes on waiting. A task that is not cancelled must end it, and ask for its reply.

@@ -13,6 +13,8 @@ extension Queue {
     ///   - limit: the time limit for an attempt. The function's task is cancelled after that.
     ///   - keep: how long results are kept; nil means a week. The job's own options have a higher precedence.
     ///   - backoff: the pauses before the first, second and later retries, for jobs that have none of their own. The last one repeats.
+    ///   - grace: how long jobs may go on after SIGTERM or `stop`. Their tasks are then cancelled, and they return to the queue without using an
+    ///     attempt. Nil means until they are done.
     ///   - onFailure: is called after each failed attempt, for example to tell an error tracker.
     ///   - log: gets a message for each failed attempt, and for other trouble, such as a cluster that does not answer. Nil writes the messages
     ///     to standard error.
@@ -21,26 +23,28 @@ extension Queue {
     @discardableResult
     public func work(
         timeout: Timeout = .forever, attempts: Int? = nil, concurrency: Int = 1, limit: Duration? = nil,
-        keep: Duration? = nil, backoff: [Duration] = [], onFailure: QueueWorker.FailureHook? = nil,
+        keep: Duration? = nil, backoff: [Duration] = [], grace: Duration? = nil,
+        onFailure: QueueWorker.FailureHook? = nil,
         log: QueueWorker.LogHook? = nil, _ function: @escaping QueueWorker.Function
     ) async throws -> Int {
         try await worker(
             timeout: timeout, attempts: attempts, concurrency: concurrency, limit: limit, keep: keep, backoff: backoff,
-            onFailure: onFailure, log: log, function
+            grace: grace, onFailure: onFailure, log: log, function
         ).run()
     }
 
     /// Makes a worker with the parameters of `work`, which can be stopped: ``QueueWorker/stop()``.
     public func worker(
         timeout: Timeout = .forever, attempts: Int? = nil, concurrency: Int = 1, limit: Duration? = nil,
-        keep: Duration? = nil, backoff: [Duration] = [], onFailure: QueueWorker.FailureHook? = nil,
+        keep: Duration? = nil, backoff: [Duration] = [], grace: Duration? = nil,
+        onFailure: QueueWorker.FailureHook? = nil,
         log: QueueWorker.LogHook? = nil, _ function: @escaping QueueWorker.Function
     ) -> QueueWorker {
         QueueWorker(
             self,
             .init(
                 timeout: timeout, attempts: attempts, concurrency: concurrency, limit: limit, keep: keep,
-                backoff: backoff, logger: QueueWorker.logger(for: log), onFailure: onFailure),
+                backoff: backoff, grace: grace, logger: QueueWorker.logger(for: log), onFailure: onFailure),
             function)
     }
 }

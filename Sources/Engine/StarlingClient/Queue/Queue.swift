@@ -106,7 +106,19 @@ public struct Queue: Sendable {
         return text
     }
 
-    /// The result of a job.
+    /// Waits until a job has ended, with all steps of its chain.
+    /// - Returns: the last step's result, or nil if there is none in time.
+    /// - Throws: ``JobFailed`` as soon as the job has failed for good, and ``UnknownJob``.
+    public func wait(for id: TupleID, timeout: Timeout = .forever) async throws -> String? {
+        let state = try await Outage.outlasted(by: timeout) { () async throws(Failure) in
+            try await actions.finalState(of: id, timeout: timeout)
+        }
+        if state.status == .failed { throw JobFailed(message: state.error ?? "") }
+        if state.status == .unknown { throw UnknownJob(id: id) }
+        return state.result
+    }
+
+    /// The result of a job in this queue. It also waits for a failed job, which somebody may retry.
     /// - Returns: nil if there is no result in time.
     public func result(of id: TupleID, timeout: Timeout = .none) async throws(Failure) -> String? {
         let template = Template([.literal(.string(id.description)), .type(.string)])
@@ -169,6 +181,12 @@ public struct JobFailed: Error, CustomStringConvertible {
     /// The error of the job's last attempt.
     public var message: String
     public var description: String { "the job has failed: \(message)" }
+}
+
+/// The error of a call that waited for a job that never existed or was deleted, or whose result has expired.
+public struct UnknownJob: Error, CustomStringConvertible {
+    public var id: TupleID
+    public var description: String { "there is no job \(id): it was deleted, or its result has expired" }
 }
 
 extension TupleStore {

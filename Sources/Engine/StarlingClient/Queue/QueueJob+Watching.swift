@@ -6,9 +6,12 @@ extension QueueJob {
     /// The time between two checks whether a running job was cancelled.
     private static let pauseBetweenChecks = Duration.seconds(1)
 
-    /// Waits for the job's function. Cancels it if it takes longer than the limit, or the job is cancelled or lost. It may ignore that.
-    func result(of running: Task<String, any Error>, within limit: Duration?) async -> Result<String, any Error> {
-        let first = min(limit ?? Self.pauseBetweenChecks, Self.pauseBetweenChecks)
+    /// Waits for the job's function. Cancels it if it takes longer than the limit or the grace, or the job is cancelled or lost. It may ignore that.
+    func result(of running: Task<String, any Error>, within limit: Duration?, in worker: QueueWorker) async -> Result<
+        String, any Error
+    > {
+        let first = min(
+            limit ?? Self.pauseBetweenChecks, worker.rules.grace ?? Self.pauseBetweenChecks, Self.pauseBetweenChecks)
         if let result = await running.result(within: first) { return result }
         // A check may take as long as an outage, and must hold up neither the result nor the time limit.
         // The first task that ends wins. The others are cancelled, and their sleeps then throw before they yield.
@@ -21,6 +24,12 @@ extension QueueJob {
                 source.yield(.failure(TookTooLong(limit: limit)))
             },
             Task<Void, any Error> {
+                guard let grace = worker.rules.grace else { return }
+                try await worker.state.waitOut(grace)
+                source.yield(.failure(GraceIsOver()))
+            },
+            Task<Void, any Error> {
+                try await Task.sleep(for: Self.pauseBetweenChecks - first)
                 while true {
                     if let error = await interruption() {
                         source.yield(.failure(error))
@@ -32,7 +41,9 @@ extension QueueJob {
         ]
         defer { for rival in rivals { rival.cancel() } }
         for await end in ends {
-            if case .failure(let error) = end, error is TookTooLong || error is JobCancelled || error is JobLost {
+            if case .failure(let error) = end,
+                error is TookTooLong || error is JobCancelled || error is JobLost || error is GraceIsOver
+            {
                 running.cancel()
             }
             return end

@@ -8,7 +8,7 @@ import Glibc
 #endif
 
 /// A worker that does the jobs of a queue until no more come, or until it is stopped. It can do several jobs at the same time.
-/// ``Queue/work(timeout:attempts:concurrency:limit:keep:backoff:onFailure:log:_:)`` makes and runs one.
+/// ``Queue/work(timeout:attempts:concurrency:limit:keep:backoff:grace:onFailure:log:_:)`` makes and runs one.
 public final class QueueWorker: Sendable {
     public typealias Function = @Sendable (QueueJob) async throws -> String
     public typealias FailureHook = @Sendable (JobFailure) async -> Void
@@ -22,6 +22,7 @@ public final class QueueWorker: Sendable {
         var limit: Duration?
         var keep: Duration?
         var backoff: [Duration]
+        var grace: Duration?
         var logger: Logger
         var onFailure: FailureHook?
     }
@@ -47,8 +48,14 @@ public final class QueueWorker: Sendable {
             "\(String(decoding: machine.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)) \(getpid())"
     }
 
-    /// Stops taking jobs. `run` returns when the current jobs are done.
+    /// Stops taking jobs. `run` returns when the current jobs are done, or have returned to the queue after the `grace`.
+    /// If the process dies meanwhile, these jobs lose no attempt.
     public func stop() {
+        stopTaking()
+        if state.beginGrace() { queue.reportStop(of: name) }
+    }
+
+    func stopTaking() {
         state.stop()
         outage.giveUp()
     }
@@ -60,6 +67,7 @@ public final class QueueWorker: Sendable {
     public func run() async throws -> Int {
         try JobOptions(attempts: rules.attempts, limit: rules.limit, keep: rules.keep, backoff: rules.backoff)
             .validate(for: queue.spaces)
+        if let grace = rules.grace, grace < .zero { throw Failure(.malformed, "grace must be 0 or more, not \(grace)") }
         let number = TerminationSignal.add { self.stop() }
         defer { TerminationSignal.remove(number) }
         let reporting = Task { await queue.keepReporting(worker: name) }
@@ -70,7 +78,7 @@ public final class QueueWorker: Sendable {
                 }
             }
         } onCancel: {
-            outage.giveUp()
+            stop()
         }
         reporting.cancel()
         _ = await reporting.result(within: Self.timeToEnd)

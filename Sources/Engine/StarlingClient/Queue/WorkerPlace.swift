@@ -25,7 +25,7 @@ struct WorkerPlace {
             try await requests.endSession()
         } catch {
             state.note(error)
-            worker.stop()
+            worker.stopTaking()
             // A session that cannot be ended expires.
             try? await requests.endSession()
         }
@@ -64,7 +64,7 @@ struct WorkerPlace {
         // The function's own requests keep their time limits.
         let running = Task { try await Outage.$current.withValue(nil) { try await function(job) } }
         let result = await withTaskCancellationHandler {
-            await job.result(of: running, within: taken.duration("limit"))
+            await job.result(of: running, within: taken.duration("limit"), in: worker)
         } onCancel: {
             running.cancel()
         }
@@ -74,16 +74,25 @@ struct WorkerPlace {
             _ = try await requests.end(job, by: .release)
             return nil
         case .success(let text): return try await finish(job, with: text)
+        case .failure(is GraceIsOver):
+            // The function ends first, so that the next run does not overlap it.
+            await awaitEnd(of: running, job)
+            _ = try await requests.end(job, by: .release)
+            rules.logger.warning("\(job.label) returns to its queue, because its worker stops")
+            return nil
         case .failure(is JobLost): logLoss(of: job)
         case .failure(let later as RetryLater): try await putOff(job, by: later.delay)
         case .failure(let error):
             let isPermanent = error is PermanentError || error is JobCancelled
             try await fail(job, error, isPermanent: isPermanent, attempts: taken.int("attempts"))
         }
-        if running.isCancelled, await running.result(within: QueueWorker.timeToEnd) == nil {
-            rules.logger.error("\(job.label) ignores its cancellation; the worker goes on")
-        }
+        if running.isCancelled { await awaitEnd(of: running, job) }
         return nil
+    }
+
+    private func awaitEnd(of running: Task<String, any Error>, _ job: QueueJob) async {
+        guard await running.result(within: QueueWorker.timeToEnd) == nil else { return }
+        rules.logger.error("\(job.label) ignores its cancellation; the worker goes on")
     }
 
     private func finish(_ job: QueueJob, with result: String) async throws -> JobFields? {

@@ -6,6 +6,8 @@ import TupleSpace
 final class WorkerState: Sendable {
     private struct State {
         var isStopping = false
+        /// When the worker was asked to stop.
+        var askedAt: ContinuousClock.Instant?
         var takes: Set<Task<JobFields, any Error>> = []
         var results = 0
         var error: (any Error)?
@@ -30,6 +32,24 @@ final class WorkerState: Sendable {
             return state.takes
         }
         for take in takes { take.cancel() }
+    }
+
+    /// - Returns: whether this is the first call, and jobs are running.
+    func beginGrace() -> Bool {
+        state.withLock { state in
+            guard state.askedAt == nil else { return false }
+            state.askedAt = .now
+            return !state.busy.isEmpty
+        }
+    }
+
+    /// Returns when the worker has been stopping for so long.
+    func waitOut(_ grace: Duration) async throws {
+        while true {
+            if let asked = state.withLock({ $0.askedAt }) { return try await Task.sleep(until: asked + grace) }
+            // A stop during this sleep has a grace that ends no earlier.
+            try await Task.sleep(for: max(grace, .milliseconds(100)))
+        }
     }
 
     /// Runs a take in a task that `stop` cancels.
