@@ -258,7 +258,8 @@ export interface Held<T extends Template = Template> {
     acknowledge(): Promise<void>;
     /**
      * Atomically removes the tuple and runs the steps, as in `finish({ write: { space: done, tuple: ["resized", file] } })`. If a step fails or is refused,
-     * nothing is written, and the tuple returns as the newest in its space.
+     * nothing is written, and the tuple returns as the newest in its space. After `busy` it is still held: repeat this, or release it. A queue's job is still held
+     * after any refusal.
      * @throws {StarlingError} `statement-failed` if a step fails
      */
     finish(...steps: Step[]): Promise<void>;
@@ -360,6 +361,8 @@ export interface JobState {
     readonly startedAt?: Date;
     /** When the job was done, or failed. */
     readonly finishedAt?: Date;
+    /** The queue of a chain's present step, which the other members describe. It is absent in the queue that was asked. */
+    readonly queue?: string;
     /** The worker of a running job. */
     readonly worker?: string;
     readonly progress?: string;
@@ -418,6 +421,8 @@ export interface WorkOptions extends Waiting {
     concurrency?: number;
     /** The seconds that one attempt may take. */
     limit?: number;
+    /** The seconds that jobs may go on after SIGTERM or `stop`. Their signals are then aborted, and they return without using an attempt. */
+    grace?: number;
     /** The seconds for which results are kept. Default: a week. */
     keep?: number;
     /** The seconds before the first, second and later retries. The last number repeats. Default: 1, 2, 4 … 300. */
@@ -443,7 +448,12 @@ export interface Queue {
      * @throws {StarlingError} `job-failed` with the job's error, if it has used all its attempts
      */
     ask(job: string, options?: Waiting): Promise<string | null>;
-    /** Returns the result of a job, or null if there is none within the timeout. */
+    /**
+     * Waits until a job has ended, with all steps of its chain. Resolves to the last result, or to null if there is none within the timeout (default: forever).
+     * @throws {StarlingError} `job-failed` as soon as the job has failed for good; `job-unknown` if it was deleted, or its result has expired
+     */
+    wait(id: JobId, options?: Waiting): Promise<string | null>;
+    /** Returns a job's result in this queue, or null if there is none within the timeout. Unlike `wait`, it waits for a failed job. */
     result(id: JobId, options?: Waiting): Promise<string | null>;
     /** Returns the progress that the job last reported, or null if it is not running. */
     progress(id: JobId): Promise<string | null>;

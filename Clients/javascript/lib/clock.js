@@ -62,3 +62,13 @@ export function pause(seconds, signal, options) {
         }, options);
     });
 }
+
+/**
+ * Returns a function that tells how much of a timeout is left.
+ * @param {{ wallClock: () => number }} servers a test can move their clock
+ * @param {number} seconds
+ */
+export function countDown(servers, seconds) {
+    const [began, date] = [now(), servers.wallClock()];
+    return () => Math.max(0, seconds - Math.max(since(began), (servers.wallClock() - date) / 1000));
+}

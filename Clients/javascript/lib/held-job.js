@@ -4,7 +4,7 @@ import { cancellation, describe, tracebackOf } from "./failures.js";
 import { withJSON } from "./job.js";
 import { promptSignal } from "./lease.js";
 import { FULL } from "./replies.js";
-import { isAnswer } from "./session.js";
+import { isAnswer, isOverload } from "./session.js";
 import { onAbort } from "./signals.js";
 import { encodeStep } from "./transactions.js";
 import { whole } from "./values.js";
@@ -23,7 +23,7 @@ const loss = () => new StarlingError("session-expired", "the job has returned to
  * Whether the cluster would always refuse this ending of a job, but may accept another.
  * @param {unknown} error
  */
-const isFinalRefusal = (error) => isAnswer(error) && !isCode(error, ...FULL);
+export const isFinalRefusal = (error) => isAnswer(error) && !isCode(error, ...FULL);
 
 /** A job that this program is working on. */
 export class HeldJob {
@@ -31,7 +31,7 @@ export class HeldJob {
     #session;
     #ticket;
     #hasDroppedProgress = false;
-    /** The cluster's reply to the job's ending, once that has begun. */
+    /** The cluster's reply to the job's ending, once that has begun. A refused ending leaves none. */
     ending = /** @type {Promise<Fields> | undefined} */ (undefined);
 
     /**
@@ -58,9 +58,10 @@ export class HeldJob {
     /**
      * From now on, aborts the signal if the job is cancelled, late or with another worker, or if the client is closed.
      * @param {number} [seconds] the time limit
+     * @param {AbortSignal} [grace] ends the attempt with its reason
      * @returns {() => void} to call when the attempt is over
      */
-    watch(seconds = Infinity) {
+    watch(seconds = Infinity, grace = undefined) {
         const [began, session] = [now(), this.#session];
         const end = () => controller.abort(new StarlingError("job-late", `it took longer than its limit of ${seconds} s`));
         const controller = promptSignal(() => {
@@ -71,11 +72,14 @@ export class HeldJob {
         // so it ends the attempt without reading the clocks.
         const stop = later(seconds, end);
         const forget = onAbort(session.lost, () => session.isEnded && !this.ending && controller.abort(loss()));
+        const forgetGrace = onAbort(grace, () => controller.abort(grace?.reason));
         let isWatched = true;
         const look = async () => {
             const reply = await this.#place.verbs.send("check", { ticket: this.#ticket }).catch(() => undefined);
-            if (!isWatched || this.ending) return;
-            if (reply?.status === "cancelled") controller.abort(cancellation());
+            if (!isWatched) return;
+            // An ending that is on its way may be refused.
+            if (this.ending) stopLooking = later(WATCHING, look);
+            else if (reply?.status === "cancelled") controller.abort(cancellation());
             else if (reply?.status === "lost") controller.abort(loss());
             else stopLooking = later(WATCHING, look);
         };
@@ -85,6 +89,7 @@ export class HeldJob {
         return () => {
             isWatched = false;
             forget();
+            forgetGrace();
             stop();
             stopLooking();
             if (seconds < Infinity) session.keepFor(Infinity);
@@ -146,18 +151,13 @@ export class HeldJob {
     }
 
     /**
-     * Ends the job, and stores its result. If the cluster refuses that for good, the job fails, and the reply has that `refusal`.
+     * Ends the job, and stores its result.
      * @param {string} result
      * @param {number} [keep] seconds for which the result stays
      * @param {() => Fields | undefined} [next] returns the arguments of a take to send with it
      */
     async store(result, keep, next) {
-        return await this.#end(() =>
-            this.#send("finish", { result, keep }, next).catch(async (refusal) => {
-                if (!isFinalRefusal(refusal)) throw refusal;
-                return { ...(await this.#fail(refusal, { permanent: true })), refusal };
-            }),
-        );
+        return await this.#end(() => this.#send("finish", { result, keep }, next));
     }
 
     /**
@@ -205,22 +205,20 @@ export class HeldJob {
     }
 
     /**
-     * Ends the job, unless that has begun already. The place is free afterwards, even after an error.
+     * Ends the job, unless that has begun already. After a refusal, the job is still held.
      * @param {() => Promise<Fields>} send
      * @returns {Promise<Fields>}
      */
     async #end(send) {
         if (this.ending) return {};
-        this.ending = send().catch(async (error) => {
-            // A refused verb leaves the job with its session. After an outage or a full memory, the next take counts a death, so that no run is free.
-            if (isFinalRefusal(error)) await this.#send("release").catch(() => this.#place.discard());
+        this.ending = send().catch((error) => {
+            // After an outage, the next take counts a death, so that no run is free.
+            if (isAnswer(error) || isOverload(error)) this.ending = undefined;
             else this.#place.discard();
             throw error;
         });
-        try {
-            return await this.ending;
-        } finally {
-            if (!this.#place.isOfWorker) this.#place.leave();
-        }
+        const reply = await this.ending;
+        if (!this.#place.isOfWorker) this.#place.leave();
+        return reply;
     }
 }

@@ -1,5 +1,5 @@
 import { isCode, StarlingError } from "./errors.js";
-import { isAnswer } from "./session.js";
+import { isAnswer, isOverload } from "./session.js";
 import { encodeTransaction } from "./transactions.js";
 import { encodeTuple } from "./values.js";
 
@@ -9,6 +9,8 @@ export class Held {
     #path;
     #tuple;
     #isOver = false;
+    /** Whether the tuple was still held after a refused `finish`. */
+    wasRefused = false;
 
     /**
      * @param {import("./store.js").Store} store
@@ -75,6 +77,7 @@ export class Held {
             try {
                 await session.change("POST", "/v1/statements", body, { finishing: sequence });
             } catch (error) {
+                if (isOverload(error)) [this.#isOver, this.wasRefused] = [false, true];
                 // The cluster acknowledges the take before it checks whether the steps are allowed. If it has not done so, the next request does. A repeated
                 // request gets the same reply, so a failed step was not done by an earlier attempt either.
                 const isUndone = error instanceof StarlingError && (!error.mayBeDone || isCode(error, "statement-failed"));
@@ -99,7 +102,7 @@ export class Held {
             return result;
         } catch (error) {
             // Release the tuple if the session still holds it.
-            this.#store.discard(session, this.hold.sequence);
+            if (this.#isOver) this.#store.discard(session, this.hold.sequence);
             throw error;
         }
     }

@@ -1,5 +1,4 @@
 import { isNode } from "./addresses.js";
-import { now, since } from "./clock.js";
 import { isCode } from "./errors.js";
 import { outlast } from "./outage.js";
 import { onAbort } from "./signals.js";
@@ -27,17 +26,6 @@ export class Place {
         this.verbs = verbs;
         this.#retryPolicy = retryPolicy;
         this.isOfWorker = retryPolicy !== undefined;
-    }
-
-    /**
-     * Returns a function that tells how much of a timeout is left.
-     * @param {number} seconds
-     */
-    countDown(seconds) {
-        const { servers } = this.verbs.store;
-        // A test can move the second clock.
-        const [began, date] = [now(), servers.wallClock()];
-        return () => Math.max(0, seconds - Math.max(since(began), (servers.wallClock() - date) / 1000));
     }
 
     /**

@@ -1,4 +1,5 @@
 import { pieces } from "./bulk.js";
+import { countDown } from "./clock.js";
 import { isCode, PermanentError, StarlingError } from "./errors.js";
 import { logFailure, tellNotice } from "./failures.js";
 import { HeldJob } from "./held-job.js";
@@ -11,6 +12,7 @@ import { any } from "./templates.js";
 import { untilTerminated } from "./termination.js";
 import { checkedLater } from "./transactions.js";
 import { Verbs } from "./verbs.js";
+import { finalState } from "./waiting.js";
 import { Work } from "./work.js";
 
 /** @typedef {import("./held.js").Held | HeldJob} Held */
@@ -104,6 +106,19 @@ export class Queue {
 
     /**
      * @param {bigint | string} id
+     * @param {Waiting} [options]
+     * @returns {Promise<string | null>}
+     */
+    async wait(id, options) {
+        checkOptions("wait", options, WAITING);
+        const { status, result, error } = await finalState(this.#client, this.#verbs, jobId(id), options ?? {});
+        if (status === "failed") throw new StarlingError("job-failed", error);
+        if (status === "unknown") throw new StarlingError("job-unknown", `there is no job ${id}: it was deleted, or its result has expired`);
+        return result ?? null;
+    }
+
+    /**
+     * @param {bigint | string} id
      * @returns {Promise<string | null>}
      */
     async progress(id) {
@@ -115,7 +130,7 @@ export class Queue {
      * @returns {Promise<import("../index.js").JobState>}
      */
     async state(id) {
-        const { status, attempts, added_at, started_at, finished_at, due_in, ...texts } = await this.#verbs.send("state", { id: jobId(id) });
+        const { status, attempts, added_at, started_at, finished_at, due_in, tuple: _tuple, ...texts } = await this.#verbs.send("state", { id: jobId(id) });
         const dueAt = due_in === undefined ? undefined : this.#client.store.servers.wallClock() / 1000 + due_in;
         const times = Object.entries({ addedAt: added_at, startedAt: started_at, finishedAt: finished_at, dueAt }).filter(([, time]) => time !== undefined);
         const dates = Object.fromEntries(times.map(([name, time]) => [name, new Date(Math.round(time * 1000))]));
@@ -204,7 +219,7 @@ export class Queue {
         const { timeout = Infinity, signal } = options ?? {};
         encodeSeconds("timeout", timeout);
         const [place, fields] = [new Place(this.#verbs), { worker: await workerName(), attempts: UNLIMITED }];
-        const left = place.countDown(timeout);
+        const left = countDown(this.#client.store.servers, timeout);
         try {
             for (let reply = /** @type {Fields} */ ({}); reply.status !== "none" || left(); ) {
                 reply = await place.take(fields, { wait: left(), previous: reply, signal });
@@ -266,12 +281,15 @@ export class Queue {
      * Begins and ends a job that the program has taken directly from its space.
      * @param {import("./held.js").Held} job
      * @param {(held: HeldJob) => Promise<Fields>} end
+     * @returns {Promise<Fields>}
      */
     async #adopt({ id, hold: { session, sequence } }, end) {
         const taken = await this.#verbs.send("adopt", { id: `${id}`, worker: await workerName() }, (path, body) => session.change("POST", path, body));
         if (taken.status !== "job") throw new StarlingError("malformed", `tuple ${id} is no job of queue "${this.#verbs.queue}"`);
         session.forget(sequence);
-        return await end(new HeldJob(new Place(this.#verbs), taken, session));
+        const held = new HeldJob(new Place(this.#verbs), taken, session);
+        // The program has no handle of the adopted job, with which it could choose another ending.
+        return await end(held).catch(async (refusal) => ({ ...(await held.fail(refusal, {})), refusal }));
     }
 
     /**
@@ -279,14 +297,14 @@ export class Queue {
      * @param {import("./work.js").Rules} [rules]
      */
     async work(make, rules = {}) {
-        checkOptions("work", rules, [...WAITING, "attempts", "concurrency", "limit", "keep", "backoff", "onFailure"]);
+        checkOptions("work", rules, [...WAITING, "attempts", "concurrency", "limit", "keep", "backoff", "grace", "onFailure"]);
         const { logger, store } = this.#client;
         const outage = new Outage((problem) => logger.warn(`starling: the worker of queue "${this.#verbs.queue}" waits for the cluster: ${problem}`));
         const client = this.#client.during(outage);
         const work = new Work(new Verbs(client, this.#verbs.queue), make, rules, outage);
         this.#works.add(work);
         const close = async () => {
-            work.stop();
+            work.stopTaking();
             await client.close();
         };
         const forget = store.atClose(close);

@@ -1,6 +1,6 @@
 import { backoff } from "./backoff.js";
 import { now, pause } from "./clock.js";
-import { isCode, retryAfterOf, StarlingError } from "./errors.js";
+import { isCode, isOutage, retryAfterOf, StarlingError } from "./errors.js";
 import { Lease } from "./lease.js";
 import { FULL, PASSING } from "./replies.js";
 import { encode, encodeTuple } from "./values.js";
@@ -24,6 +24,8 @@ export class Session {
     #needed = /** @type {Set<number>} */ (new Set());
     /** The takes that got no reply, by sequence number, each with a function that sends it again. */
     #unclear = /** @type {Map<number, () => Promise<unknown>>} */ (new Map());
+    /** The requests in flight that finish a held tuple, by the sequence number of its take. */
+    #finishing = /** @type {Map<number, Promise<unknown>>} */ (new Map());
     #lease;
     /** @type {ReturnType<import("./keeper.js").Keeper["keep"]> | undefined} */
     #kept;
@@ -81,12 +83,11 @@ export class Session {
      * @param {Waiting & { finishing?: number }} options `finishing`: the sequence number of a held tuple that the same request acknowledges
      */
     async change(method, path, body, { finishing = 0, ...waiting } = {}) {
-        const sequence = this.#nextAfter(finishing);
+        if (finishing) return await this.#finish(finishing, method, path, body);
+        const sequence = this.#next++;
         try {
             return await this.#send(sequence, method, path, body, waiting);
         } catch (error) {
-            // The tuple may still be held.
-            if (finishing) this.#needed.add(finishing);
             // The request may still be waiting, and take a tuple that no caller would receive.
             if (waiting.wait && !isAnswer(error)) this.#unclear.set(sequence, () => this.#send(sequence, method, path, body, {}));
             throw error;
@@ -109,15 +110,25 @@ export class Session {
     }
 
     /**
-     * Returns the next sequence number. If `finishing` is given, the request with that number acknowledges the held tuple.
-     * @param {number} finishing
+     * Sends a request that acknowledges a held tuple. No other request does that before this one has succeeded, because it may be refused.
+     * @param {number} held
+     * @param {string} method
+     * @param {string} path
+     * @param {string} [body]
      */
-    #nextAfter(finishing) {
-        if ([...this.#needed].some((number) => number < finishing)) {
-            throw new StarlingError("busy", "this session has older work: finish that first, or open a session for each worker");
-        }
-        this.#needed.delete(finishing);
-        return this.#next++;
+    #finish(held, method, path, body) {
+        const older = [...this.#finishing].filter(([number]) => number < held).map(([, request]) => request);
+        const request = Promise.allSettled(older).then(async () => {
+            if ([...this.#needed].some((number) => number < held)) {
+                throw new StarlingError("busy", "this session has older work: finish that first, or open a session for each worker");
+            }
+            const sequence = this.#next++;
+            const reply = await this.#send(sequence, method, path, body, {}, held).finally(() => this.#needed.delete(sequence));
+            this.#needed.delete(held);
+            return reply;
+        });
+        this.#finishing.set(held, request);
+        return request.finally(() => this.#finishing.delete(held));
     }
 
     /**
@@ -145,12 +156,13 @@ export class Session {
      * @param {string} path
      * @param {string | undefined} body
      * @param {Waiting} waiting
+     * @param {number} [acknowledged] by default, all requests before the oldest one that is needed
      */
-    async #send(sequence, method, path, body, waiting) {
+    async #send(sequence, method, path, body, waiting, acknowledged) {
         this.#needed.add(sequence);
         const headers = {
             "Starling-Sequence": `${sequence}`,
-            "Starling-Acknowledged": `${Math.min(...this.#needed) - 1}`,
+            "Starling-Acknowledged": `${acknowledged ?? Math.min(...this.#needed) - 1}`,
             ...(!path.startsWith(this.#path) && { "Starling-Session": this.id }),
         };
         return await this.#ask(method, path, { body, headers, ...waiting });
@@ -270,6 +282,12 @@ export class Session {
 
 /** @param {unknown} error */
 const isExpired = (error) => isCode(error, "session-expired");
+
+/**
+ * Whether the cluster has refused a request for now, and nothing was done.
+ * @param {unknown} error
+ */
+export const isOverload = (error) => error instanceof StarlingError && error.status !== undefined && !isAnswer(error) && !isOutage(error) && !error.mayBeDone;
 
 /**
  * Whether the error is the cluster's final answer, so that the request's outcome is known.

@@ -235,7 +235,8 @@ export class Space {
             await held.release().catch(() => {});
             throw error;
         }
-        await held.acknowledge();
+        // The function may have caught the refusal. An acknowledgement would drop the tuple without its results.
+        await (held.wasRefused ? held.release() : held.acknowledge());
         return result;
     }
 

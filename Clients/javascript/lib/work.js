@@ -1,7 +1,7 @@
-import { now, pause, since } from "./clock.js";
+import { countDown, later, now, pause, since } from "./clock.js";
 import { isCode, PermanentError, RetryLater, StarlingError } from "./errors.js";
 import { logFailure, tellNotice } from "./failures.js";
-import { HeldJob } from "./held-job.js";
+import { HeldJob, isFinalRefusal } from "./held-job.js";
 import { checkCount, checkedResult, checkKeep, checkSeconds, pauses } from "./job.js";
 import { Place, workerName } from "./place.js";
 import { FULL } from "./replies.js";
@@ -31,6 +31,7 @@ const SETTLING = 60;
  * @property {number} [limit] seconds that one attempt may take
  * @property {number} [keep] seconds for which results stay
  * @property {number | readonly number[]} [backoff] seconds before retries
+ * @property {number} [grace] seconds that jobs may go on after `stop`
  * @property {(failure: import("./failures.js").JobFailure) => unknown} [onFailure]
  */
 
@@ -41,6 +42,9 @@ export class Work {
     #rules;
     #logger;
     #stopping = new AbortController();
+    #grace = new AbortController();
+    /** Cancels the timer of the grace, once the worker was asked to stop. */
+    #forgetGrace = /** @type {(() => void) | undefined} */ (undefined);
     #done = 0;
     #outage;
     #running = /** @type {Set<HeldJob>} */ (new Set());
@@ -62,6 +66,7 @@ export class Work {
     constructor(verbs, make, { timeout = Infinity, concurrency = 1, ...rules }, outage) {
         if (typeof make !== "function") throw new StarlingError("malformed", `work takes a function that returns a job's result, not ${typeof make}`);
         encodeSeconds("timeout", timeout);
+        encodeSeconds("grace", rules.grace);
         checkCount("attempts", rules.attempts);
         checkCount("concurrency", concurrency);
         checkSeconds("limit", rules.limit);
@@ -74,8 +79,17 @@ export class Work {
         this.#rules = { ...rules, timeout, concurrency, backoff: pauses(rules.backoff) };
     }
 
-    /** Stops taking jobs. `run` ends after the running ones. */
+    /** Stops taking jobs, tells the cluster, and begins the grace. */
     stop() {
+        this.stopTaking();
+        if (this.#forgetGrace || !this.#running.size) return;
+        this.#forgetGrace = later(this.#rules.grace ?? Infinity, () => this.#grace.abort(new StarlingError("worker-stopped", "its worker stops")));
+        // If this fails, as with servers of 0.4.0, the worker's death counts as a crash.
+        this.#verbs.store.cleanUp(() => this.#verbs.send("stopping", { worker: this.#taking.worker }));
+    }
+
+    /** `run` ends after the running jobs. */
+    stopTaking() {
         this.#stopping.abort();
         this.#outage.isAwaited = false;
     }
@@ -85,13 +99,17 @@ export class Work {
         const { signal, concurrency, attempts, limit } = this.#rules;
         this.#taking = { worker: await workerName(), concurrency, attempts, limit };
         signal?.throwIfAborted();
-        const forget = onAbort(signal, () => this.#fail(signal?.reason));
+        const forget = onAbort(signal, () => {
+            this.#fail(signal?.reason);
+            this.stop();
+        });
         const ended = new AbortController();
         const reporting = keepReporting(this.#verbs, this.#taking.worker, ended.signal);
         try {
             await Promise.all(Array.from({ length: concurrency }, () => this.#workUntilStopped()));
         } finally {
             forget();
+            this.#forgetGrace?.();
             ended.abort();
         }
         this.#verbs.store.cleanUp(() => reporting);
@@ -107,13 +125,13 @@ export class Work {
      */
     #fail(error) {
         this.#failure ??= { error };
-        this.stop();
+        this.stopTaking();
     }
 
     async #workUntilStopped() {
         const place = new Place(this.#verbs, this.#retryPolicy());
         try {
-            for (let taken = await this.#next(place); taken; ) taken = await this.#next(place, await this.#do(new HeldJob(place, taken), taken));
+            for (let taken = await this.#next(place); taken; ) taken = await this.#next(place, await this.#do(place, taken));
             place.leave();
         } catch (error) {
             place.abandon();
@@ -153,11 +171,11 @@ export class Work {
         // Keep waiting while jobs are running or awaiting a retry, because they may return to the queue.
         const expected = () => Math.max(this.#resting.seconds - since(this.#resting.from), this.#running.size ? OTHERS_BUSY : 0);
         try {
-            for (let left = place.countDown(this.#rules.timeout); reply.status !== "job"; ) {
+            for (let left = countDown(this.#verbs.store.servers, this.#rules.timeout); reply.status !== "job"; ) {
                 if (reply.notice) await tellNotice(this.#verbs, reply.notice, (failure) => this.#report(failure));
                 if (reply.status === "none" && !left()) {
                     if (!expected()) return null;
-                    left = place.countDown(this.#rules.timeout);
+                    left = countDown(this.#verbs.store.servers, this.#rules.timeout);
                 }
                 // The last take may have set a job aside.
                 if (!this.#mayTake) place.abandon();
@@ -175,20 +193,29 @@ export class Work {
 
     /**
      * Calls the function, and ends the job.
-     * @param {HeldJob} held
+     * @param {Place} place
      * @param {Fields} taken
      * @returns {Promise<Fields | undefined>} the reply of the next take, if one came with the result
      */
-    async #do(held, { attempts, limit }) {
+    async #do(place, taken) {
+        const [held, { attempts, limit }] = [new HeldJob(place, taken), taken];
         if (this.#stopping.signal.aborted) return void (await held.release());
         this.#running.add(held);
         try {
-            const outcome = await this.#call(held, limit);
+            let outcome = await this.#call(held, limit);
+            // The function may not have waited for its own ending.
+            const refusal = await held.ending?.then(() => undefined, (error) => error);
+            if (refusal && "result" in outcome) outcome = { error: refusal, permanent: false };
             if (held.ending) await this.#awaitOwnEnding(held, outcome, attempts);
             else if ("result" in outcome) return await this.#store(held, outcome.result);
+            else if (this.#grace.signal.aborted && outcome.error === this.#grace.signal.reason) await this.#giveBack(held);
             else if (outcome.error instanceof RetryLater) await this.#putOff(held, outcome.error);
             else await this.#countFailure(held, outcome, attempts);
             return undefined;
+        } catch (error) {
+            // The function has run, so a release would give it a free attempt.
+            place.discard();
+            throw error;
         } finally {
             this.#running.delete(held);
         }
@@ -200,7 +227,7 @@ export class Work {
      * @returns {Promise<{ result: string } | Failed>}
      */
     async #call(held, limit) {
-        const end = held.watch(limit);
+        const end = held.watch(limit, this.#grace.signal);
         let hasReturned = false;
         try {
             // A function cannot be cancelled. But its attempt ends, so that other jobs get their turn.
@@ -226,7 +253,8 @@ export class Work {
         const reply = await held.ending?.catch(() => undefined);
         if (reply?.status === "lost") return this.#logLoss(held);
         if ("result" in outcome) return void this.#done++;
-        // A job whose ending was refused has returned to the queue.
+        if (isCode(outcome.error, "worker-stopped")) return;
+        // A job whose ending got no answer has returned to the queue.
         await this.#report(held.failure(outcome.error, reply ?? { retry_in: 0 }));
         if (!attempts || !(isAnswer(outcome.error) || isCode(outcome.error, "job-late"))) throw outcome.error;
     }
@@ -236,24 +264,37 @@ export class Work {
      * @param {string} result
      */
     async #store(held, result) {
-        const reply = await held.store(result, this.#rules.keep, () => (this.#mayTake ? this.#taking : undefined));
+        const next = () => (this.#mayTake ? this.#taking : undefined);
+        let reply;
+        try {
+            reply = await held.store(result, this.#rules.keep, next);
+        } catch (error) {
+            if (!isFinalRefusal(error)) throw error;
+            // The function has done its work, and another attempt would meet the same refusal.
+            return void (await this.#countFailure(held, { error, permanent: true }));
+        }
         if (reply.status === "done") this.#done++;
         else if (reply.status === "lost") this.#logLoss(held);
-        else if (reply.refusal) await this.#report(held.failure(reply.refusal, reply));
         else this.#logger.warn(`starling: the result of job ${held.id} is dropped, because its id already has a result`);
         return reply.next;
     }
 
+    /** @param {HeldJob} held */
+    async #giveBack(held) {
+        await held.release();
+        this.#logger.warn(`starling: job ${held.id} of queue "${this.#verbs.queue}" returns to its queue, because its worker stops`);
+    }
+
     /**
      * @param {HeldJob} held
-     * @param {RetryLater} later
+     * @param {RetryLater} retry
      */
-    async #putOff(held, later) {
-        await held.release(later.seconds);
+    async #putOff(held, retry) {
+        await held.release(retry.seconds);
         const reply = await held.ending;
         if (reply?.status === "lost") this.#logLoss(held);
-        else if (reply?.cancelled) await this.#report(held.failure(later, reply));
-        else this.#expectBack(later.seconds);
+        else if (reply?.cancelled) await this.#report(held.failure(retry, reply));
+        else this.#expectBack(retry.seconds);
     }
 
     /**

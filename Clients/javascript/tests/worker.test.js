@@ -6,7 +6,7 @@ import { any, RetryLater } from "../index.js";
 import { waitFor } from "../lib/backoff.js";
 import { Client } from "../lib/client.js";
 import { Servers } from "../lib/servers.js";
-import { Store } from "../lib/store.js";
+import { SessionStore, Store } from "../lib/store.js";
 import { MemoryServers } from "../lib/testing/servers.js";
 import { renewer } from "../lib/thread-code.js";
 
@@ -148,11 +148,59 @@ describe("a worker", { concurrency: true }, () => {
     it("can end jobs by hand, also those from a plain take", withCluster(async ({ queue }) => {
         const [, bob, cy] = await queue.addAll(["ann", "bob", "cy"]);
         const step = { take: { space: "stock", template: [any] } };
-        await assert.rejects((await queue.take()).finish(step), { code: "statement-failed" });
-        assert.equal(await (await queue.take()).finishUnlessDone(step), false);
+        const ann = await queue.take();
+        await assert.rejects(ann.finish(step), { code: "statement-failed" });
+        assert.equal(await ann.finishUnlessDone(step), false);
         assert.equal(await queue.finish(await queue.jobs.hold(["job", any]), "sent"), true);
         assert.equal(await queue.fail(await queue.jobs.hold(["job", any]), "away", 1), false);
         assert.deepEqual([await queue.result(bob), await queue.failed()], ["sent", [{ id: cy, job: "cy", error: "away" }]]);
+    }));
+
+    it("counts a refused finish as an ordinary failure, unless the function handles it", withCluster(async ({ queue }) => {
+        const [kite, ball] = await queue.addAll(["kite", "ball"], { attempts: 3, backoff: 0 });
+        const runs = [];
+        const make = (job, held) => {
+            if (runs.push(`${job} ${held.attempt}`) > 9) queue.stop();
+            return held.finish({ take: { space: "stock", template: [job] } }).catch((error) => (job === "ball" ? "sold out" : Promise.reject(error)));
+        };
+        await queue.work(make, { timeout: 0 });
+        assert.deepEqual([runs, (await queue.state(kite)).status, await queue.result(ball)], [["kite 1", "ball 1", "kite 2", "kite 3"], "failed", "sold out"]);
+    }));
+
+    it("tells of its stop, and returns its job after the grace, also with an older server", withCluster(async ({ queue, faults, sent }) => {
+        const id = await queue.add("ann", { attempts: 1 });
+        faults.stopping = refuse("not-found", 404);
+        assert.equal(await queue.work(() => new Promise(() => queue.stop()), { grace: 0.01 }), 0);
+        const { status, attempts } = await queue.state(id);
+        assert.deepEqual([status, attempts, sent.includes("stopping")], ["waiting", 0, true]);
+        await assert.rejects(queue.work(() => {}, { grace: -1 }), /grace must be/);
+    }));
+
+    it("ends a wait for a chain when a later step fails", withCluster(async ({ client, queue }) => {
+        const [id, second] = [await queue.add("a", { attempts: 1, then: "second" }), client.queue("second")]; // oxlint-disable-line unicorn/no-thenable
+        const waiting = assert.rejects(queue.wait(id), { code: "job-failed", message: "no" });
+        await queue.work(() => "b", { timeout: 0 });
+        assert.equal(await queue.wait(id, { timeout: 0.01 }), null);
+        await second.fail(await second.take(), "no", 1);
+        await waiting;
+        assert.deepEqual([(await queue.state(id)).queue, await second.result(id), await queue.retry(id)], ["second", null, id]);
+        await second.work(() => "c", { timeout: 0 });
+        assert.deepEqual([await queue.wait(id), await queue.result(id)], ["c", "b"]);
+        await assert.rejects(queue.wait(7n), { code: "job-unknown" });
+    }));
+
+    it("keeps a plain tuple whose finish is busy, whatever else its session sends", withCluster(async ({ client, faults }) => {
+        const { servers } = client.store;
+        const space = new Client(new SessionStore(servers, await client.store.borrow()), console).space("orders");
+        await space.write("tea");
+        servers.requestTimeout = 1;
+        faults.statements = () => space.write("milk").then(refuse("busy", 503));
+        await space.take(["tea"], (_, held) => assert.rejects(held.finish(), { code: "busy" }));
+        const held = await space.hold(["tea"]);
+        faults.statements = refuse("busy", 503);
+        await assert.rejects(held.finish(), { code: "busy" });
+        await held.finish({ write: { space, tuple: ["served"] } });
+        assert.deepEqual([await space.count(["tea"]), await space.count(["served"])], [0, 1]);
     }));
 
     it("loses no plain tuple whose steps meet a full memory", withCluster(async ({ client, faults }) => {

@@ -42,6 +42,7 @@ class Rules:
     keep: float | None
     backoff: Backoff = None
     on_failure: Callable[[JobFailure], Awaitable[object]] | None = None
+    grace: float | None = None
     # The number of queues that this worker serves, each with so much concurrency.
     queues: int = 1
 
@@ -51,6 +52,8 @@ class Rules:
         check_seconds("limit", self.limit)
         check_keep(self.keep)
         pauses(self.backoff)
+        if self.grace is not None and (isinstance(self.grace, bool) or not self.grace >= 0):
+            raise ValueError(f"grace must be a number of seconds from 0, not {self.grace!r}")
         if not isinstance(self.concurrency, int) or self.concurrency < 1:
             raise ValueError(f"concurrency must be a positive integer, not {self.concurrency!r}")
 
@@ -69,6 +72,8 @@ class Crew:
         # The time by which all failed jobs will have returned for their retry.
         self.returning = 0.0
         self.stopping = asyncio.Event()
+        # When running jobs must return to the queue.
+        self.grace_end = math.inf
 
     def stop(self) -> None:
         """Stops taking jobs. The work ends after the running ones."""

@@ -30,6 +30,11 @@ class StarlingError(Exception):
         return self.code in FAILOVER
 
     @property
+    def is_overload(self) -> bool:
+        """Whether the cluster has refused the request for now, and nothing was done."""
+        return self.code in PASSING - FAILOVER and not self.may_be_done
+
+    @property
     def is_final(self) -> bool:
         """Whether the cluster has refused the request: nothing was done, and a retry would fail, too."""
         return self.code not in PASSING and self.code != "session-expired"
@@ -73,7 +78,7 @@ class LeftToOthers(RetryLater):
 
 
 class TimeLimitExceeded(BaseException):
-    """Raised in a blocking function whose job is cancelled, or has exceeded its time limit. `except Exception` does not catch it."""
+    """Raised in a blocking function whose job is cancelled, or has exceeded its limit or grace. `except Exception` does not catch it."""
 
 
 class Unreachable(Exception):

@@ -1,6 +1,7 @@
 """Sends heartbeats from a separate process, because a long call in C can block all threads, and a job can block the event loop."""
 
 import asyncio
+import contextlib
 import json
 import mmap
 import os
@@ -9,12 +10,14 @@ import subprocess
 import sys
 import tempfile
 import threading
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
 from .clock import now
+from .jobs import worker_name
 from .server import Contact
+from .signal_pipe import signal_pipe
 
 # Seconds for which a tuple or lock is held before the process starts. Short jobs do not need it.
 SOON = 1.0
@@ -44,6 +47,7 @@ class Heartbeat:
         self.table: mmap.mmap | None = None
         self.pipe: int | None = None
         self.holding = 0
+        self.queues: list[str] = []
         self.timer: asyncio.TimerHandle | None = None
 
     def introduce(self, servers: Sequence[Contact]) -> None:
@@ -53,6 +57,18 @@ class Heartbeat:
         """
         self.servers = servers
         self.say({"servers": servers})
+
+    @contextlib.contextmanager
+    def working(self, queue: str) -> Iterator[None]:
+        """Inside the block, the process reports a SIGTERM for the queue's worker, which a job may keep from doing so."""
+        queues = self.queues
+        queues.append(queue)
+        self.say({"queues": self.queues})
+        try:
+            yield
+        finally:
+            queues.remove(queue)
+            self.say({"queues": self.queues})
 
     def holds(self) -> None:
         """Records that one more tuple or lock is held, and starts the process after a second."""
@@ -110,14 +126,20 @@ class Heartbeat:
         with tempfile.TemporaryFile() as file:
             file.truncate(PLACES * UNTIL.size)
             self.table = mmap.mmap(file.fileno(), PLACES * UNTIL.size)
-            settings = {"parent": os.getpid(), "table": file.fileno(), **self.settings}
+            settings = {
+                "parent": os.getpid(),
+                "table": file.fileno(),
+                "signals": signal_pipe.ends(),
+                "worker": worker_name(),
+                **self.settings,
+            }
             try:
                 launched = subprocess.Popen(
                     [sys.executable, "-c", PROGRAM],
                     stdin=there,
                     stdout=subprocess.DEVNULL,
                     stderr=subprocess.DEVNULL,
-                    pass_fds=[file.fileno()],
+                    pass_fds=[file.fileno(), *signal_pipe.ends()],
                     # Ctrl-C must not reach the process.
                     start_new_session=True,
                 )
@@ -133,6 +155,7 @@ class Heartbeat:
         self.say([*map(str, sys.path), str(Path(__file__).parents[1])])
         self.say(settings)
         self.introduce(self.servers)
+        self.say({"queues": self.queues})
         for place, what in self.kept.values():
             self.say({"place": place, **what})
 
@@ -157,6 +180,7 @@ class Heartbeat:
         if self.process != os.getpid():
             self.close()
             self.process, self.kept, self.free, self.holding, self.table = os.getpid(), {}, list(range(PLACES)), 0, None
+            self.queues = []
 
     def close(self) -> None:
         """Closes the process's input, which makes it exit."""

@@ -17,8 +17,10 @@ from .clock import now
 from .errors import StarlingError
 from .heartbeat import PLACES, UNTIL
 from .operations import KeepAlive
+from .reporting import report_stop
 from .server import Contact
 from .settings import Settings
+from .signal_pipe import on_sigterm
 
 # Seconds between two checks of a stopped parent.
 STOPPED = 0.5
@@ -37,16 +39,37 @@ def main() -> None:
     asyncio.run(follow(parent, table, **told))
 
 
-async def follow(parent: "Parent", table: mmap.mmap, settings: dict[str, Any], transport: Transport, seconds: float) -> None:
+async def follow(
+    parent: "Parent",
+    table: mmap.mmap,
+    signals: tuple[int, int],
+    worker: str,
+    settings: dict[str, Any],
+    transport: Transport,
+    seconds: float,
+) -> None:
     """Keeps alive the sessions and leases that the parent names. `seconds` is the session timeout."""
     client = make_client(Settings.read(settings), transport, seconds)
     lines = asyncio.StreamReader()
     await asyncio.get_running_loop().connect_read_pipe(lambda: asyncio.StreamReaderProtocol(lines), sys.stdin)
     beats: dict[int, asyncio.Task[None]] = {}
+    queues: list[str] = []
+    terminated = asyncio.Event()
+    on_sigterm(*signals, terminated.set)
+
+    async def report() -> None:
+        await terminated.wait()
+        await asyncio.gather(*(report_stop(client._sessions, queue, worker) for queue in {*queues}))
+
+    reporting: asyncio.Task[None] | None = None
     while line := await lines.readline():
         what = json.loads(line)
         if what and "servers" in what:
             client._cluster.learned([Contact(*server) for server in what["servers"]])
+        elif what and "queues" in what:
+            # The signal may have come while this process started, so the report waits for the first queues.
+            if queues := what["queues"]:
+                reporting = reporting or asyncio.create_task(report())
         elif what:
             place = what.pop("place")
             if place in beats:

@@ -26,6 +26,8 @@ class Held(Generic[Fields]):
     """
 
     is_over = True
+    # The error of a `finish` after which the tuple was still held.
+    refusal: str | None = None
 
     def __init__(self, sessions: Sessions, session: Session, space: str, found: Found, fields: Fields) -> None:
         """`fields` are the tuple's fields, converted to the types of the template."""
@@ -53,7 +55,7 @@ class Held(Generic[Fields]):
         """Atomically removes the tuple and runs the steps, as in `finish(write("results", "cat.png", 42))`.
 
         Raises `session-expired` if the tuple has already returned to its space. If a step fails (`statement-failed`) or is refused, nothing
-        is written, and the tuple returns as the newest in its space.
+        is written, and the tuple returns as the newest in its space. After `busy` it is still held: repeat this, or release it.
         """
         await self.end(lambda: self._finish([transaction(*steps)]))
 
@@ -69,6 +71,9 @@ class Held(Generic[Fields]):
         except StarlingError as error:
             if may_fail and error.code == "statement-failed":
                 return None
+            if error.is_overload:
+                self.session.keep_on(taken)
+                self.is_over, self.refusal = False, str(error)
             # An acknowledgement counts even if the command that carries it fails. But the command may have been refused before that.
             if error.is_final:
                 self.session.keep_on(taken)
@@ -93,6 +98,8 @@ class Held(Generic[Fields]):
         try:
             result = await how()
         except StarlingError as error:
+            if not self.is_over:
+                raise
             self.sessions.give_back(self.session) if error.is_final and not self.session.held else self.sessions.drop(self.session)
             if error.code == "session-expired":
                 raise self._expiry() from None
@@ -101,7 +108,8 @@ class Held(Generic[Fields]):
             self.sessions.drop(self.session)
             raise
         finally:
-            self.sessions.heartbeat.lets_go()
+            if self.is_over:
+                self.sessions.heartbeat.lets_go()
         self.sessions.give_back(self.session)
         return result
 
@@ -113,7 +121,8 @@ class Held(Generic[Fields]):
         return self.fields
 
     async def __aexit__(self, kind: object, *_: object) -> None:
-        await (self.release() if kind else self.acknowledge())
+        # The block may have caught the refusal. An acknowledgement would drop the tuple without its results.
+        await (self.release() if kind or self.refusal else self.acknowledge())
 
 
 class Taking(Generic[Fields]):

@@ -24,6 +24,7 @@ class JobRun:
     def __init__(self, crew: Crew, held: HeldJob) -> None:
         self.crew, self.held = crew, held
         self.limit: float | None = held.taken.get("limit")
+        self.limit_end = time.monotonic() + (self.limit or math.inf)
         self.is_left_to_others = False
         # The reply of the take that came with the result.
         self.following: Members = {"status": "again"}
@@ -53,7 +54,11 @@ class JobRun:
             await interrupt(running, job)
             await self.held.end("release")
             raise
-        if not running.done():
+        if not running.done() and not is_cancelled and self.crew.grace_end < self.limit_end:
+            await interrupt(running, job)
+            await self.held.end("release")
+            log.warning("job %d of queue %r returns to its queue, because its worker stops", self.held.id, self.held.seat.queue)
+        elif not running.done():
             late = JobCancelled("it was cancelled") if is_cancelled else TimeoutError(f"it took longer than its limit of {self.limit:g} s")
             for frame in self.crew.function.frames(running):
                 late.__traceback__ = TracebackType(late.__traceback__, frame, frame.f_lasti, frame.f_lineno or 0)
@@ -71,12 +76,15 @@ class JobRun:
         else:
             await self.store(running.result())
 
+    @property
+    def time_left(self) -> float:
+        return min(self.limit_end, self.crew.grace_end) - time.monotonic()
+
     async def watch(self, running: "asyncio.Task[object]") -> bool:
         """Waits until the function ends, or its time is over. Returns True as soon as the job is cancelled."""
-        end = time.monotonic() + (self.limit or math.inf)
         asking: asyncio.Task[bool] | None = None
         try:
-            while not (await asyncio.wait({running}, timeout=min(WATCHING, end - time.monotonic())))[0] and time.monotonic() < end:
+            while not (await asyncio.wait({running}, timeout=min(WATCHING, self.time_left)))[0] and self.time_left > 0:
                 if asking and asking.done() and not asking.exception() and asking.result():
                     return True
                 # The answer may take long, and must hold up neither the result nor the time limit.

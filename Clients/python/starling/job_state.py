@@ -29,6 +29,8 @@ class JobState:
     # The error of the last failed attempt, and where it occurred.
     error: str | None = None
     traceback: str | None = None
+    # The queue of a chain's present step, which the other members describe. It is None in the queue that was asked.
+    queue: str | None = None
 
 
 class Counts(NamedTuple):
@@ -47,7 +49,7 @@ def state_of(reply: Members) -> JobState:
     known |= {name: datetime.fromtimestamp(reply[name], UTC) for name in ("added_at", "started_at", "finished_at") if name in reply}
     if "due_in" in reply:
         known["due_at"] = datetime.now(UTC) + timedelta(seconds=reply["due_in"])
-    return JobState(int(reply["id"]), **known)
+    return JobState(int(reply["id"]), queue=reply.get("queue"), **known)
 
 
 def time_of(id: int) -> datetime:

@@ -22,6 +22,7 @@ class Queue(Plain[queue.Queue]):
     add_all = plain(queue.Queue.add_all)
     ask = plain(queue.Queue.ask)
     result = plain(queue.Queue.result)
+    wait = plain(queue.Queue.wait)
     progress = plain(queue.Queue.progress)
     state = plain(queue.Queue.state)
     counts = plain(queue.Queue.counts)
@@ -62,6 +63,7 @@ class Queue(Plain[queue.Queue]):
         limit: float | None = None,
         keep: float | None = None,
         backoff: Backoff = None,
+        grace: float | None = None,
         on_failure: Callable[[JobFailure], object] | None = None,
     ) -> int:
         """Calls the function for each job, until no job has arrived for `timeout` seconds. Returns the number of stored results.
@@ -76,13 +78,14 @@ class Queue(Plain[queue.Queue]):
         - limit: the seconds that an attempt may take. After that, `TimeLimitExceeded` is raised in the function.
         - keep: the seconds for which results are kept. The default is a week.
         - backoff: the seconds before the first, second and later retries. The last number repeats. The default is 1, 2, 4 … 300.
+        - grace: the seconds that jobs may go on after SIGTERM or `stop`. They are then interrupted, and return without using an attempt.
         - on_failure: called with a `JobFailure` after each failed attempt, for example to tell an error tracker.
 
         A job's own options override `attempts`, `limit`, `keep` and `backoff`.
         """
         # The hook runs in another thread, so that it can use this client.
         hook = in_thread(on_failure) if on_failure else None
-        rules = Rules(timeout, attempts, concurrency, limit, keep, backoff, hook)
+        rules = Rules(timeout, attempts, concurrency, limit, keep, backoff, hook, grace)
         with prepared(self, function, rules, processes) as work:
             return work()
 

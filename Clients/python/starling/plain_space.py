@@ -67,7 +67,7 @@ class Held(Generic[Fields]):
         return self._inner.fields
 
     def __exit__(self, kind: object, *_: object) -> None:
-        self.release() if kind else self.acknowledge()
+        self._end(lambda: self._inner.__aexit__(kind))
 
 
 def holding(

@@ -20,6 +20,7 @@ from .steps import appearance, read, take, transaction
 from .taken_job import TakenJob
 from .templates import template_json, tuple_json
 from .terminate import termination
+from .waiting import final_state
 from .work import Work
 
 
@@ -130,9 +131,21 @@ class Queue:
         return result
 
     async def result(self, id: int | str, timeout: float | None = 0.0) -> str | None:
-        """Returns the result of the job with this id, or None if there is none within the timeout."""
+        """Returns a job's result in this queue, or None if there is none within the timeout. Unlike `wait`, it waits for a failed job."""
         found = await self._sessions.cluster.ask(Read(self._spaces.results, template_json((str(job_id(id)), str)), timeout))
         return found and found.fields[1]
+
+    async def wait(self, id: int | str, timeout: float | None = None) -> str | None:
+        """Waits until a job has ended, with all steps of its chain. Returns the last result, or None if there is none within the timeout.
+
+        Raises `job-failed` as soon as the job has failed for good, and `job-unknown` if it was deleted or its result has expired.
+        """
+        state = await final_state(self._sessions, self.name, str(job_id(id)), timeout)
+        if state["status"] == "failed":
+            raise StarlingError("job-failed", state["error"])
+        if state["status"] == "unknown":
+            raise StarlingError("job-unknown", f"there is no job {id}: it was deleted, or its result has expired")
+        return state.get("result")
 
     async def progress(self, id: int | str) -> str | None:
         """Returns the progress that the job with this id last reported, or None if it is not running."""
@@ -238,6 +251,7 @@ class Queue:
         limit: float | None = None,
         keep: float | None = None,
         backoff: Backoff = None,
+        grace: float | None = None,
         on_failure: Callable[[JobFailure], object] | None = None,
     ) -> int:
         """Calls the function for each job, until no job has arrived for `timeout` seconds. Returns the number of stored results.
@@ -251,11 +265,12 @@ class Queue:
         - limit: the seconds that an attempt may take.
         - keep: the seconds for which results are kept. The default is a week.
         - backoff: the seconds before the first, second and later retries. The last number repeats. The default is 1, 2, 4 … 300.
+        - grace: the seconds that jobs may go on after SIGTERM or `stop`. They are then interrupted, and return without using an attempt.
         - on_failure: called with a `JobFailure` after each failed attempt, for example to tell an error tracker.
 
         A job's own options override `attempts`, `limit`, `keep` and `backoff`.
         """
-        rules = Rules(timeout, attempts, concurrency, limit, keep, backoff, on_failure and awaited(on_failure))
+        rules = Rules(timeout, attempts, concurrency, limit, keep, backoff, on_failure and awaited(on_failure), grace)
         return await self.do_work(Asynchronous(function), rules)
 
     async def do_work(self, function: Function, rules: Rules) -> int:
@@ -263,7 +278,7 @@ class Queue:
         work, loop = Work(self._sessions, self.name, function, rules), asyncio.get_running_loop()
         self._works.add(work)
         try:
-            with termination.later(lambda: loop.call_soon_threadsafe(work.crew.stop)), noticing_ctrl_c():
+            with termination.later(lambda: loop.call_soon_threadsafe(work.stop)), noticing_ctrl_c():
                 return await work.run()
         finally:
             self._works.discard(work)
@@ -271,7 +286,7 @@ class Queue:
     def stop(self) -> None:
         """Makes all `work` calls of this object return after their running jobs."""
         for work in self._works:
-            work.crew.stop()
+            work.stop()
 
     async def pause(self) -> None:
         """Stops all workers from taking jobs, including those of other programs."""

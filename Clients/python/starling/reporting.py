@@ -1,4 +1,4 @@
-"""Tells admins of a worker, on the page of its queue. Jobs do not depend on that."""
+"""Tells the cluster of a worker: that it is there, for the page of its queue, and that it stops."""
 
 import asyncio
 import contextlib
@@ -24,6 +24,12 @@ async def keep_reporting(sessions: Sessions, queue: str, name: str, ended: async
         if is_last:
             return
         await is_set_within(ended, INTERVAL)
+
+
+async def report_stop(sessions: Sessions, queue: str, name: str) -> None:
+    """If this fails, as with servers of 0.4.0, the worker's death counts as a crash."""
+    with contextlib.suppress(StarlingError):
+        await sessions.do(Verb(queue, "stopping", {"worker": name}))
 
 
 async def is_set_within(event: asyncio.Event, seconds: float) -> bool:

@@ -75,7 +75,7 @@ class Seat:
         return reply
 
     async def end(self, verb: Verb) -> Members:
-        """Ends the job, even if the caller is cancelled. After a final refusal, the job is still held."""
+        """Ends the job, even if the caller is cancelled. After a refusal, the job is still held."""
         self.sessions.settle()
         self.ending = self.sessions.go_on(self.deliver(verb))
         return await asyncio.shield(self.ending)
@@ -99,7 +99,7 @@ class Seat:
 
     async def recover(self, error: StarlingError) -> None:
         """Returns when the request can be sent again. Raises the error if that would not help."""
-        if not error.is_final:
+        if not error.is_final and not error.is_overload:
             self.drop()
         if error.code == "session-expired":
             # Sessions that expire at once must not cause a flood of requests.

@@ -9,9 +9,9 @@ from typing import Any, TypeVar
 
 from . import outage
 from .attempts import Reporter
-from .errors import FULL, PermanentError, StarlingError
+from .errors import PermanentError, StarlingError
 from .held import Held
-from .held_job import HeldJob, is_hopeless
+from .held_job import HeldJob
 from .jobs import Spaces, checked_result, worker_name
 from .operations import Found
 from .seat import Seat
@@ -24,7 +24,10 @@ UNLIMITED = 2**31 - 1
 
 
 class TakenJob(Held[tuple[Any, ...]]):
-    """A job with the methods of a held tuple. It stays held if an ending meets the memory's limit, so the program can repeat that."""
+    """A job with the methods of a held tuple. It stays held if its ending is refused, so the program can choose another.
+
+    If the program drops the job instead, or leaves its block, the refusal counts as a failed attempt.
+    """
 
     def __init__(self, held: HeldJob) -> None:
         self.held, taken = held, held.taken
@@ -33,7 +36,13 @@ class TakenJob(Held[tuple[Any, ...]]):
 
     def __del__(self) -> None:
         if not self.is_over:
-            self.sessions.abandon(self.held.seat.leave)
+            self.sessions.abandon(functools.partial(give_up, self.held, self.refusal))
+
+    async def __aexit__(self, kind: object, *_: object) -> None:
+        if refusal := self.refusal:
+            await self.end(lambda: self.held.fail(refusal, is_permanent=False))
+        else:
+            await super().__aexit__(kind)
 
     @classmethod
     async def take(cls, sessions: Sessions, queue: str, timeout: float | None) -> "TakenJob | None":
@@ -91,16 +100,15 @@ class TakenJob(Held[tuple[Any, ...]]):
             if may_fail and error.code == "statement-failed":
                 await self.held.end("finish", [])
                 return False
-            if is_hopeless(error):
-                await self.held.fail(str(error), is_permanent=True)
             raise
 
     async def _end(self, how: Callable[[], Awaitable[Result]]) -> Result:
         try:
             result = await how()
         except BaseException as error:
-            self.is_over = not (isinstance(error, StarlingError) and error.code in FULL)
-            if self.is_over:
+            if isinstance(error, StarlingError) and (error.is_final or error.is_overload):
+                self.is_over, self.refusal = False, str(error)
+            else:
                 self.sessions.heartbeat.lets_go()
                 self.held.seat.leave()
             raise
@@ -109,3 +117,11 @@ class TakenJob(Held[tuple[Any, ...]]):
         if self.held.is_lost:
             raise self._expiry()
         return result
+
+
+def give_up(held: HeldJob, refusal: str | None) -> None:
+    """Ends a job that the program has dropped."""
+    if refusal:
+        held.seat.sessions.go_on(held.fail(refusal, is_permanent=False)).add_done_callback(lambda _: held.seat.leave())
+    else:
+        held.seat.leave()

@@ -7,6 +7,8 @@ import threading
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from .signal_pipe import signal_pipe
+
 # Seconds that a program has to clean up after its last worker has returned.
 CLEANING = 10.0
 
@@ -36,11 +38,13 @@ class Termination:
         block = object()
         self.stops[block], self.process = stop, os.getpid()
         signal.signal(signal.SIGTERM, self.handle)
+        signal_pipe.connect()
         try:
             yield
         finally:
             del self.stops[block]
             if not self.stops:
+                signal_pipe.disconnect()
                 signal.signal(signal.SIGTERM, signal.SIG_DFL)
                 if self.was_told:
                     timer = threading.Timer(CLEANING, os.kill, (os.getpid(), signal.SIGTERM))

@@ -13,7 +13,7 @@ from .interruptions import FunctionExited
 from .job_run import JobRun
 from .jobs import worker_name
 from .operations import Members
-from .reporting import keep_reporting
+from .reporting import keep_reporting, report_stop
 from .seat import Seat
 from .sessions import Sessions
 
@@ -27,6 +27,18 @@ class Work:
     def __init__(self, sessions: Sessions, queue: str, function: Function, rules: Rules) -> None:
         self.sessions, self.queue, self.crew = sessions, queue, Crew(queue, function, rules)
         self.error: Exception | None = None
+        self.was_asked_to_stop = False
+
+    def stop(self) -> None:
+        """Stops taking jobs, tells the cluster, and begins the grace."""
+        if self.was_asked_to_stop:
+            return
+        self.was_asked_to_stop = True
+        self.crew.stop()
+        if self.crew.rules.grace is not None:
+            self.crew.grace_end = time.monotonic() + self.crew.rules.grace
+        if self.crew.jobs:
+            self.sessions.go_on(report_stop(self.sessions, self.queue, worker_name()))
 
     async def run(self) -> int:
         """Returns the number of stored results. Without a limit on attempts, raises the first exception of a job."""
@@ -38,9 +50,10 @@ class Work:
         with outage.during(self.crew.outage):
             places = [asyncio.create_task(self.place()) for _ in range(self.crew.rules.concurrency)]
         try:
-            await asyncio.wait(places)
+            with self.sessions.heartbeat.working(self.queue):
+                await asyncio.wait(places)
         except asyncio.CancelledError:
-            self.crew.stop()
+            self.stop()
             for place in places:
                 place.cancel()
             await asyncio.wait(places)

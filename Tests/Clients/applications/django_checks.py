@@ -21,6 +21,7 @@ default_task_backend, task = tasks.default_task_backend, tasks.task
 
 order = []
 ended = threading.Event()
+meeting = threading.Barrier(2)
 
 
 @task(takes_context=True)
@@ -146,12 +147,9 @@ def check_options():
 
 @task
 def overlaps(name):
-    """Returns the tasks that ran at the same time, and the name under which the queue lists this one's worker."""
-    order.append(name)
-    time.sleep(0.5)
-    others = [each for each in order if each != name]
-    order.remove(name)
-    return others, default_task_backend.client.space(f"{name} running").read(int, str, str, str)[1]
+    """Waits for a task of the other queue. Returns the name under which the queue then lists this one's worker."""
+    meeting.wait(30)
+    return default_task_backend.client.space(f"{name} running").read(int, str, str, str)[1]
 
 
 @override_settings(TASKS={"default": settings.TASKS["default"] | {"QUEUES": ["default", "first", "second"]}})
@@ -159,19 +157,16 @@ def check_deaths():
     def enqueue(name):
         return overlaps.using(queue_name=name).enqueue(name)
 
-    suspect, neighbours = enqueue("first"), [enqueue("second") for _ in range(3)]
+    suspect, neighbour = enqueue("first"), enqueue("second")
     # Two workers have died while they ran this task beside another one.
     default_task_backend.client.space("first control").write("deaths", int(suspect.id.rpartition(":")[2]), 1)
     default_task_backend.client.space("first running").write(int(suspect.id.rpartition(":")[2]), "oak 7 (2 at once)", "", "")
-    # With this timeout, a queue's work ends if the other queue's task keeps it from beginning.
-    for _ in range(2):
-        call_command("starling_worker", "--queue", "first", "--queue", "second", timeout=0)
+    call_command("starling_worker", "--queue", "first", "--queue", "second", "--grace", "20", timeout=0)
 
-    for result in (suspect, *neighbours):
+    for result in (suspect, neighbour):
         result.refresh()
-        assert result.return_value[0] == [], result
-        # If this worker had died, the next one would have blamed only the task that ran alone.
-        assert result.return_value[1].endswith("(2 at once)") == (result is not suspect), result
+        # If this worker had died, the next one would have blamed neither task.
+        assert result.return_value.endswith("(2 at once)"), result
 
 
 def check_deployment():

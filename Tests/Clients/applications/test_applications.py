@@ -55,7 +55,7 @@ class ApplicationTests(Application):
     def test_tasks_run_in_processes(self):
         self.output(self.start(PYTHON, MANAGE, "shell", "-c", "import django_checks; django_checks.check_processes()"))
 
-    def test_after_two_deaths_a_task_runs_without_those_of_other_queues(self):
+    def test_after_two_deaths_a_task_holds_up_no_other_queue(self):
         self.output(self.start(PYTHON, MANAGE, "shell", "-c", "import django_checks; django_checks.check_deaths()"))
 
     def test_the_backend_has_all_of_djangos_interface(self):

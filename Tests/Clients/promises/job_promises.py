@@ -60,6 +60,18 @@ class JobPromises(QueuePromise):
         second = self.work()
         self.wait(lambda: "because its worker died" in second.log.read_text())
 
+    def test_a_worker_that_is_killed_after_sigterm_uses_no_attempt(self):
+        # In Python, the heartbeat process must tell the cluster.
+        (id,) = self.add({"name": "export", "waits": 600, "blocks": True}, attempts=1)
+        first = self.work()
+        self.wait(lambda: first.begun)
+        first.process.terminate()
+        self.wait(lambda: "stopping" in str(self.cluster.tuples(f"{self.place}%20running", 4)))
+        first.kill()
+        second = self.work()
+        self.wait(lambda: second.begun)
+        self.assertEqual(self.state(id)[:2], ["running", 1])
+
     def test_a_chain_names_each_queue_once(self):
         for chain in ([self.place], ["second", "third", "second"]):
             with self.assertRaisesRegex(PlayerError, "each queue only once"):
@@ -155,14 +167,16 @@ class JobPromises(QueuePromise):
         self.assertEqual(self.state(later)[-1], [True, True, False, False])
         self.assertEqual(sorted(worker.begun), ["hopeless", "later", "later"])
 
-    def test_later_jobs_of_a_chain_keep_the_options(self):
+    def test_later_jobs_of_a_chain_keep_the_options_and_the_id(self):
         second = f"{self.place}-second"
         failing = json.dumps({"name": "second", "fails": True})
-        self.add({"name": failing}, attempts=2, backoff=[0], then=[second], headers={"trace": "t-2"})
+        (id,) = self.add({"name": failing}, attempts=2, backoff=[0], then=[second], headers={"trace": "t-2"})
         self.work()
         worker = self.work(second)
         self.wait(lambda: len(worker.failures) == 2)
         self.assertEqual(worker.failures, [[1, False, "t-2"], [2, True, "t-2"]])
+        self.assertEqual((self.state(id)[:2], self.one.ask("failed", queue=second)[0][0]), (["failed", 2], id))
+        self.assertEqual(self.one.ask("retry", queue=self.place, job=id), id)
 
     def test_a_worker_goes_on_after_a_time_limit(self):
         (slow,) = self.add({"name": "slow", "waits": 3600}, attempts=1, limit=1)

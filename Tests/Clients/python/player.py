@@ -144,6 +144,11 @@ class Player:
             sys.exit(3)
         # Without letting other threads run.
         ctypes.PyDLL(None).sleep(job.get("computes", 0))
+        if job.get("blocks"):
+            # Unlike a sleep, a mutex that is locked twice ignores signals.
+            mutex = ctypes.create_string_buffer(128)
+            for _ in range(2):
+                ctypes.PyDLL(None).pthread_mutex_lock(mutex)
         if waits:
             time.sleep(job.get("waits", 0))
             if job.get("asks"):

@@ -19,7 +19,8 @@ export const MANAGING = {
         return rival ? { status: "duplicate", id: queue.idOf(rival.tuple) } : { status: "added", id: add(job) };
     },
 
-    retry(queue, { id }) {
+    retry(asked, { id }) {
+        const queue = asked.queueOf(id);
         const tuple = queue.tupleOf(id);
         const [failed, first] = [queue.first("failed", `${tuple}`, null, null), queue.idOf(tuple)];
         if (!failed) return { status: "unknown" };
@@ -29,10 +30,12 @@ export const MANAGING = {
         queue.remove("control", "retried", BigInt(first), null);
         const added = queue.add(failed.fields[1], { id: first, ...options, first, priority });
         queue.write("control", ["retried", BigInt(first), BigInt(added)], { lease: 366 * DAY });
-        return { status: "done", id: first };
+        queue.keepLinks(options ?? {}, 90 * DAY);
+        return { status: "done", id: queue.link(id) ? id : first };
     },
 
-    delete(queue, { id }) {
+    delete(asked, { id }) {
+        const queue = asked.queueOf(id);
         const tuple = queue.tupleOf(id);
         const job = queue.job(tuple);
         if (job?.entry.holder) return { status: "running" };
@@ -41,7 +44,8 @@ export const MANAGING = {
         return { status: job || queue.remove("failed", `${tuple}`, null, null) ? "done" : "unknown" };
     },
 
-    cancel(queue, { id }) {
+    cancel(asked, { id }) {
+        const queue = asked.queueOf(id);
         const job = queue.job(queue.tupleOf(id));
         if (!job) return { status: "unknown" };
         if (!job.entry.holder) queue.end(job.tuple);
@@ -82,12 +86,14 @@ export const MANAGING = {
 
     unschedule: (queue, { name }) => ({ status: queue.remove("control", "schedule", name, null, null, null, null) ? "done" : "unknown" }),
 
-    state(queue, { id }) {
+    state(asked, { id }) {
+        const queue = asked.queueOf(id);
         const tuple = queue.tupleOf(id);
         const [state, { count, ...last }] = [stateInQueue(queue, tuple) ?? stateAfterEnd(queue, id, tuple), queue.failures(tuple)];
-        if (!state) return { status: "unknown", id, attempts: 0 };
+        const place = { ...(queue !== asked && { queue: queue.name }), ...(tuple !== BigInt(id) && { tuple: `${tuple}` }) };
+        if (!state) return { status: "unknown", id, attempts: 0, ...place };
         const attempts = state.status === "failed" ? Math.max(1, count) : count + Number(["running", "done"].includes(state.status));
-        return { id, attempts, added_at: timeOf(id), ...last, ...state };
+        return { id, attempts, added_at: timeOf(id), ...place, ...last, ...state };
     },
 
     counts(queue) {
@@ -97,7 +103,7 @@ export const MANAGING = {
         return { status: "done", waiting, delayed: jobs.length - waiting - running, running, failed, paused };
     },
 
-    failed: (queue) => ({ status: "done", jobs: queue.all("failed", null, null, null).map(({ fields: [id, job, error] }) => ({ id: queue.idOf(id), job, error })) }),
+    failed: (queue) => ({ status: "done", jobs: queue.all("failed", null, null, null).map(({ fields: [id, job, error] }) => ({ id: queue.addedId(id), job, error })) }),
 };
 
 /**

@@ -88,7 +88,47 @@ export class StoredQueue {
      * @param {string} id
      */
     tupleOf(id) {
-        return BigInt(this.first("control", "retried", BigInt(id), null)?.fields[2] ?? id);
+        const step = BigInt(this.link(id)?.[2] ?? id);
+        return BigInt(this.first("control", "retried", step, null)?.fields[2] ?? step);
+    }
+
+    /** @param {string} chain */
+    link(chain) {
+        return this.first("control", "chain", BigInt(chain), null, null, null)?.fields;
+    }
+
+    /** @type {(chain: string, step: string | bigint, previous: string | null, next: string | null, lease: number) => void} */
+    writeLink = (chain, step, previous, next, lease) => {
+        this.remove("control", "chain", BigInt(chain), null, null, null);
+        this.write("control", ["chain", BigInt(chain), BigInt(step), previous, next], { lease });
+    };
+
+    /**
+     * Renews the links that lead to a step.
+     * @param {Record<string, any>} options the step's
+     * @param {number} lease
+     */
+    keepLinks(options, lease) {
+        const [, , step, previous, next] = (options.id && this.link(options.id)) || [];
+        if (step) this.writeLink(options.id, step, previous, next, Math.max(lease, options.keep ?? 0));
+        if (previous) new StoredQueue(this.tuples, previous).keepLinks(options, lease);
+    }
+
+    /**
+     * Returns the queue of a chain's present step, or this one for any other id.
+     * @param {string} id
+     * @returns {StoredQueue}
+     */
+    queueOf(id) {
+        const name = this.link(id)?.[4];
+        const next = name ? new StoredQueue(this.tuples, name) : undefined;
+        return next?.link(id) ? next.queueOf(id) : this;
+    }
+
+    /** @param {string} tuple */
+    addedId(tuple) {
+        const step = this.idOf(tuple);
+        return `${this.first("control", "chain", null, BigInt(step), null, null)?.fields[1] ?? step}`;
     }
 
     /** @param {string | bigint} tuple */

@@ -54,6 +54,12 @@ export const WORKING = {
 
     check: withTicket((queue, { tuple }) => ({ status: queue.first("control", "cancel", tuple) ? "cancelled" : "running" })),
 
+    stopping(queue, { worker }) {
+        const own = queue.all("running", null, null, null, null).filter(({ fields: [tuple, name] }) => `${name} (`.startsWith(`${worker} (`) && queue.job(tuple)?.entry.holder);
+        for (const running of own) queue.tuples.put("replace", { ...running, tuple: [running.tuple[0], `${worker} (stopping; ${own.length} at once)`, ...running.tuple.slice(2)] });
+        return { status: "done" };
+    },
+
     report(queue, { worker, leave }) {
         queue.remove("control", "worker", worker);
         if (!leave) queue.write("control", ["worker", worker], { lease: 60 });
@@ -99,7 +105,11 @@ const finish = (queue, { tuple, priority, options }, { steps, result = steps ? u
     if (isDuplicate) return { status: "duplicate" };
     if (result !== undefined) {
         queue.write("results", [id, result], { lease: options.keep ?? keep });
-        if (next) new StoredQueue(queue.tuples, next).add(result, { ...inherited, priority, id, ...(then.length && { then }) });
+        if (next) {
+            const [following, lease] = [new StoredQueue(queue.tuples, next), Math.max(options.keep ?? keep, 7 * DAY)];
+            following.writeLink(id, following.add(result, { ...inherited, priority, id, ...(then.length && { then }) }), queue.name, null, lease);
+            queue.writeLink(id, queue.idOf(tuple), queue.link(id)?.[3] ?? null, next, lease);
+        } else queue.keepLinks(options, options.keep ?? keep);
     }
     return { status: "done" };
 };
@@ -113,6 +123,7 @@ const fail = (queue, job, { error, traceback = "", permanent, attempts, backoff 
     const lease = pause === undefined ? 90 * DAY : pause + 7 * DAY;
     queue.write("errors", [`${tuple}`, error], { lease });
     queue.write("errors", [`${tuple}`, attempt, error, traceback], { lease });
+    queue.keepLinks(options, lease);
     if (pause !== undefined) return { ...putBack(queue, job, { delay: pause }, seat), status: "retry", attempt, error, retry_in: pause };
     queue.end(tuple);
     queue.write("failed", [`${tuple}`, text, error], { lease });

@@ -11,7 +11,7 @@ from ..jobs import LONGEST_KEEP, job_options
 from ..operations import Found, Members, present
 from ..templates import ANY, tuple_json
 from .cron import Cron
-from .stored_queue import WEEK, Job, StoredQueue
+from .stored_queue import FAILED, WEEK, Job, StoredQueue
 from .tuples import LARGEST
 
 OPTIONS = ("attempts", "limit", "keep", "unique", "then", "backoff", "headers")
@@ -48,7 +48,8 @@ class Managing(StoredQueue):
         self.delete(id)
         self.remove(self.spaces.control, "retried", int(first), int)
         self.write(self.spaces.control, "retried", int(first), self.write_job(job), lease=LONGEST_KEEP)
-        return {"status": "done", "id": first}
+        self.keep_links(job, FAILED)
+        return {"status": "done", "id": id if self.link(id) else first}
 
     def delete(self, id: str) -> Members:
         job = self.present_id(id)
@@ -133,6 +134,7 @@ class Managing(StoredQueue):
         job = self.present_id(id)
         attempts, error, traceback = self.last_failure(job)
         state: Members = {"id": id, "added_at": seconds(int(id)), "error": error, "traceback": traceback or None}
+        state["tuple"] = None if job == int(id) else str(job)
         if self.exists(job):
             state |= {"status": self.status(job), "job": self.job(job).what}
             if state["status"] == "delayed":
@@ -154,7 +156,7 @@ class Managing(StoredQueue):
 
     def failed(self) -> Members:
         records = (each.fields for each in self.all(self.spaces.failed, str, str, str))
-        return {"status": "done", "jobs": [{"id": self.first_id(int(id)), "job": job, "error": error} for id, job, error in records]}
+        return {"status": "done", "jobs": [{"id": self.added_id(int(id)), "job": job, "error": error} for id, job, error in records]}
 
 
 def seconds(id: int) -> float:

@@ -129,12 +129,15 @@ class Memory(Tuples):
         """A copy of the cluster's rules of jobs. Both must pass Tests/Clients/jobs.json."""
         session = key[0] if key else 0
         working = Working(self, verb.queue, self.session_jobs.setdefault(session, SessionJobs(session)))
-        rule = getattr(working, verb.name, None) or getattr(Managing(self, verb.queue), verb.name)
+        queue = working.queue_of(verb.arguments["id"]) if "id" in verb.arguments else verb.queue
+        rule = getattr(working, verb.name, None) or getattr(Managing(self, queue), verb.name)
         try:
             with self.atomically():
                 reply: op.Members = rule(**op.present(verb.arguments | {"steps": verb.steps}))
         except (TypeError, ValueError) as error:
             raise StarlingError("malformed", str(error)) from error
+        if verb.name == "state" and queue != verb.queue:
+            reply["queue"] = queue
         while reply["status"] == "none" and (deadline is None or self.time < deadline) and key not in self.cancelled:
             if working.most_urgent():
                 return {"status": "again"}

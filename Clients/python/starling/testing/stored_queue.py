@@ -9,6 +9,7 @@ from .tuples import Tuples
 
 DAY = 86_400.0
 WEEK = 7 * DAY
+FAILED = 90 * DAY
 
 
 class Job(NamedTuple):
@@ -54,7 +55,33 @@ class StoredQueue:
         entry = self.store.tuples[id]
         return "running" if entry.holder else "waiting" if self.store.shows(entry) else "delayed"
 
-    def present_id(self, first: str) -> int:
+    def link(self, chain: str) -> Found | None:
+        return self.find(self.spaces.control, "chain", int(chain), int, ANY, ANY)
+
+    def write_link(self, chain: str, step: int, previous: str | None, following: str | None, lease: float) -> None:
+        self.remove(self.spaces.control, "chain", int(chain), int, ANY, ANY)
+        self.write(self.spaces.control, "chain", int(chain), step, previous, following, lease=lease)
+
+    def keep_links(self, job: Job, lease: float) -> None:
+        """Renews the links that lead to a step."""
+        if (chain := job.options.get("id")) and (link := self.link(chain)):
+            step, previous, following = link.fields[2:]
+            self.write_link(chain, step, previous, following, max(lease, job.options.get("keep", 0)))
+            if previous:
+                StoredQueue(self.store, previous).keep_links(job, lease)
+
+    def queue_of(self, id: str) -> str:
+        """Returns the queue of a chain's present step, or this one for any other id."""
+        link = self.link(id)
+        following = link and link.fields[4] and StoredQueue(self.store, link.fields[4])
+        return following.queue_of(id) if following and following.link(id) else self.name
+
+    def added_id(self, id: int) -> str:
+        link = self.find(self.spaces.control, "chain", int, int(self.first_id(id)), ANY, ANY)
+        return str(link.fields[1]) if link else self.first_id(id)
+
+    def present_id(self, id: str) -> int:
+        first = step.fields[2] if (step := self.link(id)) else id
         link = self.find(self.spaces.control, "retried", int(first), int)
         return int(link.fields[2] if link else first)
 

@@ -9,13 +9,12 @@ from ..operations import Members, present
 from ..steps import Step
 from ..templates import ANY
 from .managing import Managing
-from .stored_queue import DAY, WEEK, Job, StoredQueue
+from .stored_queue import FAILED, WEEK, Job, StoredQueue
 from .tuples import LARGEST, Tuples
 
 # Seconds before the first retry of a job without a backoff, and the attempts of one without a limit.
 PAUSE = 1.0
 ATTEMPTS = 5
-FAILED = 90 * DAY
 
 
 @dataclass
@@ -92,10 +91,15 @@ class Working(StoredQueue):
         filed = job.options.get("id", str(id))
         if self.find(self.spaces.results, filed, str):
             return "duplicate"
-        self.write(self.spaces.results, filed, result, lease=job.options.get("keep", keep))
+        keep = job.options.get("keep", keep)
+        self.write(self.spaces.results, filed, result, lease=keep)
         if chain := job.options.get("then"):
             options = present(job.options | {"id": filed, "then": chain[1:] or None, "unique": None, "first": None})
-            StoredQueue(self.store, chain[0]).write_job(Job(result, job.priority, options))
+            following, own = StoredQueue(self.store, chain[0]), self.link(filed)
+            following.write_link(filed, following.write_job(Job(result, job.priority, options)), self.name, None, max(keep, WEEK))
+            self.write_link(filed, int(self.first_id(id)), own.fields[3] if own else None, chain[0], max(keep, WEEK))
+        else:
+            self.keep_links(job, keep)
         return "done"
 
     def fail(
@@ -144,6 +148,13 @@ class Working(StoredQueue):
             self.write(self.spaces.control, "worker", worker, lease=60)
         return {"status": "done"}
 
+    def stopping(self, worker: str) -> Members:
+        records = [each for each in self.all(self.spaces.running, int, str, ANY, ANY) if self.exists(each.fields[0])]
+        own = [each for each in records if f"{each.fields[1]} (".startswith(f"{worker} (") and self.status(each.fields[0]) == "running"]
+        for record in own:
+            self.store.replace(record.id, [record.fields[0], f"{worker} (stopping; {len(own)} at once)", *record.fields[2:]])
+        return {"status": "done"}
+
     def note_return(self, id: int) -> None:
         self.session.newest, self.session.last = max(id, self.session.newest), id
 
@@ -170,6 +181,8 @@ class Working(StoredQueue):
                 self.write(self.spaces.control, "options", id, job.priority, job.options, job.options.get("unique"), lease=FAILED)
         else:
             self.put_back(id, pause)
+        lease = FAILED if pause is None else pause + WEEK
+        self.keep_links(job, lease)
         for record in ((error,), (attempt, error, traceback)):
-            self.write(self.spaces.errors, str(id), *record, lease=FAILED if pause is None else pause + WEEK)
+            self.write(self.spaces.errors, str(id), *record, lease=lease)
         return present({"status": "failed" if pause is None else "retry", "attempt": attempt, "error": error, "retry_in": pause})

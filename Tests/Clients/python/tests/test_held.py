@@ -10,7 +10,7 @@ from .memory import Memory, connect
 class HeldTests(unittest.IsolatedAsyncioTestCase):
     async def asyncSetUp(self):
         self.memory = Memory()
-        client = connect(self.memory)
+        client = self.client = connect(self.memory)
         self.addAsyncCleanup(client.close)
         self.jobs = client.space("jobs")
         await self.jobs.write("resize", 640)
@@ -37,6 +37,27 @@ class HeldTests(unittest.IsolatedAsyncioTestCase):
         with self.assertRaisesRegex(StarlingError, "1 MiB"):
             await held.finish()
         self.assertEqual((repr(self.memory.all("jobs")), self.memory.hidden), ("[['resize', 640]]", []))
+
+    async def test_is_still_held_after_busy(self):
+        def refuse(operation):
+            if isinstance(operation, Transaction):
+                raise StarlingError("busy", "nothing was done")
+
+        async def meet_busy(held):
+            self.memory.before = refuse
+            with self.assertRaisesRegex(StarlingError, "busy"):
+                await held.finish(steps.write("done", 1))
+            self.memory.before = lambda _: None
+            await self.jobs.pop("other", timeout=0)
+            self.assertEqual(self.memory.hidden, [["resize", 640]])
+
+        self.client._cluster.request_timeout = 0.3
+        async with (held := await self.jobs.take("resize", int)):
+            await meet_busy(held)
+        self.assertEqual(self.memory.all("jobs"), [["resize", 640]])
+        await meet_busy(held := await self.jobs.take("resize", int))
+        await held.finish(steps.write("done", 1))
+        self.assertEqual((self.memory.all("jobs"), self.memory.hidden, self.memory.all("done")), ([], [], [[1]]))
 
     async def test_returns_when_nothing_refers_to_it_any_longer(self):
         held = await self.jobs.take("resize", int)

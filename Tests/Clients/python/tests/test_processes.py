@@ -53,6 +53,19 @@ class ProcessTests(unittest.TestCase):
         self.assertEqual((told, pids[0]), (tuple(f"{id} 1 t False" for id in ids), pids[1]))
         self.assertRaises(ProcessLookupError, os.kill, int(pids[0]), 0)
 
+    def test_the_grace_ends_a_job_with_and_without_processes(self):
+        def function(_):
+            (self.folder / "pipe").write_text("begun")
+            subprocess.run(["sleep", "60"])
+
+        os.mkfifo(self.folder / "pipe")
+        id = self.queue.add("job")
+        for processes in (True, False):
+            threading.Thread(target=lambda: (self.folder / "pipe").read_text() and self.queue.stop()).start()
+            with self.assertLogs("starling"):
+                self.assertEqual(self.work(function, grace=0.1, processes=processes), 0)
+            self.assertEqual((self.queue.state(id).status, self.queue.state(id).attempts, self.failures), ("waiting", 0, []))
+
     def test_a_cancellation_ends_a_stubborn_job_with_its_programs(self):
         def function(_):
             signal.signal(signal.SIGURG, signal.SIG_IGN)

@@ -51,8 +51,8 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
     def assert_clean(self):
         """Nothing is left of any job."""
         left = [self.memory.all(f"q {part}") for part in ("jobs", "running", "control")]
-        # The link of a retried job outlives it, because its result and its errors do.
-        left[2] = [fields for fields in left[2] if fields[0] != "retried"]
+        # The link of a retried or chained job outlives it, because its result and its errors do.
+        left[2] = [fields for fields in left[2] if fields[0] not in ("retried", "chain")]
         self.assertEqual((left, self.memory.hidden), ([[], [], []], []))
 
     # Adding

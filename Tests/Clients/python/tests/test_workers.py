@@ -1,6 +1,7 @@
 """What workers do when the cluster refuses a verb, or forgets their sessions."""
 
 import asyncio
+import gc
 import unittest
 from unittest import mock
 
@@ -42,14 +43,56 @@ class WorkerTests(unittest.IsolatedAsyncioTestCase):
         refused = self.memory.refuse("limit-reached", "progress")
         self.assertEqual((await self.queue.work(lambda _, job: job.progress("half"), timeout=0), refused), (1, ["progress"]))
 
-    async def test_a_result_that_a_stopped_worker_cannot_store_gives_no_free_run(self):
+    async def test_a_result_that_a_stopped_worker_cannot_store_costs_no_attempt(self):
         id = await self.queue.add("job", attempts=1)
         self.memory.refuse("limit-reached", "finish")
         self.client._cluster.request_timeout = 0.5
         with mock.patch("starling.seat.REFUSED", 0.6), self.assertRaisesRegex(StarlingError, "limit-reached"):
             await self.queue.work(lambda _: self.queue.stop())
         await self.client._sessions.finish_cleanup(30)
-        self.assertEqual((await self.queue.take(0), await self.state(id)), (None, ("failed", 1)))
+        job = await self.queue.take(0)
+        self.assertEqual((job.id, await self.state(id)), (id, ("running", 1)))
+
+    async def test_a_job_returns_after_the_grace_also_with_an_older_server(self):
+        async def function(_):
+            self.queue.stop()
+            await asyncio.Event().wait()
+
+        id, refused = await self.queue.add("job", attempts=1), self.memory.refuse("not-found", "stopping")
+        with self.assertLogs("starling"):
+            self.assertEqual(await self.queue.work(function, grace=0.01, limit=30), 0)
+        self.assertEqual((await self.state(id), refused), (("waiting", 0), ["stopping"]))
+        with self.assertRaisesRegex(ValueError, "grace"):
+            await self.queue.work(function, grace=-1)
+
+    async def test_a_wait_follows_a_chain_and_ends_at_its_failure(self):
+        self.enterContext(mock.patch("starling.waiting.LOOKING", 3600))
+        id, second = await self.queue.add("a", attempts=1, then="second"), self.client.queue("second")
+        waiting = asyncio.create_task(self.queue.wait(id))
+        await self.queue.work(str.upper, timeout=0)
+        self.assertIsNone(await self.queue.wait(id, 0.01))
+        await second.fail(await second.take(0), "no", 1)
+        with self.assertRaisesRegex(StarlingError, r"no \(job-failed"):
+            await asyncio.wait_for(waiting, 30)
+        self.assertEqual(((await self.queue.state(id)).queue, await second.result(id), await self.queue.retry(id)), ("second", None, id))
+        await second.work(lambda text: text + "!", timeout=0)
+        self.assertEqual((await self.queue.wait(id), await self.queue.result(id)), ("A!", "A"))
+        with self.assertRaisesRegex(StarlingError, "job-unknown"):
+            await self.queue.wait(7)
+
+    async def test_a_refused_finish_is_an_ordinary_failure_if_the_program_chooses_no_other_ending(self):
+        id, impossible = await self.queue.add("job", attempts=3, backoff=0), steps.take("nowhere", 1)
+        async with (job := await self.queue.take(0)):
+            with self.assertRaisesRegex(StarlingError, "statement-failed"):
+                await job.finish(impossible)
+        self.assertEqual(await self.state(id), ("waiting", 1))
+        with self.assertRaisesRegex(StarlingError, "statement-failed"):
+            await (await self.queue.take(0)).finish(impossible)
+        await asyncio.sleep(0)
+        gc.collect()
+        job = await self.queue.take(5)
+        self.assertEqual(await self.state(id), ("running", 3))
+        self.assertIn("statement-failed", (await self.queue.state(id)).error)
 
     async def test_with_an_older_server_calls_raise_and_a_worker_waits(self):
         for code, message in (("not-found", "no such route"), ("malformed", "unknown operation"), ("unsupported", "upgrade")):
@@ -106,7 +149,8 @@ class WorkerTests(unittest.IsolatedAsyncioTestCase):
         self.assertFalse(await first.finish_unless_done(impossible))
         with self.assertRaisesRegex(StarlingError, "statement-failed"):
             await second.finish(impossible)
-        self.assertEqual([await self.state(job.id) for job in (first, second)], [("unknown", 0), ("failed", 1)])
+        self.assertEqual([await self.state(job.id) for job in (first, second)], [("unknown", 0), ("running", 1)])
+        self.assertTrue(await self.queue.fail(second, "sold out", 3))
 
     async def test_a_forgotten_job_returns_without_a_death(self):
         id = await self.queue.add("job", attempts=1)

@@ -27,6 +27,7 @@ class Command(BaseCommand):  # type: ignore[misc]
         parser.add_argument("--backend", default="default", help="the backend's name in TASKS")
         parser.add_argument("--concurrency", type=int, default=1, help="the number of tasks of each queue that run at the same time")
         parser.add_argument("--processes", action="store_true", help="run tasks in processes, which time limits can always end")
+        parser.add_argument("--grace", type=float, help="after SIGTERM, return running tasks to their queues after this many seconds")
         parser.add_argument("--timeout", type=float, help="end after this many seconds without a task")
 
     def handle(self, *_: Any, **options: Any) -> None:
@@ -43,9 +44,8 @@ class Command(BaseCommand):  # type: ignore[misc]
             works = {}
             for name in names:
                 queue, worker = backend.client.queue(name), Worker(backend, name)
-                rules = Rules(
-                    options["timeout"], 1, options["concurrency"], None, None, on_failure=in_thread(worker.failed), queues=len(names)
-                )
+                hook = in_thread(worker.failed)
+                rules = Rules(options["timeout"], 1, options["concurrency"], None, None, None, hook, options["grace"], len(names))
                 works[queue] = stack.enter_context(prepared(queue, worker.run, rules, options["processes"]))
             for name in names:
                 self.stderr.write(f"running the tasks of the queue {name}", style_func=str)
