@@ -203,6 +203,10 @@ say("counts", await states.counts());
 say("clear", [await states.clear(), await states.counts()]);
 await states.schedule("report", "@yearly", "weather", { unique: "report", backoff: 600, headers });
 say("a schedule without overlaps", (await states.schedules()).map(({ id, ...schedule }) => [typeof id, schedule]));
+const chained = client.queue("javascript first");
+say("wait for a chain", [await chained.wait(first, { timeout: 30 }), (await chained.state(first)).queue]);
+say("a grace", await chained.work(upper, { timeout: 0, grace: 20 }));
+await fails("wait for no job", () => chained.wait(7n));
 
 // The client for tests, and a logger
 const logged = [];

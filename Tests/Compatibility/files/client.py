@@ -144,6 +144,8 @@ def options(client):
     id = client.queue("python first").add("tea", then=chain)
     say("a chain", [client.queue(name).work(lambda what: what + "!", timeout=0) for name in ["python first", *chain]])
     say("the result of a chain", client.queue(chain[-1]).result(id))
+    say("wait for a chain", [client.queue("python first").wait(id, 30), client.queue("python first").state(id).queue])
+    say("a grace", client.queue("python first").work(str.upper, timeout=0, grace=20))
 
 
 def failures(client):
