@@ -68,7 +68,7 @@ struct ZoneTablesTests {
             let zone = try zones.tables.zone(name.uppercased())
             #expect(zone.name == name && zone.offset(at: 0) == -7 * 3_600)
         }
-        let paths: [String] = ["/", "./", "America/../", "posix/", "right/"].map { $0 + TestZones.name }
+        let paths: [String] = ["/", "./", "America/../", "posix/", "right/"].map { $0 + "America/Vancouver" }
         for name in paths + ["", "America", "America//Vancouver", "America/Vancouver\0", "localtime", "leapseconds"] {
             #expect(throws: ZoneTables.Problem.unknown(name: name)) { try ZoneTables.system.zone(name) }
         }

@@ -224,6 +224,7 @@ struct EventTests {
             #expect(try await club.correct(by: "OLD0", version: "2025b") == false)
             #expect(try await club.correct(by: "NEW\(-hours)") == false)
             #expect(try await club.blog.events.event(club.id, for: nil).post.edited == nil)
+            #expect(club.test.actions.take().last == .edit(club.id))
             club.go(before: .hours(22))
             let reminders = club.notifications(.eventReminder, club.bob)
             #expect(reminders.count == 1 && reminders.starts(with: sent))

@@ -74,6 +74,7 @@ final class CommittedActions: Sendable {
         case .nothing: return
         case .post(_, let step, _): resolved = written(by: step).map(Action.post) ?? .other
         case .edit(let id, _): resolved = .edit(id)
+        case .correct(let id, _, let step): resolved = .edit(step.flatMap(found)?.id ?? id)
         case .delete(let id, let author, _): resolved = .delete(id, by: author)
         case .restore(let id, let author): resolved = .restore(id, by: author)
         case .add(let fact, let step):

@@ -3,7 +3,8 @@ import ZoneInfo
 
 /// A tz database in a temporary folder, so that no test depends on the version of the machine's.
 package final class TestZones: Sendable {
-    package static let name: String = "America/Vancouver"
+    /// The machine's tables lack it, so the background work of a test's server leaves it alone.
+    package static let name: String = "America/Springfield"
 
     package let folder: String = "\(NSTemporaryDirectory())/zones-\(UUID())"
     package let tables: ZoneTables

@@ -135,7 +135,8 @@ extension StateMachine {
     func owner(
         of tuple: UnsafeRawBufferPointer, in space: UInt16, writtenBy caller: UnsafeRawBufferPointer, payer: UInt64 = 0
     ) -> UInt64 {
-        guard featureLevel >= FeatureLevels.memory, rights.hasPolicies, !caller.isEmpty else { return 0 }
+        guard featureLevel >= FeatureLevels.memory, rights.hasPolicies else { return 0 }
+        guard !caller.isEmpty else { return payer }
         guard caller.elementsEqual(Credential.serverName.utf8) else { return CallerCounts.key(caller) }
         guard let name = rights.policy(of: space)?.owner(of: tuple) else { return payer }
         return payer != 0 && name.elementsEqual(caller) ? payer : CallerCounts.owner(name)

@@ -7,13 +7,18 @@ struct Caller {
     /// The user's name in UTF-8; empty for an anonymous caller.
     var name: UnsafeRawBufferPointer
     var roles = UnsafeBufferPointer<String>(start: nil, count: 0)
-    /// The name of the user for whom a server works; empty for all other callers.
+    /// The name of the user for whom a server works, or that of the keeper's share; empty for all other callers.
     var payer = UnsafeRawBufferPointer(start: nil, count: 0)
     var isKeeper = false
 
     /// Repairs schedules. No policy applies, because a queue's policy may keep operators out. Members can cause repairs, so it has only the
     /// shares of one user.
-    static var keeper: Caller { Caller(name: UnsafeRawBufferPointer(start: nil, count: 0), isKeeper: true) }
+    static var keeper: Caller {
+        // No user can have this name.
+        let share: StaticString = "!schedules"
+        let payer = UnsafeRawBufferPointer(start: share.utf8Start, count: share.utf8CodeUnitCount)
+        return Caller(name: UnsafeRawBufferPointer(start: nil, count: 0), payer: payer, isKeeper: true)
+    }
 
     var isAdmin: Bool { roles.contains(TokenRecord.adminRole) }
     /// The caller whose shares this one uses.

@@ -93,14 +93,11 @@ extension PostService {
                 .first,
             var post = Post(stored, in: space), let plan = post.limited?.details.event.flatMap(correct)
         else { return }
-        // The transaction finds the oldest of equal events, so the others must wait for their turn.
-        let template = Template(exactly: stored.tuple.fields)
-        guard try await server.readAll(template, from: space, page: Page(limit: 1)).tuples.first?.id == tuple else {
-            return
-        }
         post.limited?.details.event = plan
-        var transaction = BlogTransaction(federating: .correct(id, by: post.user)).charged(to: post.user).essential
-        transaction.replace(template, in: space, with: post.fields)
+        var transaction = BlogTransaction().charged(to: post.user).essential
+        let found = transaction.replace(Template(exactly: stored.tuple.fields), in: space, with: post.fields)
+        // The step may find an equal event, which needs the same correction.
+        transaction.federate(.correct(id, by: post.user, tuple == id ? found : nil))
         do {
             try await database.commit(transaction)
         } catch let failure as Failure where failure.code == .statementFailed {

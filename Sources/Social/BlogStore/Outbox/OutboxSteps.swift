@@ -71,8 +71,8 @@ package struct OutboxSteps {
             // An edit may be the first to mention a remote user.
             return state.federatedPosts.isSent(id) || state.federatedPosts.mayLeave(newVersion)
                 ? [makeEntry(.edit, on: id).step()] : []
-        case .correct(let id, let author):
-            return state.federatedPosts.isSent(id) ? [makeEntry(.edit, by: author, on: id).step()] : []
+        case .correct(let id, let author, let found):
+            return state.federatedPosts.isSent(id) ? [makeEntry(.edit, by: author, on: id).step(object: found?.id)] : []
         case .acceptFollower(let name, let follow):
             guard name.isRemote, let person else { return [] }
             var entry = makeEntry(.accept)
