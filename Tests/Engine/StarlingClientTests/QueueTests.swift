@@ -84,7 +84,7 @@ struct QueueTests {
         #expect(try await jobs.add("other", unique: "cat") == again)
         #expect(try await jobs.work(timeout: .milliseconds(1)) { $0.text } == 1)
         #expect(try await jobs.result(of: again) == "cat")
-        #expect(try await count("control", 3) + count("control", 5) == 1, "only the link to the job's id stays")
+        #expect(try await count("control", 3) + count("control", 5) == 2, "only the retry's and the chain's links stay")
         // The second job of the chain is given up, too. Its result still has the id of the first one.
         let second = store.queue("second")
         try await giveUp(second)
