@@ -146,8 +146,8 @@ extension Failure.Code {
     /// Whether a command with this refusal may have left its acknowledgements undone.
     package var mayAcknowledgeNothing: Bool {
         switch self {
-        case .unknownToken, .malformed, .tupleTooLarge, .unsupported, .sessionWindowFull: true
-        default: isPassing
+        case .unknownToken, .malformed, .tupleTooLarge, .unsupported: true
+        default: invitesAnotherTry || isPassing
         }
     }
 

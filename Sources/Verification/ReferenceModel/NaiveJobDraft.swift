@@ -29,7 +29,7 @@ final class NaiveJobDraft: JobDraft {
     }
 
     var now: UInt64 { model.wallStamp }
-    var featureLevel: UInt32 { model.level }
+    var featureLevel: UInt32 { model.toldLevel }
     var mutations: TupleMutations { model.jobMutations }
     var user: [UInt8] { Array(who.name.utf8) }
     var mayRepair: Bool { who.isAdmin }

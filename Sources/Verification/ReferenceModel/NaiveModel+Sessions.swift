@@ -26,6 +26,22 @@ extension NaiveModel {
         waiters.removeAll { $0.session == header.session && session.isAcknowledged($0.sequence) }
     }
 
+    /// Takes a session back to its state before a refused command, except that it remembers the refusal.
+    mutating func undoAcknowledgements(of header: CommandHeader, since before: SessionState, keepingReplies: Bool) {
+        guard let after = sessions[header.session] else { return }
+        let done = before.replies.keys.filter(after.isAcknowledged)
+        let plain = done.filter { before.held[$0] == nil && before.replies[$0] != .some(nil) }
+        guard keepingReplies || plain.count < done.count else { return }
+        var session = before
+        session.replies[header.sequence] = after.replies[header.sequence]
+        for sequence in plain where !keepingReplies {
+            session.replies[sequence] = nil
+            session.acknowledged.insert(sequence)
+        }
+        for place in items.indices where before.held.values.contains(items[place].id) { items[place].standing = .held }
+        sessions[header.session] = session
+    }
+
     /// Ends sessions: first removes all their waiters, then returns the tuples that they held, and at last writes the last wills of those that died.
     mutating func end(_ list: [SessionID], areDead: Bool) {
         var held: [(TupleID, caller: String)] = []

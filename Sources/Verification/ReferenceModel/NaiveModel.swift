@@ -147,6 +147,8 @@ package struct NaiveModel {
     /// The committed feature level, and the one that the leader has sent to the state machine.
     package var level: UInt32 = 0
     private(set) var toldLevel: UInt32 = 0
+    /// The value that `toldLevel` has after the entry that is being applied.
+    private var entryLevel: UInt32 = 0
     private(set) var memoryLimit: UInt64 = 0
     /// A fault in the rules of jobs would be in the model, too. So it gets the planted ones, and only `JobLedger` can find them.
     package var jobMutations: TupleMutations = []
@@ -192,11 +194,16 @@ package struct NaiveModel {
             leaseTime = max(leaseTime, lease)
             hear(wall: wall)
             following(reports.popFirst()) { $0.expire() }
-            while !reader.isAtEnd {
-                guard let length = try? reader.readUInt32(), let bytes = try? reader.readRaw(Int(length)) else {
-                    return
-                }
-                following(reports.popFirst()) { $0.command(bytes) }
+            var commands: [(header: CommandHeader, operation: Operation)?] = []
+            while let length = try? reader.readUInt32(), let bytes = try? reader.readRaw(Int(length)) {
+                var reader = ByteReader(bytes)
+                commands.append(try? (CommandHeader(from: &reader), Operation(from: &reader)))
+            }
+            for case (let header, .raiseLevel(let told))? in commands where header.session.rawValue == 0 {
+                entryLevel = max(entryLevel, told)
+            }
+            for command in commands {
+                following(reports.popFirst()) { if let command { $0.command(command.header, command.operation) } }
             }
         }
     }
@@ -214,11 +221,7 @@ package struct NaiveModel {
 
     private mutating func noteTooEarly(_ name: CommandName) { tooEarly = tooEarly ?? name }
 
-    private mutating func command(_ bytes: UnsafeRawBufferPointer) {
-        var reader = ByteReader(bytes)
-        guard let header = try? CommandHeader(from: &reader), let operation = try? Operation(from: &reader) else {
-            return
-        }
+    private mutating func command(_ header: CommandHeader, _ operation: Operation) {
         guard header.session.rawValue != 0 else { return leadersOwn(operation) }
         let name = CommandName(session: header.session, sequence: header.sequence)
         if level < operation.neededLevel { noteTooEarly(name) }
@@ -228,7 +231,18 @@ package struct NaiveModel {
             return answer(header, .failed(Failure(.sessionExpired, "")))
         }
         guard owner == "" || owner == who.name else { return turnAway(name, .notAllowed) }
+        let (before, count) = ((session: sessions[header.session], waiters: waiters), replies.count)
         acknowledge(header)
+        decide(operation, header, who)
+        guard toldLevel >= 12, case (name, .failed(let failure))? = replies[count...].last,
+            failure.code.invitesAnotherTry, let session = before.session
+        else { return }
+        waiters = before.waiters
+        undoAcknowledgements(of: header, since: session, keepingReplies: failure.code == .busy)
+    }
+
+    private mutating func decide(_ operation: Operation, _ header: CommandHeader, _ who: NaiveRights.Who) {
+        let name = CommandName(session: header.session, sequence: header.sequence)
         guard let session = sessions[header.session] else { return }
         if session.isAcknowledged(header.sequence) {
             return answer(header, .failed(Failure(.alreadyAcknowledged, "")))
@@ -243,6 +257,7 @@ package struct NaiveModel {
             return answer(header, .done)
         }
         if refuses(operation, name) { return }
+        guard operation.neededLevel <= entryLevel else { return reply(header, .failed(Failure(.malformed, ""))) }
         if !performed.insert(name).inserted { performedTwice = performedTwice ?? name }
         perform(operation, header, who)
     }
@@ -326,7 +341,9 @@ extension TupleSpace.Operation {
     fileprivate var neededLevel: UInt32 {
         switch self {
         case .setPolicy(_, let policy?): policy.looksAtFolded ? 6 : 0
-        case .dropHeld: 7
+        case .dropHeld, .clear, .limitMemory: 7
+        case .limitDisk: 10
+        case .dropHidden: 11
         case .releaseLater: 8
         case .job: 11
         case .statement(let transaction): transaction.isExtended ? 8 : 0

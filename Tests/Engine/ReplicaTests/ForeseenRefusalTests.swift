@@ -91,6 +91,21 @@ struct ForeseenRefusalTests {
         #expect(world.written(follower, passed) != nil)
     }
 
+    @Test(
+        "A refusal before the log acknowledges a held tuple only if it is final",
+        arguments: [(Failure.Code.busy, 1), (.limitReached, 1), (.notAllowed, 0)])
+    func heldTuple(code: Failure.Code, held: Int) {
+        var (world, leader) = world()
+        world.command(leader, write(1), 2, caller: "ann")
+        world.command(
+            leader, .take(space: "s", template: Template([.any]), timeout: .none, holds: true), 3, caller: "ann")
+        world.run(milliseconds: 100)
+        world.servers[leader].replica.screen = { _, _, _, _ in Failure(code, "refused") }
+        let refused = world.command(leader, write(2), 4, acknowledged: 4, caller: "ann")
+        world.run(milliseconds: 500)
+        #expect(world.failure(leader, refused) == code && world.servers[leader].replica.machine.heldCount == held)
+    }
+
     @Test("The repetition of an applied command gets its outcome, although the screen would refuse it now")
     func screenedRepetition() {
         var (world, leader) = world()

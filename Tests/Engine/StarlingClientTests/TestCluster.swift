@@ -41,7 +41,7 @@ final class TestCluster: Sendable {
     private struct Shared {
         var faults: [Faults]
         var counters = Counters()
-        var machine = StateMachine()
+        var machine = StateMachine.upgraded
         var isStopped = false
         var sessionsExpire: [SessionID] = []
     }

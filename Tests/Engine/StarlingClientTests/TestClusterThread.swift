@@ -49,7 +49,7 @@ final class TestClusterThread {
     private var sockets: [(socket: Socket, item: Poller.Item)?]
     private var known: [Set<[UInt8]>]
     private var incarnation: UInt64 = 1
-    private var machine = StateMachine()
+    private var machine = StateMachine.upgraded
     private var applied = Applied()
     private var batch = BatchWriter()
     private var waiting: [Key: [Token]] = [:]

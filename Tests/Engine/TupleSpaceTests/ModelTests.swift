@@ -109,6 +109,8 @@ struct ModelRun {
         }
         // Many clusters begin below the level from which time may go back.
         if chance.chance(2) { harness.add(0, 0, .raiseLevel(FeatureLevels.clocks)) }
+        if chance.chance(2) { harness.add(0, 0, .raiseLevel(FeatureLevels.queues)) }
+        if chance.chance(1) { harness.add(0, 0, .raiseLevel(FeatureLevels.highest)) }
         if !harness.machine.corrections.entries.isEmpty { kinds.insert("time corrected") }
     }
 

@@ -20,7 +20,7 @@ struct QueueStepTests {
 
     @Test("holds a job until the session acknowledges it, releases it or ends")
     func holds() {
-        var harness = Harness(sessions: 1, 2)
+        var harness = TestMachine(level: FeatureLevels.queues).harness
         harness.apply(1, 1, .write("a", in: "jobs"))
         let isHeld = harness.reply(1, 2, hold())?.isStatement
         #expect(isHeld == true && harness.machine.heldCount == 1)
@@ -36,7 +36,7 @@ struct QueueStepTests {
 
     @Test("waits for a job, and still holds it after the server was restored")
     func waits() throws {
-        var harness = Harness(sessions: 1, 2)
+        var harness = TestMachine(level: FeatureLevels.queues).harness
         harness.apply(1, 1, hold(timeout: .forever))
         harness.machine = try harness.restored()
         let answers = harness.apply(2, 1, .write("a", in: "jobs"))
@@ -49,7 +49,7 @@ struct QueueStepTests {
 
     @Test("brings a released job back later, under its id")
     func releasesLater() {
-        var harness = Harness(sessions: 1, 2)
+        var harness = TestMachine(level: FeatureLevels.queues).harness
         harness.apply(1, 1, .write("a", in: "jobs"))
         harness.apply(1, 2, hold())
         harness.apply(1, 3, .releaseLater(sequence: 2, milliseconds: 1_000))
@@ -64,7 +64,7 @@ struct QueueStepTests {
 
     @Test("writes a job that shows after a time, or at one")
     func showsLater() throws {
-        var harness = Harness(sessions: 1, 2)
+        var harness = TestMachine(level: FeatureLevels.queues).harness
         harness.apply(1, 1, write("a", after: 500))
         let step = Transaction.Step.writeHidden(
             space: "jobs", .init([.value("b")]), lease: .forever, until: .at(milliseconds: harness.wallStamp + 800))
@@ -87,7 +87,7 @@ struct QueueStepTests {
 
     @Test("shows a job at its time of day after an outage, while a delay goes on where it stood")
     func timeOfDay() throws {
-        var harness = Harness(sessions: 1, 2)
+        var harness = TestMachine(level: FeatureLevels.queues).harness
         harness.apply(0, 0, .raiseLevel(FeatureLevels.timesOfDay))
         harness.apply(1, 1, write("a", after: 500))
         let step = Transaction.Step.writeHidden(
@@ -103,7 +103,7 @@ struct QueueStepTests {
 
     @Test("adds to a number, unless the field is not a number or the sum would be too large")
     func adds() {
-        var harness = Harness(sessions: 1)
+        var harness = TestMachine(level: FeatureLevels.queues).harness
         let template = Transaction.TemplateExpression([.bind(0, nil)])
         func add(_ more: Int64) -> TupleSpace.Operation {
             .statement(
@@ -128,12 +128,12 @@ struct QueueStepTests {
         #expect(FeatureLevels.needed(byCommand: .statement(plain)) == 0)
         for (operation, words) in [(hold(), "unknown kind of guard"), (write("a", after: 5), "unknown kind of step")] {
             var bytes = encoded(operation)
-            bytes[0] = OperationCode.statement
+            bytes[0] = OperationCode.statement.rawValue
             let failure = bytes.withUnsafeBytes { Failure.malformed($0) }
             #expect(failure.message.contains(words))
         }
         var bytes = encoded(.statement(plain))
-        bytes[0] = OperationCode.extendedStatement
+        bytes[0] = OperationCode.extendedStatement.rawValue
         #expect(bytes.withUnsafeBytes { OperationView($0) } == nil, "nothing has two codes")
     }
 

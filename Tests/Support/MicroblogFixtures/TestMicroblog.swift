@@ -21,7 +21,8 @@ struct TestMicroblog {
     ///   - diskLimit: the same for posts.
     ///   - level: the feature level of such a store.
     init(
-        clock: ClusterClock? = nil, memoryLimit: UInt64 = 0, diskLimit: UInt64 = 0, level: UInt32 = 0,
+        clock: ClusterClock? = nil, memoryLimit: UInt64 = 0, diskLimit: UInt64 = 0,
+        level: UInt32 = FeatureLevels.highest,
         _ configure: (inout Microblog.Settings) -> Void = { _ in }
     ) {
         var machine = StateMachine()
@@ -43,7 +44,8 @@ struct TestMicroblog {
 
     /// Gives the body the microblog with alice, an admin, and bob, carol and mallory, who are users.
     static func use(
-        clock: ClusterClock? = nil, memoryLimit: UInt64 = 0, diskLimit: UInt64 = 0, level: UInt32 = 0,
+        clock: ClusterClock? = nil, memoryLimit: UInt64 = 0, diskLimit: UInt64 = 0,
+        level: UInt32 = FeatureLevels.highest,
         _ configure: (inout Microblog.Settings) -> Void = { _ in },
         _ body: (TestMicroblog) async throws -> Void
     ) async throws {

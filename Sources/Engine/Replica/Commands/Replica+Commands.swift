@@ -62,10 +62,11 @@ extension Replica {
     }
 
     /// Refuses a command, but still delivers the acknowledgements in its header, because the client does not repeat them. If its token is unknown,
-    /// they do not count either.
+    /// they do not count either. A refusal that invites another try leaves them as apply does: see `Acknowledgements`.
     private mutating func refuse(_ token: RequestToken, _ header: CommandHeader, _ failure: Failure) {
         let acknowledges = header.acknowledgedBelow > 0 || !header.acknowledged.isEmpty
-        guard acknowledges, failure.code != .unknownToken else {
+        let staysOpen = failure.code == .busy || failure.code.invitesAnotherTry && machine.endsTakes(header)
+        guard acknowledges, failure.code != .unknownToken, !staysOpen else {
             return effects.reply(.failed(failure), to: token)
         }
         var passing = header

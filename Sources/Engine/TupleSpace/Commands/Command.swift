@@ -316,5 +316,18 @@ public struct Failure: Error, Equatable, Sendable, CustomStringConvertible {
         case statementFailed = "statement-failed"
         /// A table is full. The message says which.
         case limitReached = "limit-reached"
+
+        /// Whether the failure says that nothing was done, and that the same request may succeed later.
+        package var invitesAnotherTry: Bool {
+            switch self {
+            case .busy, .noLeader, .diskFull, .sessionWindowFull, .tooManySessions, .tooManyWaiters, .tooManySpaces,
+                .idempotencyFull, .limitReached:
+                true
+            case .malformed, .unsupported, .tupleTooLarge, .invalidTuple, .invalidTemplate, .invalidSpace,
+                .templateTooBroad, .sessionExpired, .alreadyAcknowledged, .idempotencyMismatch, .superseded,
+                .positionGone, .outcomeUnknown, .notAllowed, .unknownToken, .statementFailed:
+                false
+            }
+        }
     }
 }

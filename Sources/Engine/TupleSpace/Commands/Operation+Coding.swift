@@ -1,39 +1,5 @@
 import ByteCoding
 
-/// The first byte of an encoded operation.
-enum OperationCode {
-    static let openSession: UInt8 = 1
-    static let endSession: UInt8 = 2
-    static let expireSessions: UInt8 = 3
-    static let write: UInt8 = 4
-    static let take: UInt8 = 5
-    static let cancel: UInt8 = 6
-    static let release: UInt8 = 7
-    static let acknowledge: UInt8 = 8
-    static let keyed: UInt8 = 9
-    static let writeLeased: UInt8 = 10
-    static let renew: UInt8 = 11
-    static let takeByID: UInt8 = 12
-    static let takeAll: UInt8 = 13
-    static let replace: UInt8 = 14
-    static let statement: UInt8 = 15
-    static let setPolicy: UInt8 = 16
-    static let leave: UInt8 = 17
-    static let setToken: UInt8 = 18
-    static let removeToken: UInt8 = 19
-    static let reserve: UInt8 = 20
-    static let reservation: UInt8 = 21
-    static let raiseLevel: UInt8 = 22
-    static let clear: UInt8 = 24
-    static let limitMemory: UInt8 = 25
-    static let dropHeld: UInt8 = 23
-    static let extendedStatement: UInt8 = 26
-    static let releaseLater: UInt8 = 27
-    static let limitDisk: UInt8 = 28
-    static let dropHidden: UInt8 = 29
-    static let job: UInt8 = 30
-}
-
 extension Operation {
     public func encode(into writer: inout ByteWriter) {
         switch self {
@@ -149,93 +115,98 @@ extension Operation {
     }
 
     public init(from reader: inout ByteReader) throws(MalformedBytes) {
-        self = try Operation.decode(&reader, underKey: false)
+        self = try Operation.decode(&reader, at: FeatureLevels.highest)
     }
 
-    private static func decode(_ reader: inout ByteReader, underKey: Bool) throws(MalformedBytes) -> Operation {
+    /// Decodes as the release of a feature level does, with the same errors.
+    static func decode(_ reader: inout ByteReader, at level: UInt32, underKey: Bool = false) throws(MalformedBytes)
+        -> Operation
+    {
         let start = reader.offset
-        switch try reader.readByte("operation") {
-        case OperationCode.openSession: return .openSession(timeoutMilliseconds: try reader.readVarint("time-out"))
-        case OperationCode.endSession: return .endSession
-        case OperationCode.expireSessions:
+        guard let code = OperationCode(rawValue: try reader.readByte("operation")), code.level <= level else {
+            throw MalformedBytes("unknown operation", at: start)
+        }
+        switch code {
+        case .openSession: return .openSession(timeoutMilliseconds: try reader.readVarint("time-out"))
+        case .endSession: return .endSession
+        case .expireSessions:
             var sessions: [SessionID] = []
             for _ in 0..<(try reader.readCount(of: "sessions", minimumBytes: 8)) {
                 sessions.append(SessionID(try reader.readUInt64("session")))
             }
             return .expireSessions(sessions)
-        case OperationCode.raiseLevel: return .raiseLevel(try reader.readUInt32("feature level"))
-        case OperationCode.write:
+        case .raiseLevel: return .raiseLevel(try reader.readUInt32("feature level"))
+        case .write:
             return .write(space: try reader.readString("space"), tuple: try Tuple(from: &reader))
-        case OperationCode.take:
+        case .take:
             let space = try reader.readString("space")
             let timeout = try Timeout(from: &reader)
             let holds = try reader.readBool("holds")
             return .take(space: space, template: try Template(from: &reader), timeout: timeout, holds: holds)
-        case OperationCode.writeLeased:
+        case .writeLeased:
             let space = try reader.readString("space")
             let lease = try reader.readVarint("lease")
             return .writeLeased(space: space, tuple: try Tuple(from: &reader), leaseMilliseconds: lease)
-        case OperationCode.renew:
+        case .renew:
             let space = try reader.readString("space")
             let id = TupleID(try reader.readUInt64("tuple id"))
             return .renew(space: space, id: id, lease: try Timeout(from: &reader))
-        case OperationCode.takeByID:
+        case .takeByID:
             let space = try reader.readString("space")
             return .takeByID(space: space, id: TupleID(try reader.readUInt64("tuple id")))
-        case OperationCode.takeAll:
+        case .takeAll:
             let space = try reader.readString("space")
             let page = try Page(from: &reader)
             return .takeAll(space: space, template: try Template(from: &reader), page: page)
-        case OperationCode.replace:
+        case .replace:
             let space = try reader.readString("space")
             let id = TupleID(try reader.readUInt64("tuple id"))
             return .replace(space: space, id: id, tuple: try Tuple(from: &reader))
-        case OperationCode.cancel: return .cancel(sequence: try reader.readVarint("sequence number"))
-        case OperationCode.release: return .release(sequence: try reader.readVarint("sequence number"))
-        case OperationCode.releaseLater:
+        case .cancel: return .cancel(sequence: try reader.readVarint("sequence number"))
+        case .release: return .release(sequence: try reader.readVarint("sequence number"))
+        case .releaseLater:
             let sequence = try reader.readVarint("sequence number")
             return .releaseLater(sequence: sequence, milliseconds: try reader.readVarint("delay"))
-        case OperationCode.statement: return .statement(try Transaction(from: &reader, extended: false))
-        case OperationCode.extendedStatement:
+        case .statement: return .statement(try Transaction(from: &reader, extended: false))
+        case .extendedStatement:
             let transaction = try Transaction(from: &reader, extended: true)
             guard transaction.isExtended else { throw MalformedBytes("a statement with nothing new", at: start) }
             return .statement(transaction)
-        case OperationCode.reserve:
+        case .reserve:
             let space = try reader.readString("space")
             let timeout = try Timeout(from: &reader)
             let reservation = try reader.readVarint("reservation")
             return .reserve(
                 space: space, template: try Template(from: &reader), timeout: timeout,
                 reservationMilliseconds: reservation)
-        case OperationCode.reservation:
+        case .reservation:
             let id = ReservationID(try reader.readUInt64("reservation"))
             return .reservation(id, try ReservationAction(from: &reader))
-        case OperationCode.leave:
+        case .leave:
             var tuples: [FailureTuple] = []
             for _ in 0..<(try reader.readCount(of: "failure tuples", minimumBytes: 4)) {
                 tuples.append(try FailureTuple(from: &reader))
             }
             return .leave(tuples)
-        case OperationCode.setPolicy:
+        case .setPolicy:
             let space = try reader.readString("space")
-            return .setPolicy(space: space, try reader.readBool("policy") ? try Policy(from: &reader) : nil)
-        case OperationCode.setToken: return .setToken(try TokenRecord(from: &reader))
-        case OperationCode.removeToken: return .removeToken(try TokenDigest(from: &reader))
-        case OperationCode.job: return .job(try JobRequest(from: &reader, asQuery: false))
-        case OperationCode.dropHidden: return .dropHidden(user: try reader.readString("user"))
-        case OperationCode.clear: return .clear(user: try reader.readString("user"))
-        case OperationCode.limitMemory: return .limitMemory(try reader.readUInt64("memory limit"))
-        case OperationCode.limitDisk: return .limitDisk(try reader.readUInt64("disk limit"))
-        case OperationCode.dropHeld:
+            return .setPolicy(space: space, try reader.readBool("policy") ? try Policy(from: &reader, at: level) : nil)
+        case .setToken: return .setToken(try TokenRecord(from: &reader))
+        case .removeToken: return .removeToken(try TokenDigest(from: &reader))
+        case .job: return .job(try JobRequest(from: &reader, asQuery: false, at: level))
+        case .dropHidden: return .dropHidden(user: try reader.readString("user"))
+        case .clear: return .clear(user: try reader.readString("user"))
+        case .limitMemory: return .limitMemory(try reader.readUInt64("memory limit"))
+        case .limitDisk: return .limitDisk(try reader.readUInt64("disk limit"))
+        case .dropHeld:
             let space = try reader.readString("space")
             return .dropHeld(space: space, before: TupleID(try reader.readUInt64("tuple id")))
-        case OperationCode.acknowledge: return .acknowledge
-        case OperationCode.keyed:
+        case .acknowledge: return .acknowledge
+        case .keyed:
             guard !underKey else { throw MalformedBytes("an idempotency key under another", at: start) }
             let key = try reader.readString("idempotency key")
             let digest = try reader.readPrefixedArray("digest")
-            return .keyed(key: key, digest: digest, try decode(&reader, underKey: true))
-        default: throw MalformedBytes("unknown operation", at: start)
+            return .keyed(key: key, digest: digest, try decode(&reader, at: level, underKey: true))
         }
     }
 }

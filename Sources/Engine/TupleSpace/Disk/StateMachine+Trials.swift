@@ -58,17 +58,17 @@ extension StateMachine {
 
     /// A trial doubles the searches. So in memory, it is spared for operators, servers and clusters without policies, whose budget bounds them.
     private func needsTrial(_ command: CommandView, _ terms: WorkBudget.Terms) -> Bool {
-        switch command.operation.first {
-        case OperationCode.acknowledge: return false
-        case OperationCode.write, OperationCode.writeLeased:
+        switch command.code {
+        case .acknowledge: return false
+        case .write, .writeLeased:
             guard terms.hasShares, case .write(let write)? = OperationView(command.operation) else { return false }
             return limitsRecords(in: write.space)
-        case OperationCode.clear: return true
-        case OperationCode.extendedStatement where !terms.isEnforced, OperationCode.keyed where !terms.isEnforced:
+        case .clear: return true
+        case .extendedStatement where !terms.isEnforced, .keyed where !terms.isEnforced:
             return true
         // Members' programs have tokens. Under a mere name, a server or an operator has chosen the templates.
-        case OperationCode.statement where command.hasPlainName,
-            OperationCode.extendedStatement where command.hasPlainName, OperationCode.keyed where command.hasPlainName:
+        case .statement where command.hasPlainName,
+            .extendedStatement where command.hasPlainName, .keyed where command.hasPlainName:
             return tuples.disk.count > 0 && mayConcernDisk(command.operation)
         default:
             let isOperator = command.isMarked && command.credential.count == 1

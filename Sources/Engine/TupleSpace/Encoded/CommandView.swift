@@ -17,6 +17,19 @@ enum BatchFrame {
         return true
     }
 
+    /// The highest feature level that the leader announces in a valid batch; 0 if it announces none.
+    static func announcedLevel(in batch: UnsafeRawBufferPointer) -> UInt32 {
+        var (scan, highest) = (ByteScan(batch, at: headBytes), UInt32(0))
+        while scan.remaining > 0 {
+            let length = commandLength(&scan)
+            let command = CommandView(UnsafeRawBufferPointer(rebasing: batch[scan.offset..<scan.offset + length]))
+            scan.offset += length
+            guard !command.isMalformed, command.session == 0 else { continue }
+            if case .raiseLevel(let level)? = Operation(encoded: command.operation) { highest = max(highest, level) }
+        }
+        return highest
+    }
+
     /// - Precondition: the scan has at least 4 more bytes.
     static func commandLength(_ scan: inout ByteScan) -> Int {
         defer { scan.offset += 4 }
@@ -40,6 +53,7 @@ struct CommandView {
     let isMalformed: Bool
 
     var caller: UnsafeRawBufferPointer { who.name }
+    var code: OperationCode? { OperationCode(of: operation) }
 
     /// Reads the header, but not the operation.
     init(_ bytes: UnsafeRawBufferPointer) {
@@ -179,29 +193,29 @@ enum OperationView {
     }
 
     private static func scan(_ scan: inout ByteScan, underKey: Bool) -> OperationView? {
-        switch scan.byte() {
-        case OperationCode.openSession: return .openSession(timeout: scan.varint())
-        case OperationCode.endSession: return .endSession
-        case OperationCode.expireSessions:
+        switch OperationCode(rawValue: scan.byte()) {
+        case .openSession: return .openSession(timeout: scan.varint())
+        case .endSession: return .endSession
+        case .expireSessions:
             let count = scan.varint()
             guard count <= UInt64(scan.remaining / 8) else { return nil }
             for _ in 0..<count { _ = scan.word() }
             return .expireSessions
-        case OperationCode.write:
+        case .write:
             let space = scan.text()
             return .write(Write(space: space, lease: nil, tuple: scanTuple(&scan)))
-        case OperationCode.writeLeased:
+        case .writeLeased:
             let space = scan.text()
             let lease = scan.varint()
             return .write(Write(space: space, lease: lease, tuple: scanTuple(&scan)))
-        case OperationCode.renew:
+        case .renew:
             let space = scan.text()
             let id = scan.word()
             return .renew(Renewal(space: space, id: id, lease: scanTimeout(&scan)))
-        case OperationCode.takeByID:
+        case .takeByID:
             let space = scan.text()
             return .takeByID(space: space, id: scan.word())
-        case OperationCode.takeAll:
+        case .takeAll:
             let space = scan.text()
             let rest = scan.rest
             var reader = ByteReader(scan.bytes, from: min(scan.offset, scan.bytes.count))
@@ -209,12 +223,12 @@ enum OperationView {
             scan.offset = reader.offset
             EncodedTemplate.check(&scan)
             return .takeAll(TakeAll(space: space, rest: rest))
-        case OperationCode.replace:
+        case .replace:
             let space = scan.text()
             let id = scan.word()
             return .replace(Replacement(space: space, id: id, tuple: scanTuple(&scan)))
-        case OperationCode.take: return .take(scanTake(&scan))
-        case OperationCode.reserve:
+        case .take: return .take(scanTake(&scan))
+        case .reserve:
             let space = scan.text()
             let timeout = scanTimeout(&scan)
             let reservation = scan.varint()
@@ -224,49 +238,49 @@ enum OperationView {
                 Reserve(
                     take: Take(space: space, timeout: timeout, holds: true, template: template),
                     reservation: reservation))
-        case OperationCode.reservation:
+        case .reservation:
             let id = scan.word()
             var reader = ByteReader(scan.bytes, from: min(scan.offset, scan.bytes.count))
             guard !scan.failed, let action = try? Operation.ReservationAction(from: &reader) else { return nil }
             scan.offset = reader.offset
             return .reservation(id: id, action)
-        case OperationCode.setPolicy, OperationCode.leave, OperationCode.setToken, OperationCode.removeToken,
-            OperationCode.raiseLevel, OperationCode.dropHeld, OperationCode.clear, OperationCode.limitMemory,
-            OperationCode.limitDisk, OperationCode.dropHidden:
+        case .setPolicy, .leave, .setToken, .removeToken,
+            .raiseLevel, .dropHeld, .clear, .limitMemory,
+            .limitDisk, .dropHidden:
             var reader = ByteReader(scan.bytes, from: scan.offset - 1)
             guard (try? Operation(from: &reader)) != nil else { return nil }
             defer { scan.offset = reader.offset }
             return .rare(UnsafeRawBufferPointer(rebasing: scan.bytes[(scan.offset - 1)..<reader.offset]))
-        case OperationCode.statement:
+        case .statement:
             let bytes = scan.rest
             guard let transaction = Transaction(encoded: bytes, extended: false) else { return nil }
             scan.offset = scan.bytes.count
             return .statement(transaction, bytes: bytes)
-        case OperationCode.extendedStatement:
+        case .extendedStatement:
             let bytes = scan.rest
             guard let transaction = Transaction(encoded: bytes, extended: true), transaction.isExtended else {
                 return nil
             }
             scan.offset = scan.bytes.count
             return .statement(transaction, bytes: bytes)
-        case OperationCode.job:
+        case .job:
             var reader = ByteReader(scan.bytes, from: scan.offset)
             guard let request = try? JobRequest(from: &reader, asQuery: false) else { return nil }
             scan.offset = reader.offset
             return .job(request)
-        case OperationCode.cancel: return .cancel(sequence: scan.varint())
-        case OperationCode.release: return .release(sequence: scan.varint(), delay: 0)
-        case OperationCode.releaseLater:
+        case .cancel: return .cancel(sequence: scan.varint())
+        case .release: return .release(sequence: scan.varint(), delay: 0)
+        case .releaseLater:
             let sequence = scan.varint()
             return .release(sequence: sequence, delay: scan.varint())
-        case OperationCode.acknowledge: return .acknowledge
-        case OperationCode.keyed where !underKey:
+        case .acknowledge: return .acknowledge
+        case .keyed where !underKey:
             let key = scan.text()
             let digest = scan.prefixed()
             let operation = scan.rest
             guard self.scan(&scan, underKey: true) != nil else { return nil }
             return .keyed(Keyed(key: key, digest: digest, operation: operation))
-        default: return nil
+        case .keyed, nil: return nil
         }
     }
 
@@ -298,8 +312,7 @@ enum OperationView {
         switch self {
         case .take(let take): !take.holds
         case .rare(let bytes):
-            ![OperationCode.leave, OperationCode.raiseLevel, OperationCode.limitMemory, OperationCode.limitDisk]
-                .contains(bytes[0])
+            ![.leave, .raiseLevel, .limitMemory, .limitDisk].contains(OperationCode(of: bytes))
         case .statement(let transaction, _): !transaction.holds
         case .job(let request): !request.needsSession
         case .openSession, .endSession, .expireSessions, .cancel, .release,
@@ -320,11 +333,11 @@ extension Operation {
 }
 
 extension Failure {
-    /// Why these bytes are not a valid operation.
-    static func malformed(_ operation: UnsafeRawBufferPointer) -> Failure {
+    /// Why these bytes are not a valid operation at a feature level.
+    static func malformed(_ operation: UnsafeRawBufferPointer, at level: UInt32 = FeatureLevels.highest) -> Failure {
         var reader = ByteReader(operation)
         do {
-            _ = try Operation(from: &reader)
+            _ = try Operation.decode(&reader, at: level)
             try reader.requireEnd("operation")
         } catch {
             return Failure(.malformed, error.description)

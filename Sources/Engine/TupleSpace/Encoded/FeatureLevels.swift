@@ -62,6 +62,9 @@ public enum FeatureLevels {
     /// The state machine has the rules of jobs: see `JobRules`.
     public static let jobs: UInt32 = 11
 
+    /// A refusal that invites another try leaves the takes that its command acknowledges: see `Acknowledgements`.
+    public static let harmlessRefusals: UInt32 = 12
+
     /// A worker can say that it stops, and a suspect keeps only its own queue's worker from other jobs.
     public static let deployments: UInt32 = 12
 
@@ -99,19 +102,18 @@ public enum FeatureLevels {
         }
     }
 
-    private static func needed(byOperation operation: UnsafeRawBufferPointer) -> UInt32 {
-        if operation.first == OperationCode.keyed, case .keyed(let keyed)? = OperationView(operation) {
-            return needed(byOperation: keyed.operation)
+    /// The highest level that an encoded operation, or a part of it, declares. The operation may be malformed.
+    static func needed(byOperation operation: UnsafeRawBufferPointer) -> UInt32 {
+        var scan = ByteScan(operation)
+        if scan.skips(OperationCode.keyed) { _ = (scan.prefixed(), scan.prefixed()) }
+        let inner = scan.rest
+        guard let code = OperationCode(rawValue: scan.byte()), !scan.failed else { return 0 }
+        if code == .job, let verb = JobVerb(rawValue: String(decoding: scan.prefixed(), as: UTF8.self)) {
+            return verb.level
         }
-        if [OperationCode.clear, OperationCode.limitMemory].contains(operation.first) { return memory }
-        if operation.first == OperationCode.limitDisk { return disk }
-        if operation.first == OperationCode.dropHidden { return dropsHidden }
-        if operation.first == OperationCode.job { return jobs }
-        if operation.first == OperationCode.dropHeld { return dropsHeld }
-        if [OperationCode.extendedStatement, OperationCode.releaseLater].contains(operation.first) { return queues }
-        guard operation.first == OperationCode.setPolicy else { return 0 }
-        var reader = ByteReader(operation)
-        guard case .setPolicy(_, let policy?)? = try? Operation(from: &reader) else { return 0 }
-        return policy.neededLevel
+        if code == .setPolicy, case .setPolicy(_, let policy?)? = Operation(encoded: inner) {
+            return policy.neededLevel
+        }
+        return code.level
     }
 }

@@ -93,6 +93,7 @@ final class JobPlanner: JobDraft {
     func exists(_ id: TupleID, in space: String) -> Bool {
         guard let place = machine.tuples.records.place(of: id.rawValue) else { return false }
         return machine.tuples.records.label(place) == number(of: space)
+            && !machine.acknowledgements.includes(tuple: id.rawValue)
     }
 
     func delayed(in space: String, after id: TupleID, limit: Int) throws(Failure) -> [TupleID] {

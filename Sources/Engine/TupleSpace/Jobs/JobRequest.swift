@@ -92,9 +92,11 @@ extension JobRequest {
         for run in nextRuns { run.encode(into: &writer) }
     }
 
-    init(from reader: inout ByteReader, asQuery: Bool) throws(MalformedBytes) {
+    init(from reader: inout ByteReader, asQuery: Bool, at level: UInt32 = FeatureLevels.highest) throws(MalformedBytes)
+    {
         let start = reader.offset
-        guard let verb = JobVerb(rawValue: try reader.readString("verb")), verb.isQuery == asQuery else {
+        guard let verb = JobVerb(rawValue: try reader.readString("verb")), verb.isQuery == asQuery, verb.level <= level
+        else {
             throw MalformedBytes("unknown verb of a queue", at: start)
         }
         self.init(verb, queue: try reader.readString("queue"), try JobFields(from: &reader))

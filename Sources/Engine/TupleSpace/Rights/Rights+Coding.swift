@@ -24,11 +24,15 @@ extension Policy {
 
     /// - Throws: also for what `problem` finds.
     public init(from reader: inout ByteReader) throws(MalformedBytes) {
+        try self.init(from: &reader, at: FeatureLevels.highest)
+    }
+
+    init(from reader: inout ByteReader, at level: UInt32) throws(MalformedBytes) {
         let start = reader.offset
-        write = try Rule(from: &reader, of: "write")
-        read = try Rule(from: &reader, of: "read")
-        take = try Rule(from: &reader, of: "take")
-        administer = try Rule(from: &reader, of: "administer")
+        write = try Rule(from: &reader, of: "write", at: level)
+        read = try Rule(from: &reader, of: "read", at: level)
+        take = try Rule(from: &reader, of: "take", at: level)
+        administer = try Rule(from: &reader, of: "administer", at: level)
         if let problem = problem() { throw MalformedBytes(problem, at: start) }
     }
 }
@@ -43,7 +47,7 @@ extension Rule {
     }
 
     /// Checks the counts before reading that many elements, so that a rule beyond the limits is refused at once and with a clear message.
-    fileprivate init(from reader: inout ByteReader, of right: String) throws(MalformedBytes) {
+    fileprivate init(from reader: inout ByteReader, of right: String, at level: UInt32) throws(MalformedBytes) {
         let start = reader.offset
         var clauses: [[Condition]] = []
         let count = try reader.readCount(of: "clauses")
@@ -57,7 +61,7 @@ extension Rule {
                 throw MalformedBytes("\(right): \(Self.tooManyConditions)", at: start)
             }
             var clause: [Condition] = []
-            for _ in 0..<count { clause.append(try Condition(from: &reader)) }
+            for _ in 0..<count { clause.append(try Condition(from: &reader, at: level)) }
             clauses.append(clause)
         }
         self.init(clauses)
@@ -106,27 +110,30 @@ extension Condition {
         }
     }
 
-    fileprivate init(from reader: inout ByteReader) throws(MalformedBytes) {
+    fileprivate init(from reader: inout ByteReader, at level: UInt32) throws(MalformedBytes) {
         let start = reader.offset
         switch try reader.readByte("condition") {
         case ConditionCode.signedIn: self = .signedIn
         case ConditionCode.user: self = .user(try reader.readString("user"))
         case ConditionCode.role: self = .role(try reader.readString("role"))
         case ConditionCode.fieldIsCaller: self = .fieldIsCaller(Int(try reader.readByte("field")))
-        case ConditionCode.exists: self = .exists(space: try reader.readString("space"), try Self.parts(from: &reader))
-        case ConditionCode.absent: self = .absent(space: try reader.readString("space"), try Self.parts(from: &reader))
+        case ConditionCode.exists:
+            self = .exists(space: try reader.readString("space"), try Self.parts(from: &reader, at: level))
+        case ConditionCode.absent:
+            self = .absent(space: try reader.readString("space"), try Self.parts(from: &reader, at: level))
         default: throw MalformedBytes("unknown condition", at: start)
         }
     }
 
-    private static func parts(from reader: inout ByteReader) throws(MalformedBytes) -> [Part] {
+    private static func parts(from reader: inout ByteReader, at level: UInt32) throws(MalformedBytes) -> [Part] {
         var parts: [Part] = []
         for _ in 0..<(try reader.readCount(of: "parts of a condition")) {
             let start = reader.offset
             switch try reader.readByte("part of a condition") {
             case ConditionCode.value: parts.append(.value(try Value(from: &reader)))
             case ConditionCode.field: parts.append(.field(Int(try reader.readByte("field"))))
-            case ConditionCode.folded: parts.append(.folded(Int(try reader.readByte("field"))))
+            case ConditionCode.folded where level >= FeatureLevels.shares:
+                parts.append(.folded(Int(try reader.readByte("field"))))
             case ConditionCode.caller: parts.append(.caller)
             case ConditionCode.anyRole: parts.append(.role)
             default: throw MalformedBytes("unknown part of a condition", at: start)

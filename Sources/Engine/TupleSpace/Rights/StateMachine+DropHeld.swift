@@ -7,6 +7,7 @@ extension StateMachine {
     mutating func dropHeld(in space: String, before id: TupleID, _ command: CommandView) -> Outcome {
         guard command.who.isAdmin else { return .failed(.notAdmin) }
         guard SpaceName.isValid(space) else { return .failed(.invalidSpace) }
+        confirmAcknowledgements()
         let held = heldTuples(in: space, before: id)
         note(.dropped, UInt64(held.count))
         for tuple in held { endLease(ofHeld: tuple) }
@@ -23,6 +24,7 @@ extension StateMachine {
     /// See `Operation.dropHidden`. A session needs its held tuple to repeat its reply, so that tuple stays until the session lets it go.
     mutating func dropHidden(of user: String, _ command: CommandView) -> Outcome {
         guard command.who.isAdmin else { return .failed(.notAdmin) }
+        confirmAcknowledgements()
         let found = hiddenTuples(of: Array(user.utf8))
         note(.dropped, UInt64(found.count))
         for (tuple, reservation) in found {

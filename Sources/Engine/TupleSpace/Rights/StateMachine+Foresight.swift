@@ -31,7 +31,8 @@ extension StateMachine {
             let failure = refusalToKeep(
                 footprint(of: write.tuple, in: write.space, hasLease: write.lease != nil), for: caller)
         else { return nil }
-        return isKnown(view, under: header, from: caller.name) ? nil : failure
+        // Acknowledged tuples may make room.
+        return isKnown(view, under: header, from: caller.name) || endsTakes(header) ? nil : failure
     }
 
     /// Whether the command has an outcome already. A repetition must get that outcome, even if the command is forbidden by now.

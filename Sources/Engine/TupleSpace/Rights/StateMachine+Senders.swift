@@ -12,7 +12,7 @@ extension StateMachine {
     /// Whether a command only acknowledges, in a session that does not exist. Followers send such commands to probe their link to the leader.
     public func isProbe(_ command: UnsafeRawBufferPointer) -> Bool {
         let command = CommandView(command)
-        return !command.isMalformed && command.operation.first == OperationCode.acknowledge
+        return !command.isMalformed && command.code == .acknowledge
             && table.slot(of: command.session) == nil
     }
 }

@@ -21,9 +21,20 @@ enum Outcome: Sendable {
 
     /// Whether the command must wait for its share of work. Clients repeat it under the same number, so its session must not remember this.
     @inline(__always)
-    var isBusy: Bool {
-        guard case .encoded(let bytes) = self else { return false }
-        return bytes.first == ReplyCode.failed && bytes[1] == Failure.Code.busy.wireCode
+    var isBusy: Bool { failureCode == .busy }
+
+    @inline(__always)
+    var failureCode: Failure.Code? {
+        guard case .encoded(let bytes) = self, bytes.first == ReplyCode.failed else { return nil }
+        return Failure.Code(wireCode: bytes[1])
+    }
+
+    /// Whether the command holds a tuple, or waits for one.
+    var isOpenTake: Bool {
+        switch self {
+        case .held, .holding, .pending: true
+        case .done, .noMatch, .written, .encoded: false
+        }
     }
 
     /// The tuple that is hidden until the command is acknowledged or released.
@@ -132,6 +143,15 @@ struct Session: Sendable {
         }
     }
 
+    /// - Precondition: the session has none of these commands.
+    mutating func addAll(_ added: [Command]) {
+        guard !added.isEmpty else { return }
+        for command in added { keptReplyBytes += command.outcome.retainedBytes }
+        commands.replaceSubrange(..<head, with: added)
+        head = 0
+        commands.sort { $0.sequence < $1.sequence }
+    }
+
     /// Changes the outcome of a command. Does nothing if the session does not have it.
     mutating func change(_ sequence: UInt64, to outcome: Outcome) {
         guard let index = find(sequence) else { return }
@@ -212,7 +232,8 @@ struct Session: Sendable {
         return command
     }
 
-    private mutating func acknowledgeNumber(_ sequence: UInt64) {
+    /// - Precondition: the number is neither acknowledged nor that of a command in the session.
+    mutating func acknowledgeNumber(_ sequence: UInt64) {
         if sequence == floor, sequence < .max { return raiseFloor(to: sequence + 1) }
         let index = rangeIndex(sequence)
         // Neither sum can overflow: the left range ends below the sequence, and the right one begins above it.
@@ -228,7 +249,7 @@ struct Session: Sendable {
         }
     }
 
-    /// Restores the acknowledgements from a snapshot.
+    /// Restores the acknowledgements from a snapshot, or from before a refused command.
     mutating func restore(floor: UInt64, ranges: ContiguousArray<ClosedRange<UInt64>>) {
         self.floor = floor
         self.ranges = ranges

@@ -13,6 +13,7 @@ struct SessionTable: Sendable {
     private(set) var memory = MemoryUse()
 
     var count: Int { slotOf.count }
+    var commandCount: Int { slots.reduce(0) { $0 + $1.windowCount } }
 
     func slot(of id: UInt64) -> Int? {
         let value = slotOf[Self.mixed(id)]

@@ -173,10 +173,18 @@ struct TupleTable: Sendable {
         }
     }
 
-    mutating func remove(_ id: UInt64) {
+    /// Sets whether a held tuple counts toward the limits of memory and records. Do not change a tuple while it does not count.
+    mutating func setCounted(held id: UInt64, _ isCounted: Bool) {
+        guard let place = records.place(of: id) else { return }
+        guard isCounted else { return refund(place) }
+        let records = records
+        records.withBytes(place) { charge($0, in: records.label(place), isPinned: true, to: records.owner(place)) }
+    }
+
+    mutating func remove(_ id: UInt64, isCounted: Bool = true) {
         guard let place = placeToChange(id) else { return }
         spaces.shrink(Int(records.label(place)))
-        refund(place)
+        if isCounted { refund(place) }
         if let end = records.trailer(place) { leases.remove(Deadline(time: end, id: id)) }
         if records.isHeld(place) {
             heldCount -= 1

@@ -58,6 +58,8 @@ extension StateMachine {
             note(.malformedBatch, UInt64(batch.count))
             return false
         }
+        entryLevel = featureLevel
+        if featureLevel < FeatureLevels.highest { entryLevel = max(featureLevel, BatchFrame.announcedLevel(in: batch)) }
         var scan = ByteScan(batch, at: 1)
         leaseTime = max(leaseTime, scan.word())
         let time = min(scan.word(), Self.highestWallStamp)
@@ -97,6 +99,13 @@ extension StateMachine {
         decisions.mix(decision.rawValue << 56 ^ number)
     }
 
+    /// Whether the operation exists at the entry's level. Older servers put operations that they do not know into the log, and refuse them only in
+    /// apply. So a program that knows them must refuse them in the same way.
+    @inline(__always)
+    private func knows(_ operation: UnsafeRawBufferPointer) -> Bool {
+        entryLevel >= FeatureLevels.highest || FeatureLevels.needed(byOperation: operation) <= entryLevel
+    }
+
     private mutating func applyCommand(_ bytes: UnsafeRawBufferPointer, into applied: inout Applied) {
         let command = CommandView(bytes)
         guard !command.isMalformed else { return note(.malformedCommand, UInt64(bytes.count)) }
@@ -119,8 +128,7 @@ extension StateMachine {
         guard byteCount <= Limits.commandBytes else {
             return reply(.failed(.tupleTooLarge(byteCount)), to: command, into: &applied)
         }
-        let code = command.operation.first
-        if code == OperationCode.openSession { return openSession(command, into: &applied) }
+        if command.code == .openSession { return openSession(command, into: &applied) }
         guard let slot = table.find(command.session) else {
             return reply(.failed(.sessionExpired), to: command, into: &applied)
         }
@@ -129,41 +137,39 @@ extension StateMachine {
             return reply(.failed(.notYours), to: command, into: &applied)
         }
         if command.acknowledgesAny { acknowledge(command, slot: slot) }
-        if table[slot].isAcknowledged(command.sequence) {
-            return reply(.failed(.alreadyAcknowledged), to: command, into: &applied)
-        }
-        if let outcome = table[slot].outcome(command.sequence) {
-            return repeatReply(outcome, session: command.session, sequence: command.sequence, into: &applied)
-        }
-        if command.operation.count == 1 {
-            // The session need not remember these two outcomes: `acknowledge` has no further effect, and `endSession` removes the session itself.
-            if code == OperationCode.acknowledge { return reply(.done, to: command, into: &applied) }
-            if code == OperationCode.endSession { return endSessions([command.session], by: command, into: &applied) }
-        }
-        guard table[slot].windowCount < Limits.sessionWindow else {
-            return reply(.failed(.windowFull), to: command, into: &applied)
-        }
-        let letsGo = [OperationCode.cancel, OperationCode.release, OperationCode.releaseLater].contains(code)
-        if !letsGo, keepsTooMuch(slot), !passesFullSession(command, slot: slot) {
-            return reply(.failed(.keepsTooMuch), to: command, into: &applied)
-        }
-        execute(command, slot: slot, into: &applied)
+        let outcome = decide(command, slot: slot, into: &applied)
+        if acknowledgements.isOpen { closeAcknowledgements(after: outcome, slot: slot) }
+        repeatReply(outcome, session: command.session, sequence: command.sequence, into: &applied)
     }
 
-    /// Runs an operation for the first time, remembers its outcome, and replies unless the operation waits.
-    private mutating func execute(_ command: CommandView, slot: Int, into applied: inout Applied) {
+    /// The outcome of a command in its session. A new command is run, and its outcome is remembered.
+    @inline(__always)
+    private mutating func decide(_ command: CommandView, slot: Int, into applied: inout Applied) -> Outcome {
+        if table[slot].isAcknowledged(command.sequence) { return .failed(.alreadyAcknowledged) }
+        if let outcome = table[slot].outcome(command.sequence) { return outcome }
+        // The session need not remember these two outcomes: `acknowledge` has no further effect, and `endSession` removes the session itself.
+        if command.operation.count == 1, command.code == .acknowledge { return .done }
+        if command.operation.count == 1, command.code == .endSession {
+            endSessions([command.session], haveDied: false, into: &applied)
+            return .done
+        }
+        guard table[slot].windowCount < Limits.sessionWindow else { return .failed(.windowFull) }
+        let isKnown = knows(command.operation)
+        if keepsTooMuch(slot), !(isKnown && passesFullSession(command, slot: slot)) { return .failed(.keepsTooMuch) }
         let outcome =
-            if let write = OperationView.write(command.operation) {
-                self.write(write, command, into: &applied)
-            } else if let take = OperationView.take(command.operation) {
-                self.take(take, command, slot: slot, key: nil)
-            } else if let operation = OperationView(command.operation) {
-                perform(operation, command, slot: slot, key: nil, into: &applied)
-            } else {
-                Outcome.failed(.malformed(command.operation))
-            }
+            (isKnown ? execute(command, slot: slot, into: &applied) : nil)
+            ?? .failed(.malformed(command.operation, at: entryLevel))
         if !outcome.isBusy { table[slot].add(command.sequence, outcome) }
-        repeatReply(outcome, session: command.session, sequence: command.sequence, into: &applied)
+        return outcome
+    }
+
+    /// - Returns: nil if the operation is malformed.
+    @inline(__always)
+    private mutating func execute(_ command: CommandView, slot: Int, into applied: inout Applied) -> Outcome? {
+        if let write = OperationView.write(command.operation) { return self.write(write, command, into: &applied) }
+        if let take = OperationView.take(command.operation) { return self.take(take, command, slot: slot, key: nil) }
+        guard let operation = OperationView(command.operation) else { return nil }
+        return perform(operation, command, slot: slot, key: nil, into: &applied)
     }
 
     /// - Parameter key: the idempotency key that the operation runs under, if any.
@@ -209,9 +215,9 @@ extension StateMachine {
 
     private mutating func applyLeadersOwn(_ command: CommandView, into applied: inout Applied) {
         // The leader sends few commands of its own, so decoding them in full costs little.
-        switch Operation(encoded: command.operation) {
+        switch knows(command.operation) ? Operation(encoded: command.operation) : nil {
         case .expireSessions(let ids)?:
-            endSessions(ids.prefix(Limits.expiriesPerEntry).map(\.rawValue), by: nil, into: &applied)
+            endSessions(ids.prefix(Limits.expiriesPerEntry).map(\.rawValue), haveDied: true, into: &applied)
         case .raiseLevel(let level)?:
             note(.level, UInt64(level))
             if featureLevel < FeatureLevels.workBudget, level >= FeatureLevels.workBudget { waiters.reindex() }
@@ -219,7 +225,7 @@ extension StateMachine {
         case .limitMemory(let bytes)?:
             note(.memoryLimit, bytes)
             memoryLimit = bytes
-        case .limitDisk(let bytes)? where featureLevel >= FeatureLevels.disk:
+        case .limitDisk(let bytes)?:
             note(.diskLimit, bytes)
             diskLimit = bytes
         default: note(.malformedCommand, UInt64(command.operation.count))

@@ -51,6 +51,7 @@ extension StateMachine {
         matching tuple: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, keys: UnsafeBufferPointer<UInt64>,
         after last: UInt64, into applied: inout Applied
     ) -> UInt64? {
+        if acknowledgements.hasWaiters { removeAcknowledgedWaiters() }
         while true {
             var refused: [(waiter: UInt64, failure: Failure)] = []
             let oldest = waiters.oldest(matching: tuple, in: space, keys: keys, after: last, &work, refusing: &refused)
@@ -155,6 +156,7 @@ extension StateMachine {
 
     /// Whether a command may run although its session keeps too much. It then still needs a small reply.
     func passesFullSession(_ command: CommandView, slot: Int) -> Bool {
+        if [.cancel, .release, .releaseLater].contains(command.code) { return true }
         guard isShared(slot) else { return false }
         var operation = OperationView(command.operation)
         if case .keyed(let keyed)? = operation { operation = OperationView(keyed.operation) }

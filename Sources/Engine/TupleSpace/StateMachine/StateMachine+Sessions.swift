@@ -24,36 +24,6 @@ extension StateMachine {
         reply(.done, to: command, into: &applied)
     }
 
-    /// Forgets replies that the client has received. The tuples that these commands held are gone for good, and waiting commands are abandoned.
-    mutating func acknowledge(_ command: CommandView, slot: Int) {
-        // This array is nearly always empty, so it costs no allocation.
-        var gone: [Outcome] = []
-        table[slot].acknowledge(below: command.acknowledgedBelow) { acknowledged in
-            switch acknowledged.outcome {
-            case .held, .holding, .pending: gone.append(acknowledged.outcome)
-            default: break
-            }
-        }
-        var scan = ByteScan(command.acknowledged)
-        while scan.remaining > 0 {
-            if let acknowledged = table[slot].acknowledge(single: scan.varint()) { gone.append(acknowledged.outcome) }
-        }
-        for outcome in gone { letGo(outcome, slot: slot) }
-    }
-
-    private mutating func letGo(_ outcome: Outcome, slot: Int) {
-        switch outcome {
-        case .held(let id, _), .holding(let id, _):
-            note(.taken, id)
-            tuples.remove(id)
-        case .pending(let waiter):
-            note(.abandoned, waiter)
-            table[slot].waiting -= 1
-            abandon(waiter)
-        default: return
-        }
-    }
-
     /// Removes a waiter without a reply. Its idempotency key is free again.
     private mutating func abandon(_ waiter: UInt64) {
         waiters.record(waiter)?.withUnsafeBytes { forget(waiter, WaiterView($0)) }
@@ -61,8 +31,8 @@ extension StateMachine {
 
     /// Ends several sessions. All their waiters are removed before any held tuple returns, so that no tuple is offered to a session that is ending.
     /// The tuples return oldest first. Then the last wills of the sessions that died are carried out.
-    /// - Parameter command: the command by which a session ends itself; nil if the leader ends the sessions.
-    mutating func endSessions(_ ids: [UInt64], by command: CommandView?, into applied: inout Applied) {
+    /// - Parameter haveDied: false if a client ends its own session.
+    mutating func endSessions(_ ids: [UInt64], haveDied: Bool, into applied: inout Applied) {
         var held: [(id: UInt64, caller: [UInt8])] = []
         var left: [LastWillTable.LastWill] = []
         for id in ids {
@@ -79,8 +49,7 @@ extension StateMachine {
             }
             if let job = jobs[id].job { held.append((job.tuple.rawValue, table[slot].caller)) }
             jobs[id] = JobSeat()
-            // A client that ends its own session has not died.
-            let hasDied = command == nil || mutations.contains(.cleanEndsLeaveTuples)
+            let hasDied = haveDied || mutations.contains(.cleanEndsLeaveTuples)
             if let lastWill = lastWills.remove(id), hasDied { left.append(lastWill) }
             table.close(id)
             applied.sessionsEnded.append(SessionID(id))
@@ -90,6 +59,5 @@ extension StateMachine {
         if mutations.contains(.failureTuplesAreLost) { left.removeAll() }
         if mutations.contains(.failureTuplesComeTwice) { left += left }
         for lastWill in left { carryOut(lastWill, into: &applied) }
-        if let command { reply(.done, to: command, into: &applied) }
     }
 }

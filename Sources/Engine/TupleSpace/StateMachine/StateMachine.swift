@@ -29,6 +29,10 @@ public struct StateMachine: Sendable {
     var lastWaiterID: UInt64 = 0
     /// The ordinal of the next event within the entry being applied.
     var ordinal: UInt32 = 0
+    /// The feature level that decides which operations the entry being applied can have. A leader accepts the operations of a new level at once,
+    /// and announces that level at the end of the same entry.
+    var entryLevel: UInt32 = 0
+    var acknowledgements = Acknowledgements()
     /// Hidden tuples that the entry being applied has written or returned. They are offered to the waiters before they become visible.
     var offers: [UInt64] = []
     var isOffering = false
@@ -51,6 +55,13 @@ public struct StateMachine: Sendable {
     package init(mutations: TupleMutations, rule: DiskRule) {
         self.mutations = mutations
         tuples = TupleTable(rule: rule, mutations: mutations)
+    }
+
+    /// An empty state at the highest feature level, for use without a leader.
+    package static var upgraded: StateMachine {
+        var machine = StateMachine()
+        machine.featureLevel = FeatureLevels.highest
+        return machine
     }
 
     /// Skips an entry that is not for the state machine. The digest stays.
@@ -94,6 +105,8 @@ public struct StateMachine: Sendable {
     public var tupleCount: Int { tuples.count - tuples.heldCount }
     public var waiterCount: Int { waiters.count }
     public var sessionCount: Int { table.count }
+    /// The number of commands that all sessions remember.
+    package var unacknowledgedCount: Int { table.commandCount }
     public var heldCount: Int { tuples.heldCount }
     /// The number of tuples that expire unless their leases are renewed, including held ones.
     public var leaseCount: Int { tuples.leaseCount }

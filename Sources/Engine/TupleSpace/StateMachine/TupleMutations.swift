@@ -107,6 +107,8 @@ public struct TupleMutations: OptionSet, Sendable {
     public static let pricesDependOnPlace = TupleMutations(rawValue: 1 << 43)
     /// A snapshot restores no debts of work.
     public static let snapshotsForgetDebts = TupleMutations(rawValue: 1 << 44)
+    /// A command's acknowledgements count even if it is refused, and may be repeated.
+    public static let refusalsAcknowledge = TupleMutations(rawValue: 1 << 45)
 
     // MARK: Jobs
 

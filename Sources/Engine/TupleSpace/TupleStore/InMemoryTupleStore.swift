@@ -13,15 +13,13 @@ public struct InMemoryTupleStore: SharedTupleStore {
 
     /// Creates an empty store.
     /// - Parameter credential: the credential of the store's user, whose name appears in events.
-    public init(as credential: Credential = .anonymous) { self.init(holding: StateMachine(), as: credential) }
+    public init(as credential: Credential = .anonymous) { self.init(holding: .upgraded, as: credential) }
 
-    package init(leaseTime: LeaseTime) { self.init(holding: StateMachine(), leaseTime: leaseTime) }
+    package init(leaseTime: LeaseTime) { self.init(holding: .upgraded, leaseTime: leaseTime) }
 
     /// Creates an empty store that uses this clock, even if the clock goes back.
     package init(clock: ClusterClock, leaseTime: LeaseTime = .real) {
-        var machine = StateMachine()
-        machine.featureLevel = FeatureLevels.clocks
-        self.init(holding: machine, clock: clock, leaseTime: leaseTime)
+        self.init(holding: .upgraded, clock: clock, leaseTime: leaseTime)
     }
 
     /// Creates a store with the present contents of a state machine.

@@ -12,6 +12,7 @@ package struct ReferenceState {
     private(set) var ledger: JobLedger?
     /// Whether commands may be refused for their work or memory.
     private let reachesLimits: Bool
+    private var changeByRefusal: String?
 
     package init(
         _ mutations: TupleMutations = [], rule: DiskRule = .standard, reachesLimits: Bool = true, queues: [String]
@@ -30,6 +31,7 @@ package struct ReferenceState {
                 ledger?.observe($0, $1)
             }
             model.apply(entry.payload, at: entry.index.rawValue, reports: reports)
+            changeByRefusal = reports.lazy.compactMap(\.changeByRefusal).first
         } else if entry.kind == .command {
             applied.reset()
             entry.payload.withUnsafeBytes { machine.apply($0, at: entry.index.rawValue, into: &applied) }
@@ -47,6 +49,9 @@ package struct ReferenceState {
     package func violation() -> (invariant: String, details: String)? {
         if let breach = ledger?.breach {
             return (breach.promise.rawValue, "in entry \(model.index), \(breach.details)")
+        }
+        if let change = changeByRefusal {
+            return ("a command that may be repeated has changed nothing", "in entry \(model.index), \(change)")
         }
         if let finding = model.brokenLimit {
             return ("limits hold, and refuse nobody without need", "in entry \(model.index), \(finding)")

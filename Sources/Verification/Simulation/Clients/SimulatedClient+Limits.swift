@@ -23,7 +23,7 @@ extension SimulatedClient {
     /// - Returns: whether it did.
     func losesPatience(_ index: Int, after failure: Failure, in cluster: SimulatedCluster) -> Bool {
         guard cluster.faults.reachesLimits, programUser == nil, failure.code.isPassing, operations[index].attempts >= 3,
-            case .command = operations[index].kind
+            case .command = operations[index].kind, !operations[index].holds
         else { return false }
         let operation = operations.remove(at: index)
         cluster.history.gaveUp(operation.id)
@@ -44,7 +44,9 @@ extension SimulatedClient {
         let (space, template) = (Self.spaces[1], Template([.literal(.string(topic())), .any]))
         switch random.below(100) {
         case 0: return .take(space: Self.spaces[0], template: Template([.any, .any]), timeout: .none, holds: false)
-        case 1..<30: return .take(space: space, template: template, timeout: shortTimeout(), holds: false)
+        case 1..<15: return .take(space: space, template: template, timeout: shortTimeout(), holds: false)
+        // A later command acknowledges this take, and may be refused.
+        case 15..<30: return .take(space: space, template: template, timeout: shortTimeout(), holds: !usesKeys)
         case 30..<45:
             let guarded = Transaction.Guard.take(space: space, .init(template.fields.map { .plain($0) }))
             return .statement(Transaction([.init(guarded, [writingStep(cluster)])], timeout: shortTimeout()))

@@ -259,6 +259,7 @@ package struct KnownMutation: Sendable {
         .init("workIsUnlimited", .workIsUnlimited, .costly),
         .init("exhaustionIsAbsence", .exhaustionIsAbsence, .costly),
         .init("wokenWorkIsFree", .wokenWorkIsFree, .costly),
+        .init("refusalsAcknowledge", .refusalsAcknowledge, .costly),
         .init("pricesDependOnPlace", .pricesDependOnPlace, .costlyTupleFiles),
         .init("snapshotsForgetDebts", .snapshotsForgetDebts, .costlyTupleFiles.from(13)),
     ]

@@ -55,7 +55,7 @@ extension FuzzTarget {
     /// snapshot again and again: equal in everything.
     private static func checkMachine(_ bytes: UnsafeRawBufferPointer, _ tamper: Tamper) throws -> Verdict {
         var script = Script(bytes)
-        var (first, second) = (StateMachine(), StateMachine())
+        var (first, second) = (StateMachine.upgraded, StateMachine.upgraded)
         var (applied, again) = (Applied(), Applied())
         var index: UInt64 = 0
         for _ in 0..<200 where !script.isAtEnd {
@@ -171,7 +171,7 @@ extension FuzzTarget {
     }
 
     private static func imageSeeds() -> [[UInt8]] {
-        var machine = StateMachine()
+        var machine = StateMachine.upgraded
         var applied = Applied()
         var seeds = [[1] + image(of: machine)]
         for (number, operation) in Samples.operations.enumerated() where number > 2 {
@@ -179,7 +179,7 @@ extension FuzzTarget {
             batch.withUnsafeBytes { machine.apply($0, at: UInt64(number), into: &applied) }
             seeds.append([UInt8(number)] + image(of: machine))
         }
-        var working = StateMachine()
+        var working = StateMachine.upgraded
         Samples.batch(Samples.verbs).withUnsafeBytes { working.apply($0, at: 1, into: &applied) }
         seeds.append([5] + image(of: working))
         var ended = machine
