@@ -256,7 +256,8 @@ let programs: [Target] = [
         "WebBasics", "WriteAheadLog", "YAMLNodes", "ZeroMQ", needs: "CDescriptorGuard", "CZeroMQGuard",
         path: "Sources/Command", exclude: "README.md"),
     program(
-        "tuplespace-benchmark", imports: "ByteCoding", "TupleSpace", path: "Sources/Verification/TupleSpaceBenchmark"),
+        "tuplespace-benchmark", imports: "ByteCoding", "FileSystems", "TupleFiles", "TupleSpace",
+        path: "Sources/Verification/TupleSpaceBenchmark"),
     program(
         "chaos-clients", imports: "ByteCoding", "CommandArguments", "Simulation", "StarlingClient", "TupleSpace",
         path: "Chaos/Clients"),

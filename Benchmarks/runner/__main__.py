@@ -27,6 +27,7 @@ import options as command_line
 import pages
 import paired
 import pictures
+import prices
 import profiles
 import publish
 import readers
@@ -145,6 +146,7 @@ MODES: dict[str, tuple[Parse, Run]] = {
     "waiting": (waiting.parse, waiting.run),
     "delayed": (delayed.parse, delayed.run),
     "costly": (costly.parse, costly.run),
+    "prices": (prices.parse, prices.run),
     "queue": (work_queue.parse, run_matrix),
     "workers": (workers.parse, workers.run),
 }

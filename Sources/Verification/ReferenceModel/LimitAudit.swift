@@ -3,7 +3,7 @@ import TupleSpace
 /// Judges a `LimitReport` by a rough price of its own. All costly searches of the simulator use one regular expression, beside which other work
 /// hardly counts.
 package struct LimitAudit {
-    /// Its price is high, but it fails at the first byte of every text of the simulator.
+    /// Its estimated price is high, but it fails at the first byte of every text of the simulator.
     package static let costlyField = TemplateField.regex("^x(abcd){1,160}")
     /// With its repetitions expanded, the expression has a size of 800, and costs ten times that for each byte of text.
     private static let pricePerByte = 8_000

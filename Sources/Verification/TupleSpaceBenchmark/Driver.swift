@@ -6,14 +6,17 @@ struct Driver {
     var machine = StateMachine()
     /// Whether the client acknowledges replies. It must not while takes wait, because an acknowledgement would abandon them.
     var acknowledges = true
-    private var applied = Applied()
+    private(set) var applied = Applied()
     private var writer = BatchWriter()
     private var encoded = ByteWriter()
     private var session: UInt64 = 0
     private var sequence: UInt64 = 0
     private var stamp: UInt64 = 1_700_000_000_000
 
-    init() { openSession() }
+    init(level: UInt32 = FeatureLevels.highest) {
+        apply(command(Self.encode(.raiseLevel(level))))
+        openSession()
+    }
 
     mutating func openSession() {
         session += 1

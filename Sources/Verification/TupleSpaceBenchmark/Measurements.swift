@@ -3,7 +3,7 @@ import TupleSpace
 
 /// Runs all measurements, and writes the results to a report.
 struct Measurements {
-    private(set) var report = Report()
+    var report = Report()
 
     mutating func measureAll(resident: Int) {
         report.add("resident", Double(resident))

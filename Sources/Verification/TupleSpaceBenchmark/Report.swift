@@ -39,7 +39,8 @@ struct Report {
     func print() {
         Swift.print("{")
         for (i, line) in lines.enumerated() {
-            Swift.print("  \"\(line.0)\": \((line.1 * 1_000).rounded() / 1_000)\(i == lines.count - 1 ? "" : ",")")
+            Swift.print(
+                "  \(line.0.debugDescription): \((line.1 * 1_000).rounded() / 1_000)\(i == lines.count - 1 ? "" : ",")")
         }
         Swift.print("}")
     }

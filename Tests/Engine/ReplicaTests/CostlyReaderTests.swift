@@ -8,9 +8,13 @@ import TupleSpace
 @Suite("Costly reads and subscriptions")
 struct CostlyReaderTests {
     private static let (ann, eve) = (Credential.user("ann"), Credential.user("eve"))
-    /// Its price for `large` is about 400 ms.
+    /// Its price for `large` is about 600 ms.
     private static let slow = Template([.any, .regex("a[ab]{200}c|needle")])
-    private static let large = String(repeating: "x", count: 200_000)
+    /// Each of its characters leads to a new state.
+    private static let large = {
+        var random = SplitMix(seed: 1)
+        return String((0..<200_000).map { _ in random.next() & 1 == 0 ? "a" : "b" })
+    }()
 
     /// A single server with a policy, whose other threads work only when the test says so.
     private func world(read: Rule = .everybody, _ change: (inout ReplicaSettings) -> Void = { _ in }) -> World {

@@ -82,10 +82,11 @@ extension StateMachine {
         guard let operation = OperationView(command.operation) else { return 0 }
         let result = identify(command.credential) { caller -> (work: Int, isCut: Bool) in
             var allowance = work.allowance(for: .init(caller))
-            let isLowered = limit < allowance.limit
             allowance.lower(to: limit)
             search(for: operation, by: caller, &allowance)
-            return (allowance.used, isLowered && allowance.shortage != nil && allowance.shortage != .misses)
+            return (
+                allowance.used, allowance.limit == limit && allowance.shortage != nil && allowance.shortage != .misses
+            )
         }
         return result?.isCut == true ? nil : result?.work ?? 0
     }

@@ -49,21 +49,25 @@ enum EncodedValue {
     }
 
     /// Moves past a valid value.
-    static func skip(_ scan: inout ByteScan) {
+    /// - Returns: the number of values, with those in lists and maps.
+    @discardableResult
+    static func skip(_ scan: inout ByteScan) -> Int {
+        var count = 1
         switch scan.byte() {
-        case ValueTag.null, ValueTag.no, ValueTag.yes: return
+        case ValueTag.null, ValueTag.no, ValueTag.yes: break
         case ValueTag.int: _ = scan.varint()
         case ValueTag.double: _ = scan.word()
         case ValueTag.string, ValueTag.symbol, ValueTag.bytes: _ = scan.prefixed()
         case ValueTag.list:
-            for _ in 0..<scan.varint() where !scan.failed { skip(&scan) }
+            for _ in 0..<scan.varint() where !scan.failed { count &+= skip(&scan) }
         case ValueTag.map:
             for _ in 0..<scan.varint() where !scan.failed {
                 _ = scan.prefixed()
-                skip(&scan)
+                count &+= skip(&scan)
             }
         default: scan.fail()
         }
+        return count
     }
 
     /// Moves past a valid value, and mixes it into a hash. Equal values give equal hashes, even if their encodings differ.

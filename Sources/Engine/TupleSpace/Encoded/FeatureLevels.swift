@@ -65,6 +65,9 @@ public enum FeatureLevels {
     /// A refusal that invites another try leaves the takes that its command acknowledges: see `Acknowledgements`.
     public static let harmlessRefusals: UInt32 = 12
 
+    /// Commands pay for the work that they did, and not for their worst case. The writes that they carry count against no share.
+    public static let countedWork: UInt32 = 12
+
     /// A worker can say that it stops, and a suspect keeps only its own queue's worker from other jobs.
     public static let deployments: UInt32 = 12
 

@@ -67,7 +67,7 @@ final class JobPlanner: JobDraft {
     }
 
     func fields(of id: TupleID) throws(Failure) -> [Value] {
-        try spend(WorkPrices.step(bytes: size(of: id)))
+        try spend(planner.allowance.priceOfStep(bytes: size(of: id)))
         let tuple = machine.tuples.with(id.rawValue) { _, bytes in
             var reader = ByteReader(bytes)
             return try? Tuple(from: &reader)
@@ -195,7 +195,7 @@ final class JobPlanner: JobDraft {
         let memory = machine.footprint(ofTuple: id.rawValue).memory
         if !makesRoom { changes.growth += memory }
         if place == .visible {
-            try spend(WorkPrices.step(bytes: size(of: id)))
+            try spend(planner.allowance.priceOfStep(bytes: size(of: id)))
             planner.plan.steps.append(.take(id.rawValue))
         } else {
             changes.growth -= memory

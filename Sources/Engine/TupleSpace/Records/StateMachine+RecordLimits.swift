@@ -84,6 +84,7 @@ extension StateMachine {
         for (group, sample) in groups {
             guard let limit = group.limit, let more = growth[group], more > 0 else { continue }
             let isNewPost = group.post.map { $0 > lastTupleID && newIDs.contains(UInt64($0)) } ?? false
+            if group.post != nil, !isNewPost { allowance.spare(more * WorkPrices.usualRecord) }
             let stored = sample.tuple.withUnsafeBytes { tuple in
                 sample.space.withUnsafeBytes {
                     isNewPost ? 0 : tuples.count(group, like: tuple, in: $0, upTo: limit, &allowance)

@@ -168,7 +168,7 @@ struct WaiterView {
             return nil
         }
         guard isMatch, self.space.isSame(as: space) else { return false }
-        let copies = template.count / 8 + (isTransaction || awaitsJob ? 0 : WorkPrices.copies(bytes: tuple.count))
+        let copies = template.count / 8 + (isTransaction || awaitsJob ? 0 : allowance.priceOfCopies(bytes: tuple.count))
         return allowance.spend(WorkPrices.waking(transactionBytes: transaction.count) + copies) ? true : nil
     }
 

@@ -72,7 +72,7 @@ extension StateMachine {
         }
         note(.batch, leaseTime)
         ring.trim()
-        work.shares.forgetPaid(at: leaseTime)
+        work.beginEntry(at: leaseTime)
         work.terms = termsOfWork
         expire(into: &applied)
         finishWork(into: &applied)
@@ -81,9 +81,12 @@ extension StateMachine {
 
     @inline(__always)
     var termsOfWork: WorkBudget.Terms {
-        .init(
+        let isCounted = featureLevel >= FeatureLevels.countedWork
+        return .init(
             isEnforced: featureLevel >= FeatureLevels.workBudget && !mutations.contains(.workIsUnlimited),
-            hasShares: rights.hasPolicies, misses: tuples.examinedCandidates, leaseTime: leaseTime)
+            hasShares: rights.hasPolicies, sparesWrites: isCounted,
+            tariff: isCounted && !mutations.contains(.pricesAreEstimated) ? .counted : .estimated,
+            misses: tuples.examinedCandidates, leaseTime: leaseTime)
     }
 
     @inline(__always)

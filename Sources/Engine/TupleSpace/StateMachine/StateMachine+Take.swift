@@ -25,7 +25,7 @@ extension StateMachine {
             (id, bytes) = (found, tuple.count)
             return false
         }
-        let isPaid = isComplete && allowance.spend(WorkPrices.copies(bytes: bytes))
+        let isPaid = isComplete && allowance.spend(allowance.priceOfCopies(bytes: bytes))
         work.charge(allowance, to: .init(command.who))
         guard isPaid else { return .failed(allowance.failure) }
         let hold: Hold = milliseconds.map { .reservation($0) } ?? (take.holds ? .session : .none)

@@ -109,6 +109,8 @@ public struct TupleMutations: OptionSet, Sendable {
     public static let snapshotsForgetDebts = TupleMutations(rawValue: 1 << 44)
     /// A command's acknowledgements count even if it is refused, and may be repeated.
     public static let refusalsAcknowledge = TupleMutations(rawValue: 1 << 45)
+    /// Commands pay for their worst case. This breaks no invariant: it gives the simulator costly commands that take no time.
+    public static let pricesAreEstimated = TupleMutations(rawValue: 1 << 46)
 
     // MARK: Jobs
 

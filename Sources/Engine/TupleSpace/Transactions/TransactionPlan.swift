@@ -327,7 +327,7 @@ struct TransactionPlanner {
         guard plan.foundBytes <= Limits.statementBytes else {
             throw failure("what the statement finds exceeds the limit of \(Limits.statementBytes) bytes")
         }
-        try spend(WorkPrices.step(bytes: bytes.count))
+        try spend(allowance.priceOfStep(bytes: bytes.count))
         let binds = expression.fields.contains { if case .bind = $0 { true } else { false } }
         guard binds else { return }
         let tuple = bytes.withUnsafeBytes { raw in
@@ -383,7 +383,12 @@ struct TransactionPlanner {
         guard writtenBytes <= Limits.statementBytes else {
             throw failure("what the statement writes exceeds the limit of \(Limits.statementBytes) bytes")
         }
-        try spend(WorkPrices.step(bytes: writer.count))
+        let price = allowance.priceOfStep(bytes: writer.count)
+        // A variable can multiply a large value that the command does not carry.
+        if !expression.fields.contains(where: { if case .formal = $0 { true } else { false } }) {
+            allowance.spare(price)
+        }
+        try spend(price)
         return writer.bytes
     }
 }

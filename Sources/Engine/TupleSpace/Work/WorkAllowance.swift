@@ -19,6 +19,13 @@ struct WorkAllowance: Sendable {
     private(set) var shortage: Shortage?
     var staleRuns = StaleRuns()
     private let reasonForLimit: Shortage
+    var tariff = WorkPrices.Tariff.counted
+    /// The rest of `WorkPrices.cheapCopies`.
+    var cheapCopies = 0
+    /// The limit up to which `spare` may raise `limit`; 0 if nothing is spared.
+    var ceiling = 0
+    /// The work that counts against no share.
+    private(set) var spared = 0
 
     init(work: Int = .max, misses: Int, because reason: Shortage = .commandLimit) {
         limit = work
@@ -54,7 +61,30 @@ struct WorkAllowance: Sendable {
         return missesLeft >= 0
     }
 
-    mutating func lower(to work: Int) { limit = min(limit, work) }
+    /// Exempts the price of a write that the command carries from the caller's share. Its bytes have passed the fair queues, like a plain write's.
+    @inline(__always)
+    mutating func spare(_ price: Int) {
+        guard ceiling > 0 else { return }
+        spared &+= price
+        if limit < ceiling { limit = min(ceiling, limit &+ price) }
+    }
+
+    /// The price of a tuple that a transaction finds or writes.
+    @inline(__always)
+    mutating func priceOfStep(bytes: Int) -> Int {
+        let small = tariff == .counted ? min(bytes, WorkPrices.smallBytes) : bytes
+        return WorkPrices.step + WorkPrices.stepByte * small + priceOfCopies(bytes: bytes)
+    }
+
+    @inline(__always)
+    mutating func priceOfCopies(bytes: Int) -> Int {
+        let large = max(0, bytes - WorkPrices.smallBytes)
+        let cheap = tariff == .counted ? min(large, cheapCopies) : 0
+        cheapCopies -= cheap
+        return cheap / WorkPrices.cheapCopies.perNanosecond + (large - cheap) * WorkPrices.copiedByte
+    }
+
+    mutating func lower(to work: Int) { (limit, ceiling) = (min(limit, work), min(ceiling, work)) }
 
     /// The reply to a command whose allowance was not enough.
     var failure: Failure {

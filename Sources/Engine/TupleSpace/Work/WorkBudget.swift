@@ -10,6 +10,8 @@ struct WorkBudget: Sendable {
         var isEnforced = false
         /// Callers have shares only where policies tell them apart.
         var hasShares = false
+        var sparesWrites = false
+        var tariff = WorkPrices.Tariff.estimated
         var misses = Limits.examinedCandidates
         var leaseTime: UInt64 = 0
     }
@@ -17,6 +19,8 @@ struct WorkBudget: Sendable {
     struct Payer {
         let name: UnsafeRawBufferPointer
         let isOperator: Bool
+        /// One write can wake thousands of waiters, so their writes are not spared.
+        private(set) var hasWaited = false
 
         init(_ caller: Caller) { (name, isOperator) = (caller.charged.name, caller.name.isEmpty && caller.isAdmin) }
 
@@ -25,6 +29,7 @@ struct WorkBudget: Sendable {
             (name, isOperator) = (
                 Credential.payer(in: waiter.credential) ?? waiter.caller, waiter.credential.count == 1
             )
+            hasWaited = true
         }
 
         var isServer: Bool { name.first == Self.server.first && name.elementsEqual(Self.server) }
@@ -48,10 +53,16 @@ struct WorkBudget: Sendable {
     var shares = WorkShares()
     private(set) var spent = 0
     private var staleRuns = StaleRuns()
+    private var cheapCopies = WorkPrices.cheapCopies.bytes
     /// Empty for a cheap command.
     private var accounts: [Account] = []
     /// Each account's index plus 1.
     private var places = KeyTable()
+
+    mutating func beginEntry(at leaseTime: UInt64) {
+        shares.forgetPaid(at: leaseTime)
+        cheapCopies = WorkPrices.cheapCopies.bytes
+    }
 
     /// However much others have used, each caller gets `Limits.freeWork` in each command.
     @inline(__always)
@@ -65,7 +76,8 @@ struct WorkBudget: Sendable {
             } else {
                 reducedAllowance(for: payer)
             }
-        allowance.staleRuns = staleRuns
+        (allowance.staleRuns, allowance.tariff, allowance.cheapCopies) = (staleRuns, terms.tariff, cheapCopies)
+        if terms.sparesWrites, !payer.hasWaited { allowance.ceiling = Limits.workPerCommand - spent }
         return allowance
     }
 
@@ -86,8 +98,8 @@ struct WorkBudget: Sendable {
     @inline(__always)
     mutating func charge(_ allowance: WorkAllowance, to payer: Payer) {
         spent &+= allowance.used
-        staleRuns = allowance.staleRuns
-        if spent > Limits.freeWork { record(allowance.used, for: payer) }
+        (staleRuns, cheapCopies) = (allowance.staleRuns, allowance.cheapCopies)
+        if spent > Limits.freeWork { record(max(0, allowance.used - allowance.spared), for: payer) }
     }
 
     private mutating func record(_ work: Int, for payer: Payer) {

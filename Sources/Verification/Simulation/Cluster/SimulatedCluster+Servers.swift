@@ -90,7 +90,7 @@ extension SimulatedCluster {
                     }
                 })
             if report.lacksState { return (log, recovered, report, nil) }
-            let empty = StateMachine(mutations: options.tupleMutations, rule: Self.diskRule(faults))
+            let empty = StateMachine(mutations: options.tupleMutations(with: faults), rule: Self.diskRule(faults))
             return (log, recovered, report, recovered.snapshot.index > .zero ? loaded ?? empty : empty)
         } catch {
             throw failure ?? error

@@ -27,7 +27,7 @@ extension SimulatedCluster {
     func drawTupleFile(_ server: SimulatedServer, _ settings: inout ReplicaSettings) -> TupleFolder.Settings {
         var folder = TupleFolder.Settings()
         folder.rule = Self.diskRule(faults)
-        folder.tupleMutations = options.tupleMutations
+        folder.tupleMutations = options.tupleMutations(with: faults)
         folder.mutations = options.storageMutations
         guard faults.contains(.tupleFiles) else { return folder }
         var file = TupleFileSettings()

@@ -99,7 +99,8 @@ package final class SimulatedCluster {
         }
         network = SimulatedNetwork(servers: count + spares, random: random.fork())
         checker = SafetyChecker(
-            first, options.tupleMutations, rule: Self.diskRule(self.faults), reachesLimits: self.faults.reachesLimits,
+            first, options.tupleMutations(with: self.faults), rule: Self.diskRule(self.faults),
+            reachesLimits: self.faults.reachesLimits,
             queues: self.faults.contains(.workers) ? Self.queues : [])
         trace = TraceLog(lines: options.traceLines)
         recorder = options.isRecorded ? Recorder() : nil

@@ -203,3 +203,10 @@ extension SimulationOptions {
         return words.map { " " + $0 }.joined()
     }
 }
+
+extension SimulationOptions {
+    /// At its true price, a command that exhausts its budget would take a second on each simulated server.
+    func tupleMutations(with faults: Faults) -> TupleMutations {
+        tupleMutations.union(faults.contains(.costlyCommands) ? .pricesAreEstimated : [])
+    }
+}

@@ -1,4 +1,4 @@
-/// The properties of a regular expression on which its speed depends. All counts are with the repetitions expanded.
+/// The properties of a regular expression on which its worst case depends. All counts are with the repetitions expanded.
 struct RegexShape {
     /// Its characters.
     var size = 0

@@ -1,6 +1,6 @@
 import CRE2
 
-/// Matches with RE2.
+/// Matches with RE2, which cannot say how much work that took. Searches that pay for their steps use `RegexAutomaton`.
 enum RegexEngine {
     /// - Parameters:
     ///   - pattern: an expression in the dialect of `RegexDialect`, which RE2 always accepts.
