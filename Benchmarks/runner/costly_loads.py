@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from costly_callers import Caller
-from costly_site import BUSY_AUTHOR, LARGE_TOPIC, TEXT
+from costly_site import BUSY_AUTHOR, LARGE_TOPIC, PRIVATE_READER, TEXT
 
 Step = dict[str, Any]
 # One round of requests. Each round of a load gets another number.
@@ -78,6 +78,12 @@ def bulk_posts(caller: Caller, number: int) -> None:
     transaction([write("blog", caller.name, "bulk", f"{number}.{step}: {TEXT}") for step in range(1000)])(caller, number)
 
 
+def slow_texts(piece: str, author: str = "") -> Round:
+    """Each of 500 posts repeats a piece that may name a group or a private topic."""
+    text = (piece * 500).encode()[:490].decode(errors="ignore")
+    return lambda caller, number: transaction([write("blog", author or caller.name, NEW_TOPIC, text)] * 500)(caller, number)
+
+
 def edits(caller: Caller, number: int) -> None:
     text = f"@importer {number}" + " #a" * 100
     if post := caller.send("/api/v1/statuses", {"status": text}):
@@ -88,7 +94,7 @@ def edits(caller: Caller, number: int) -> None:
 def inflate_posts(caller: Caller) -> None:
     """Writes 40 posts of 30 KB, each with the longest language that the server accepts."""
     for number in range(40):
-        # A server checks only 256 KiB of long posts in a second, and refuses the rest.
+        # A server refuses the writes of a user who is far ahead of its index.
         time.sleep(0.05)
         text = f"{number} " + ("e" + "\u0301" * 30) * 490
         if post := caller.send("/v1/spaces/blog/tuples", {"tuple": [caller.name, "large", text]}):
@@ -117,6 +123,8 @@ LOADS = {
     "woken": Load("waiting transactions that examine 199,000 posts", woken([absent(WITHIN)])),
     "waiters": Load("50 of those that one write wakes", woken([absent(WITHIN)], 50)),
     "reads": Load("a visitor's counts and reads of all posts", reads, is_visitor=True),
+    "forged": Load("a visitor's 500 posts full of #é, in a member's name", slow_texts("#é ", PRIVATE_READER), is_visitor=True),
+    "groups": Load("transactions with 500 posts full of !é", slow_texts("!é ")),
     "pages": Load("a visitor's pages of huge posts, at ever new addresses", pages, is_visitor=True, prepare=inflate_posts),
     "edits": Load("transactions with 500 edits of a post with a mention", edits),
     "writes": Load("transactions that write 1,000 posts", bulk_posts),

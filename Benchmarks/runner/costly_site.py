@@ -18,6 +18,8 @@ from servers import NAMES
 LARGE_TOPIC, LARGE_TOPIC_POSTS = "chat", 199_000
 # This author writes every third post, and none in the large topic.
 BUSY_AUTHOR = "reporter"
+# This member is in a private topic whose name is no hashtag, so their texts need the slowest check.
+PRIVATE_READER, PRIVATE_TOPIC = "treasurer", "2027"
 BATCH = 1000
 TEXT = "The ferry left the harbour at seven, and we watched the starlings gather above the old pier until it was too dark to count them."
 
@@ -68,6 +70,9 @@ class CostlySite:
             self.send("/v1/statements", {"alternatives": [{"steps": steps}]}, token)
             progress.show(first / posts)
         progress.end()
+        self.sign_up(PRIVATE_READER)
+        self.cluster.planned.operate("admin", "topic", "create", PRIVATE_TOPIC, "--private")
+        self.cluster.planned.operate("admin", "topic", "grant", PRIVATE_TOPIC, "--post", PRIVATE_READER)
         # The first snapshot starts the move to the tuple file. The second one spares the next start that move.
         for _ in range(2):
             self.wait_for_rest(600)

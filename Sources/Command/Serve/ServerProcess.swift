@@ -54,11 +54,8 @@ struct ServerProcess {
     func run() async throws {
         var configuration = plan.configuration
         configuration.awaitsRestoreIfRestored = true
-        configuration.screen = { [screen, indexShares] _, operation, header, machine in
-            indexShares.refusal(of: operation, under: header, in: machine) {
-                screen.refusal(of: operation, under: header, in: machine)
-            }
-        }
+        configuration.inspector = { [screen] in screen.inspection(of: $1, under: $2, in: $3) }
+        configuration.screen = { [indexShares] in indexShares.refusal(of: $1, under: $2, in: $3) }
         configuration.derivedFile = DerivedFile(indexKeeper)
         let own = configuration.plan
         let log = self.log

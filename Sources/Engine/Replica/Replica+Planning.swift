@@ -40,7 +40,7 @@ extension Replica {
     public var needsAnotherPass: Bool {
         !reads.deferred.isEmpty && readPause == nil || raft.readsAwaitTick || reads.backlog.isCutShort
             || commands.batch.isEmpty && (commands[.short].canAdvance || commands[.long].canAdvance)
-            || snapshots.installing == nil && reads.canBeginLane
+            || snapshots.installing == nil && reads.canBeginLane || canBeginInspections
             || snapshots.installing == nil && applying.apart == nil
                 && (!applying.entries.isEmpty || settings.tupleFile != nil && machine.hasCopies)
     }

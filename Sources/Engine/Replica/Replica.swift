@@ -34,6 +34,8 @@ public struct Replica: Sendable {
     // MARK: Clients
 
     package var screen: CommandScreen?
+    package var inspector: CommandInspector?
+    var inspections = LongReadsToAnswer.Lane.forInspections.map { _ in Inspections() }
     /// Finds the next runs of schedules, for the commands that this server is asked for.
     package var calendar: (any ScheduleCalendar.Type)?
     var commands: CommandQueue
@@ -275,6 +277,7 @@ public struct Replica: Sendable {
         beginReads()
         seekFloor()
         beginLongReads()
+        beginInspections()
         beatSubscriptions()
         continueBacklog()
         advanceMove()

@@ -54,14 +54,12 @@ package final class IndexShares: Sendable {
     package func watch(_ progress: IndexProgress, log: FailureLog) { index.withLock { $0 = (progress, log) } }
 
     /// Screens a program's command. Operators and callers without a name have no limit.
-    /// - Parameter further: the other checks. A command that they refuse does not count.
     package func refusal(
-        of operation: UnsafeRawBufferPointer, under header: CommandHeader, in machine: StateMachine,
-        further: () -> Failure?
+        of operation: UnsafeRawBufferPointer, under header: CommandHeader, in machine: StateMachine
     ) -> Failure? {
         guard !header.caller.isEmpty, !Credential.isServer(header.caller), header.caller != Credential.operator.text,
             Self.namesIndexedSpace(operation), let (progress, log) = index.withLock({ $0 })
-        else { return further() }
+        else { return nil }
         var writer = ByteWriter()
         header.encode(into: &writer)
         writer.write(raw: UnsafeRawBufferPointer(rebasing: operation.prefix(1)))
@@ -80,9 +78,8 @@ package final class IndexShares: Sendable {
             log.record(failure, failingTo: "accept a program's write")
             return failure
         }
-        let failure = further()
-        if failure == nil { admit((header.session, header.sequence), bytes: operation.count, for: user) }
-        return failure
+        admit((header.session, header.sequence), bytes: operation.count, for: user)
+        return nil
     }
 
     func refusal(for user: String, bytes: Int, isApplied: (SessionID, UInt64) -> Bool, lag: () -> Duration) -> Failure?

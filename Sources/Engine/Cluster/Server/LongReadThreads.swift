@@ -2,7 +2,7 @@ import Glibc
 import Replica
 import StarlingThreads
 
-/// The threads that answer queries about old or very many tuples, so that neither the replica nor any write waits for them.
+/// The threads that answer queries about old or very many tuples, and inspect texts, so that neither the replica nor other writes wait for them.
 final class LongReadThreads: Sendable {
     private let queues = LongReadsToAnswer.Lane.allCases.map { _ in WorkQueue<LongReadsToAnswer>() }
     private let inbox: ReplicaInbox
@@ -13,7 +13,7 @@ final class LongReadThreads: Sendable {
         for lane in LongReadsToAnswer.Lane.allCases {
             try spawnThread(named: "\(lane) reads") {
                 // Writes and pages have priority.
-                if lane != .file { setpriority(Int32(PRIO_PROCESS.rawValue), 0, SnapshotPace.niceness) }
+                if lane != .file, lane != .texts { setpriority(Int32(PRIO_PROCESS.rawValue), 0, SnapshotPace.niceness) }
                 self.run(self.queues[lane.rawValue])
             }
         }

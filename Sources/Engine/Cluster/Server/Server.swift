@@ -142,6 +142,7 @@ public final class Server: Sendable {
             id: node, cluster: cluster, recovered: recovery.recovered, machine: recovery.machine,
             settings: configuration.settings, now: .current, seed: .random(in: 1 ... .max))
         (replica.newestSnapshotBytes, replica.screen) = (recovery.snapshotBytes, configuration.screenOfClients)
+        replica.inspector = configuration.inspectorOfClients
         replica.calendar = CronSchedule.self
         configuration.derivedFile?.attach(to: &replica, recovered: recovery.recovered, in: directory, localClient.feeds)
         if !replica.mayVote, replica.configuration.members.map(\.id) == [node] {

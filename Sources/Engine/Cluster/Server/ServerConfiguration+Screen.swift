@@ -10,6 +10,14 @@ extension ServerConfiguration {
             token.isLocal && header.hasPlainName ? nil : screen(token, operation, header, machine)
         }
     }
+
+    /// The inspector, with the same exception.
+    var inspectorOfClients: CommandInspector? {
+        guard let inspector else { return nil }
+        return { token, operation, header, machine in
+            token.isLocal && header.hasPlainName ? nil : inspector(token, operation, header, machine)
+        }
+    }
 }
 
 extension CommandHeader {

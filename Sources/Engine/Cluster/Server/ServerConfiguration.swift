@@ -26,6 +26,7 @@ public struct ServerConfiguration: Sendable {
     package var awaitsRestoreIfRestored = false
     /// Sees the commands of native clients and of this server's gateways.
     package var screen: CommandScreen?
+    package var inspector: CommandInspector?
     package var derivedFile: DerivedFile?
     /// Members to listen and talk to until this server is a member and has entries of a leader. A server needs them if it joins, or if keys or addresses
     /// changed while it was away. Until then they have precedence over the configuration.

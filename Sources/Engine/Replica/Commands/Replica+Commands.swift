@@ -15,23 +15,42 @@ extension Replica {
                 ),
                 to: token)
         }
-        guard stateRepair == nil else { return effects.reply(.failed(.lacksState), to: token) }
-        if let failure = diskFailure ?? tooManyPending ?? backlogOfMoves(operation) {
-            return effects.reply(.failed(failure), to: token)
-        }
-        if refusal(token, header, operation) != nil {
-            return doubt(token, .init(header: header, operation: [UInt8](operation)))
-        }
-        submit(token, header, operation)
+        if let failure = obstacle(to: operation) { return effects.reply(.failed(failure), to: token) }
+        examine(operation, CommandArrival(token: token, header: header))
     }
 
-    private func refusal(_ token: RequestToken, _ header: CommandHeader, _ operation: UnsafeRawBufferPointer)
-        -> Failure?
-    {
-        if let failure = machine.foreseenRefusal(of: operation, under: header) { return failure }
-        guard let failure = screen?(token, operation, header, machine) else { return nil }
+    /// Why this server cannot take an operation now, whoever sends it.
+    @inline(__always)
+    func obstacle(to operation: UnsafeRawBufferPointer) -> Failure? {
+        guard stateRepair == nil else { return .lacksState }
+        return diskFailure ?? tooManyPending ?? backlogOfMoves(operation)
+    }
+
+    /// Checks the sender first, and then the contents.
+    private mutating func examine(_ operation: UnsafeRawBufferPointer, _ arrival: CommandArrival) {
+        if let failure = machine.foreseenRefusal(of: operation, under: arrival.header) {
+            return object(to: operation, arrival, failure)
+        }
+        if let inspection = inspector?(arrival.token, operation, arrival.header, machine) {
+            return inspect(operation, arrival, by: inspection)
+        }
+        conclude(operation, arrival, objection: nil)
+    }
+
+    /// Submits a command, unless its inspection or the screen objects.
+    mutating func conclude(_ operation: UnsafeRawBufferPointer, _ arrival: CommandArrival, objection: Failure?) {
+        var objection = objection
+        if objection == nil { objection = screen?(arrival.token, operation, arrival.header, machine) }
         // A refusal says that nothing was done, so the client might send the command again as a new one.
-        return machine.isRepetition(operation, under: header) ? nil : failure
+        guard let objection, !machine.isRepetition(operation, under: arrival.header) else {
+            return submit(arrival.token, arrival.header, operation)
+        }
+        object(to: operation, arrival, objection)
+    }
+
+    private mutating func object(to operation: UnsafeRawBufferPointer, _ arrival: CommandArrival, _ failure: Failure) {
+        guard !arrival.isCurrent else { return refuse(arrival.token, arrival.header, failure) }
+        doubt(arrival.token, .init(header: arrival.header, operation: [UInt8](operation)))
     }
 
     /// Holds back a command that seems forbidden, because it should not be written to every disk. But this server may be behind, so it first asks the
@@ -52,12 +71,8 @@ extension Replica {
 
     /// Judges a doubtful command again, now that this server has applied everything that was committed when the command came.
     mutating func reconsider(_ command: ReadRounds.DoubtfulCommand, _ token: RequestToken) {
-        command.operation.withUnsafeBytes { operation in
-            if let failure = refusal(token, command.header, operation) {
-                refuse(token, command.header, failure)
-            } else {
-                submit(token, command.header, operation)
-            }
+        command.operation.withUnsafeBytes {
+            examine($0, CommandArrival(token: token, header: command.header).asCurrent)
         }
     }
 

@@ -15,14 +15,18 @@ public final class LongReadsToAnswer: Sendable {
         case costly
         /// For listeners: see `Backlog`.
         case events
+        /// For the `Inspections` of small commands, and of all others.
+        case texts, longTexts
 
         static let forQueries: [Lane] = [.file, .long, .costly]
+        static let forInspections: [Lane] = [.texts, .longTexts]
     }
 
     enum Job: Sendable {
         /// The position is that of the picture.
         case questions([LongReads.Question], Position)
         case scan(EventScan, RequestToken)
+        case inspections([CommandInspection])
     }
 
     public struct Answers: Sendable {
@@ -30,6 +34,7 @@ public final class LongReadsToAnswer: Sendable {
             /// An encoded `Reply` to each question; nil if it is too long for the lane.
             case replies([[UInt8]?], Lane, Position)
             case page(EventScan.Page?, after: Position, RequestToken)
+            case objections([Failure?], Lane)
         }
 
         var content: Content
@@ -57,6 +62,7 @@ public final class LongReadsToAnswer: Sendable {
         switch job {
         case .questions(let questions, let position):
             return Answers(content: .replies(replies(to: questions), lane, position))
+        case .inspections(let inspections): return Answers(content: .objections(inspections.map { $0(picture) }, lane))
         case .scan(let scan, let token):
             var budget = ReadBudget(work)
             let page = scan.page(of: picture, within: &budget, mustAdvance: true)

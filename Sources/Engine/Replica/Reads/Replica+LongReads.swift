@@ -38,6 +38,7 @@ extension Replica {
     public mutating func answered(_ answers: LongReadsToAnswer.Answers) {
         switch answers.content {
         case .page(let page, let start, let token): scanned(page, after: start, for: token)
+        case .objections(let objections, let lane): inspected(objections, in: lane)
         case .replies(let replies, let lane, let position):
             for (askers, reply) in zip(reads[lane].end(), replies) {
                 guard let reply else {

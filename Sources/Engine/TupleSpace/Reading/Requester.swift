@@ -8,6 +8,15 @@ package struct Requester: Hashable, Sendable {
 }
 
 extension StateMachine {
+    /// The sender of a command.
+    package func requester(of header: CommandHeader) -> Requester {
+        guard header.caller != Credential.operator.text else { return reader(.operator) }
+        let name = Array(header.caller.utf8).withUnsafeBytes {
+            identify($0) { String(decoding: $0.name, as: UTF8.self) }
+        }
+        return reader(.user(name ?? ""))
+    }
+
     package func reader(_ credential: Credential) -> Requester {
         var reader = Requester()
         switch credential {

@@ -1,3 +1,5 @@
+import ByteCoding
+
 extension StateMachine {
     /// Why the state machine would certainly refuse a command now: the token is unknown, the caller has no rights in the space, or the tuple needs
     /// too much memory. Nil if the command may succeed.
@@ -125,10 +127,24 @@ extension StateMachine {
                     }
                 }
             }.first
-            guard let failure else { return nil }
+            guard let failure = failure ?? refusal(ofFirstWriteIn: alternative, for: caller) else { return nil }
             first = first ?? failure
         }
         return first
+    }
+
+    /// A policy may allow only some tuples, such as those in the writer's own name. Checking all writes would be work outside the budget.
+    private func refusal(ofFirstWriteIn alternative: Transaction.Alternative, for caller: Caller) -> Failure? {
+        guard alternative.guarded == .always, case .write(let space, let tuple, _)? = alternative.steps.first else {
+            return nil
+        }
+        let values = tuple.fields.compactMap { if case .value(let value) = $0 { value } else { nil } }
+        guard values.count == tuple.fields.count else { return nil }
+        var writer = ByteWriter()
+        Tuple(values).encode(into: &writer)
+        return writer.bytes.withUnsafeBytes { tuple in
+            Array(space.utf8).withUnsafeBytes { refusal(.write, tuple, in: $0, for: caller) }
+        }
     }
 }
 

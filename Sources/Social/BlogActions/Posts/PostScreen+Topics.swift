@@ -42,19 +42,18 @@ extension PostScreen {
     )
 
     /// Whether a post has a topic that is reserved for groups, or names another group of its author with `!`.
-    static func namesGroup(_ posts: [Post], in machine: StateMachine, isOwn: (Post) -> Bool) -> Bool {
+    static func namesGroup(_ posts: [Post], of sender: AccountName, in machine: StateMachine) -> Bool {
         if posts.contains(where: { !GroupID(topic: $0.topic).isHashtag }) { return true }
-        return Dictionary(grouping: posts, by: \.user).contains { author, posts in
-            guard posts.first.map(isOwn) == true else { return false }
-            let names = machine.groupNames(knownTo: author)
-            return posts.contains { post in
-                guard names.groups(doubtedIn: post.message, besides: [GroupID(topic: post.topic)]).isEmpty else {
-                    return true
-                }
-                return Set(GroupWords.all(in: post.message) + GroupWords.all(in: post.topic)).contains { word in
-                    let meant = names.groups(named: word).union(names.groups(resembling: word))
-                    return !meant.isEmpty && !meant.contains(GroupID(topic: post.topic))
-                }
+        let own = posts.filter { $0.user == sender }
+        guard !own.isEmpty else { return false }
+        let names = machine.groupNames(knownTo: sender)
+        return own.contains { post in
+            guard names.groups(doubtedIn: post.message, besides: [GroupID(topic: post.topic)]).isEmpty else {
+                return true
+            }
+            return Set(GroupWords.all(in: post.message) + GroupWords.all(in: post.topic)).contains { word in
+                let meant = names.groups(named: word).union(names.groups(resembling: word))
+                return !meant.isEmpty && !meant.contains(GroupID(topic: post.topic))
             }
         }
     }

@@ -9,29 +9,22 @@ import TupleSpace
 
 /// Applies the site's rules for posts to the tuples that programs write. Pages and apps post through `PostService`, which applies them itself.
 ///
-/// A server calls this for each command before it proposes the command, on the thread that owns the state machine. So a refused post is never
-/// stored, its author gets the reason as the reply, and nothing that is applied depends on Unicode.
+/// A server calls this for each command before it proposes the command. So a refused post is never stored, its author
+/// gets the reason as the reply, and nothing that is applied depends on Unicode.
 package final class PostScreen: Sendable {
-    private struct State {
-        /// The newest rules against spam, with the id of their tuple. The tuple can be large, so it is decoded only once.
-        var spam: (id: TupleID, filter: SpamFilter)?
-        /// The bytes of long posts that were checked since `second`.
-        var longBytes = 0
-        var second: ContinuousClock.Instant?
-    }
-
-    private let state = Mutex(State())
-    private let now: @Sendable () -> ContinuousClock.Instant
+    /// The newest rules against spam, with the id of their tuple. The tuple can be large, so it is decoded only once.
+    private let spam = Mutex<(id: TupleID, filter: SpamFilter)?>(nil)
     /// The posts that broke a rule against spam, for the admins' list. It keeps only the newest, and so does this stream.
     private let refused = AsyncStream<(Post, RefusedPost.Reason)>.makeStream(
         bufferingPolicy: .bufferingNewest(BlogLimits.refusedPosts))
 
-    package init(now: @escaping @Sendable () -> ContinuousClock.Instant = { .now }) { self.now = now }
+    package init() {}
 
-    /// Why the site refuses an encoded operation; nil if the operation breaks no rule.
-    package func refusal(
+    /// The check of an encoded operation's texts; nil if they certainly break no rule. This runs on the thread that owns the state, so it only
+    /// looks for bytes. The check parses the texts, which can take a second, and returns the reason why the site refuses them.
+    package func inspection(
         of operation: UnsafeRawBufferPointer, under header: CommandHeader, in machine: StateMachine
-    ) -> Failure? {
+    ) -> (@Sendable (StateMachine) -> Failure?)? {
         guard Self.mayWritePosts(operation), !Credential.isServer(header.caller) else { return nil }
         var reader = ByteReader(operation)
         // The state machine refuses a malformed operation.
@@ -41,25 +34,27 @@ package final class PostScreen: Sendable {
         let filter = spamFilter(in: machine)
         // Operators may copy the posts of a site that had other limits.
         let isOperator = header.caller == Credential.operator.text
-        var tagged = isOperator ? [] : posts.compactMap(\.postWithHashtags)
+        // The policies have not been checked yet, so a post may be in somebody else's name.
+        let sender = AccountName(machine.requester(of: header).name)
+        var tagged = isOperator ? [] : posts.compactMap(\.postWithHashtags).filter { $0.user == sender }
         if !tagged.isEmpty, !machine.has(Self.privateTopics, in: BlogSpaces.topics) { tagged = [] }
         let forGroups = posts.compactMap { $0.postForGroup(readingText: !isOperator) }
         let needsChecks =
             !tagged.isEmpty || !forGroups.isEmpty || !isOperator && posts.contains { !$0.isSurelyWithinLimits }
         guard filter != nil || needsChecks, machine.isSetUp else { return nil }
-        // The policies have not been checked yet, so a post may be in somebody else's name.
-        func isOwn(_ post: Post) -> Bool { machine.sender(of: operation, under: header) == post.user }
-        do throws(Failure) {
-            if !isOperator { try checkLimits(of: posts, in: machine) }
-            if Self.namesGroup(forGroups, in: machine, isOwn: isOwn) { return Self.groupRefusal }
-            for post in tagged {
-                if let refusal = Self.refusal(ofTopicOf: post, in: machine), isOwn(post) { return refusal }
+        return { [tagged, refused = refused.continuation] machine in
+            do throws(Failure) {
+                if !isOperator { try Self.checkLimits(of: posts, in: machine) }
+                if Self.namesGroup(forGroups, of: sender, in: machine) { return Self.groupRefusal }
+                for post in tagged {
+                    if let refusal = Self.refusal(ofTopicOf: post, in: machine) { return refusal }
+                }
+                guard let filter, let (post, reason) = try Self.firstSpam(among: posts, filter) else { return nil }
+                if post.user == sender { refused.yield((post, reason)) }
+                return Failure(.notAllowed, reason.refusal.description)
+            } catch {
+                return error
             }
-            guard let filter, let (post, reason) = try Self.firstSpam(among: posts, filter) else { return nil }
-            if isOwn(post) { refused.continuation.yield((post, reason)) }
-            return Failure(.notAllowed, reason.refusal.description)
-        } catch {
-            return error
         }
     }
 
@@ -87,11 +82,14 @@ package final class PostScreen: Sendable {
 
     // MARK: - Limits
 
-    private func checkLimits(of posts: [WrittenPost], in machine: StateMachine) throws(Failure) {
+    private static func checkLimits(of posts: [WrittenPost], in machine: StateMachine) throws(Failure) {
         // The site's tuple can be large, and only a long message needs it.
         let hasLongText = posts.contains { $0.textBytes > Site.postLengths.lowerBound }
         let limit = hasLongText ? machine.postLength : Site.postLengths.lowerBound
-        try spend(onLong: posts)
+        let (bytes, most) = (posts.reduce(0) { $0 + $1.textBytes }, BlogLimits.screenedBytes)
+        guard bytes <= most else {
+            throw Failure(.notAllowed, "The posts of one command have at most \(most) bytes; these have \(bytes).")
+        }
         for written in posts where !written.isSurelyWithinLimits {
             guard let (post, details) = written.content else { throw .unknownText }
             let words = details.ownText(of: post.message)
@@ -104,36 +102,17 @@ package final class PostScreen: Sendable {
         }
     }
 
-    /// Limits the time that long posts take from all other commands.
-    private func spend(onLong posts: [WrittenPost]) throws(Failure) {
-        let (bytes, limit) = (posts.reduce(0) { $0 + $1.textBytes }, BlogLimits.screenedBytesPerSecond)
-        guard bytes > BlogLimits.shortCommandBytes else { return }
-        guard bytes <= limit else {
-            throw Failure(.notAllowed, "The posts of one command have at most \(limit) bytes; these have \(bytes).")
-        }
-        let now = now()
-        let isWithinLimit = state.withLock { state in
-            if state.second.map({ now - $0 >= .seconds(1) }) ?? true { (state.second, state.longBytes) = (now, 0) }
-            guard state.longBytes + bytes <= limit else { return false }
-            state.longBytes += bytes
-            return true
-        }
-        guard isWithinLimit else {
-            throw Failure(.busy, "this server checks \(limit) bytes of long posts in a second, which is its limit")
-        }
-    }
-
     // MARK: - Spam
 
     /// Nil unless the site refuses words, links or mentions.
     private func spamFilter(in machine: StateMachine) -> SpamFilter? {
         guard machine.has(SpamRules.template, in: BlogSpaces.settings) else { return nil }
-        let known = state.withLock { $0.spam }
+        let known = spam.withLock { $0 }
         var filter = known?.filter
         // Each change of the rules writes a new tuple.
         if let newer = machine.newestSetting(SpamRules.template, after: known?.id) {
             let new = SpamFilter(SpamRules(newer.tuple.fields) ?? SpamRules())
-            state.withLock { $0.spam = (newer.id, new) }
+            spam.withLock { $0 = (newer.id, new) }
             filter = new
         }
         return filter?.rules.refusesPosts == true ? filter : nil
@@ -204,13 +183,6 @@ extension StateMachine {
         let query = Query.readAll(space: BlogSpaces.settings, template: template, page: page)
         guard case .tuples(let tuples, _) = answer(query, as: .server) else { return nil }
         return tuples.first
-    }
-
-    fileprivate func sender(of operation: UnsafeRawBufferPointer, under header: CommandHeader) -> AccountName {
-        var writer = ByteWriter()
-        header.encode(into: &writer)
-        writer.write(raw: operation)
-        return AccountName(String(decoding: writer.bytes.withUnsafeBytes(sender(ofCommand:)), as: UTF8.self))
     }
 }
 

@@ -15,10 +15,8 @@ import BlogText
     package static let pictureDescriptionLength = 1_500
     /// For programs, which may write tags such as `es-419`.
     static let languageBytes = 64
-    /// The text of the posts in a program's command, up to which `PostScreen` always checks the command at once.
-    package static let shortCommandBytes = 2_000
-    /// The text of longer commands that one server checks, for all programs together.
-    package static let screenedBytesPerSecond = 256 << 10
+    /// The text of the posts in a program's command, if `PostScreen` must parse any of it.
+    package static let screenedBytes = 256 << 10
     package static let pins = 5
     package static let notifications = 1_000
     /// So many notifications of one sender take room from other senders: see `NotificationRetention`.

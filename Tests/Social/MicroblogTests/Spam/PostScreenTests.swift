@@ -2,7 +2,6 @@ import BlogStore
 import ByteCoding
 @testable import Microblog
 @testable import MicroblogFixtures
-import Synchronization
 import TestIDs
 import Testing
 @testable import TupleSpace
@@ -16,11 +15,17 @@ struct PostScreenTests {
         let bob: Credential
 
         func refusal(_ operation: TupleSpace.Operation, as caller: Credential? = nil) async throws -> Failure? {
+            try await inspection(operation, as: caller)?(test.store.follow([]).state.picture())
+        }
+
+        func inspection(_ operation: TupleSpace.Operation, as caller: Credential? = nil) async throws -> (
+            @Sendable (StateMachine) -> Failure?
+        )? {
             let machine = try await test.store.follow([]).state
             let header = CommandHeader(session: SessionID(1), sequence: 1, caller: (caller ?? bob).text)
             var writer = ByteWriter()
             operation.encode(into: &writer)
-            return writer.bytes.withUnsafeBytes { screen.refusal(of: $0, under: header, in: machine) }
+            return writer.bytes.withUnsafeBytes { screen.inspection(of: $0, under: header, in: machine) }
         }
 
         func refuse(_ body: (inout SpamRules) -> Void) async throws {
@@ -189,24 +194,23 @@ struct PostScreenTests {
             #expect(try await site.refusal(post("#board x", topic: "general"))?.message.contains("#board") == true)
             #expect(try await site.refusal(post("for #2027", topic: "general"))?.message.contains("#2027") == true)
             #expect(try await site.refusal(post("#board #2027", topic: "board"))?.message.contains("only one") == true)
+            // The text of a post in somebody else's name is not parsed.
+            #expect(try await site.inspection(post("for #2027", topic: "general"), as: .anonymous) == nil)
         }
     }
 
-    @Test("Long posts share a limit for each second, which short ones do not need")
-    func time() async throws {
-        let now = Clock()
-        try await use(PostScreen(now: { now.instant.withLock { $0 } })) { (site) async throws in
-            let long = post("https://a.example/" + String(repeating: "a", count: 30_000))
-            for _ in 0..<BlogLimits.screenedBytesPerSecond / 30_021 { #expect(try await site.refusal(long) == nil) }
-            #expect(try await site.refusal(long)?.code == .busy)
-            #expect(try await site.refusal(post(String(repeating: "語", count: 500))) == nil)
-            now.instant.withLock { $0 += .seconds(1) }
-            #expect(try await site.refusal(long) == nil)
+    @Test("Only texts that must be parsed go to another thread, and one command has a limit for them")
+    func inspections() async throws {
+        try await use { (site) async throws in
+            #expect(try await site.inspection(post("Tea at five!")) == nil)
+            #expect(try await site.inspection(post("!é !é")) != nil)
+            let long = Post.tuple(
+                user: "bob", topic: "tea", message: "https://a.example/" + String(repeating: "a", count: 30_000))
+            for (count, code) in [(8, nil), (9, Failure.Code.notAllowed)] {
+                let steps = Array(repeating: Transaction.Step.write(long.fields, to: BlogSpaces.posts), count: count)
+                #expect(try await site.refusal(.statement(Transaction([.init(.always, steps)])))?.code == code)
+            }
         }
-    }
-
-    private final class Clock: Sendable {
-        let instant = Mutex(ContinuousClock.now)
     }
 
     @Test("A cluster without accounts has no rules, whatever somebody writes to its settings")
