@@ -9,8 +9,22 @@ import Testing
 struct QueueTests {
     private struct Trouble: Error {}
 
-    private let store = InMemoryTupleStore()
+    private final class Skipped: Sendable { let milliseconds = Mutex<UInt64>(0) }
+
+    private let skipped = Skipped()
+    private let store: InMemoryTupleStore
     private var jobs: Queue { store.queue("jobs") }
+
+    init() {
+        let real = ClusterClock()
+        store = InMemoryTupleStore(clock: ClusterClock { [skipped] in real.now + skipped.milliseconds.withLock { $0 } })
+    }
+
+    /// Schedules go by the wall clock.
+    private func pass(days: UInt64) async {
+        skipped.milliseconds.withLock { $0 += days * 86_400_000 }
+        await store.pass(milliseconds: days * 86_400_000)
+    }
 
     private func count(_ part: String, _ fields: Int) async throws -> UInt64 {
         try await store.count(Template(Array(repeating: .any, count: fields)), in: "jobs \(part)").count
@@ -337,7 +351,7 @@ struct QueueTests {
         var fields = stored.tuple.fields
         fields[3] = .string("Mars/Olympus")
         _ = try await store.replace(stored.id, in: "jobs control", with: Tuple(fields), key: nil)
-        await store.pass(milliseconds: 86_400_000)
+        await pass(days: 1)
         #expect(try await jobs.work(timeout: .milliseconds(1)) { _ in "done" } == 0)
         _ = try await store.replace(stored.id, in: "jobs control", with: stored.tuple, key: nil)
         await store.pass(milliseconds: 61_000)
@@ -357,10 +371,10 @@ struct QueueTests {
         for _ in 0..<2 { try await jobs.schedule("report", "0 7 * * *", "weather", zone: "Europe/Berlin") }
         #expect(try await jobs.schedules().map(\.name) == ["report"])
         #expect(try await jobs.work(timeout: .milliseconds(1)) { _ in "done" } == 0)
-        await store.pass(milliseconds: 3 * 86_400_000)
+        await pass(days: 3)
         #expect(try await jobs.work(timeout: .milliseconds(1)) { _ in "done" } == 1)
         try await jobs.unschedule("report")
-        await store.pass(milliseconds: 3 * 86_400_000)
+        await pass(days: 3)
         #expect(try await jobs.work(timeout: .milliseconds(1)) { _ in "done" } == 0)
     }
 }

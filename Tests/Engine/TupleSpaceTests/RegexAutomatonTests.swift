@@ -6,7 +6,7 @@ import Testing
 @Suite("The automaton that counts its steps")
 struct RegexAutomatonTests {
     private static let pieces = #"""
-        a a b A é 😀 1 _ . ^ $ \b \B ( ) (?: ) | * + ? {2} {0,2} {1,} {0} {01} [ ] [^ - [a-é] [^a] [Aa] [é-ÿ😀] \d \W \s \S \n \- (a|b) (|a) (^|b) (a*)
+        a a b A é 😀 1 _ . ^ $ \b \B ( ) (?: ) | * + ? {2} {0,2} {1,} {0} {01} [ ] [^ - [a-é] [^a] [Ab] [\]|(] [é-ÿ😀] \d \W \s \S \n \- (a|b) (|a) (^|b) (a*)
         """#.split(separator: " ").map(String.init)
     private static let characters = ["a", "a", "b", "A", "é", "ÿ", "😀", "1", " ", "\n", "\u{B}", "-", "_", "{01}"]
 
@@ -46,6 +46,9 @@ struct RegexAutomatonTests {
         let cut = search("x.*a[ab]{20}c", in: [texts[0]], work: 1_000_000)
         #expect(cut.results == [nil] && cut.work < 1_010_000)
     }
+
+    @Test("It finds both cases of a letter where Debian 12's RE2 loses one")
+    func cases() { #expect(search("a|[Aa]", in: ["A", "a", "b"]).results == [true, true, false]) }
 
     @Test("Nested repetitions do not multiply the program")
     func nesting() {

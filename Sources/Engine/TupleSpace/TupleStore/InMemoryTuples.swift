@@ -202,6 +202,8 @@ actor InMemoryTuples {
             caller: credential.text)
         acknowledged.removeAll()
         submit(operation, header)
+        // A busy command has acknowledged nothing.
+        if case .failed(let failure)? = arrived[sequence], failure.code == .busy { acknowledged += header.acknowledged }
     }
 
     func applyBatch() {
