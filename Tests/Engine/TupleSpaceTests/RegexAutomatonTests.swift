@@ -60,6 +60,6 @@ struct RegexAutomatonTests {
     func prices() {
         let texts = ["uploads/2027/01/minutes.pdf", "Grüße aus Köln", "", "error: no timeout"]
         let patterns = [#"^uploads/\d{4}/.*\.pdf$"#, #"\.(pdf|jpe?g)$"#, "error.{0,40}timeout", #"\b[ä-ü]\w"#]
-        #expect(patterns.map { search($0, in: texts).work } == [0, 0, 0, 0])
+        #expect(patterns.map { search($0, in: texts).work } == [14856, 5798, 14895, 7530])
     }
 }
