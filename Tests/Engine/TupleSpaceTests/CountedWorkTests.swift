@@ -49,6 +49,19 @@ struct CountedWorkTests {
         #expect((test.machine.work.shares.debts.map(\.paidAt) == debts) == (level == 12))
     }
 
+    @Test("A worker in debt can end a large job", arguments: [JobVerb.finish, .fail, .release])
+    func ending(verb: JobVerb) {
+        var test = site(level: 12)
+        test.write("job", Self.large, in: "q jobs")
+        let job = TestQueue.fields(
+            test.send(.job(JobRequest(.take, queue: "q", ["worker": "w", "timeout": 0])), as: "ann"))
+        test.harness.machine.work.shares.charge(
+            Limits.workPerCommand, to: CallerCounts.key(Array("ann".utf8)), at: 1_000)
+        let arguments: JobFields = ["error": verb == .fail ? "no" : nil, "ticket": job["ticket"]]
+        #expect(test.send(.job(JobRequest(verb, queue: "q", arguments)), as: "ann")?.failure == nil)
+        #expect(test.machine.heldCount == 0)
+    }
+
     @Test("Carried bytes pay for no search, and for no copies of a variable")
     func padding() {
         var test = site(level: 12, isInDebt: true)

@@ -28,6 +28,17 @@ struct JobChainTests {
         q.pass(seconds: 2 * 86_400)
         #expect(q["c"].finishNext() == step["id"])
         #expect(q[asked].send(.state, ["id": id])["result"] == "c")
+        #expect(q["c"].status(step["id"]) == .done)
+    }
+
+    @Test("cannot be claimed by a forged job in another queue")
+    func claimed() {
+        var q = TestQueue()
+        let id = q["b"].add("private")
+        let options: JobFields = ["id": id, "then": .list(["b"])]
+        q.test.write("job", "forged", "normal", options.value, in: "q jobs")
+        q.finishNext()
+        #expect(q["b"].send(.state, ["id": id])["job"] == "private")
     }
 
     @Test("leaves nothing behind when the results expire or are cleared")

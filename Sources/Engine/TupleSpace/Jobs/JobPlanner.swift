@@ -67,7 +67,12 @@ final class JobPlanner: JobDraft {
     }
 
     func fields(of id: TupleID) throws(Failure) -> [Value] {
-        try spend(planner.allowance.priceOfStep(bytes: size(of: id)))
+        let price = planner.allowance.priceOfStep(bytes: size(of: id))
+        // The take has paid for the session's job, and a debt must not keep its worker from ending it.
+        if price > Limits.freeWork / 16, seat.job?.tuple == id, seat.job?.ticket != nil {
+            planner.allowance.spare(price)
+        }
+        try spend(price)
         let tuple = machine.tuples.with(id.rawValue) { _, bytes in
             var reader = ByteReader(bytes)
             return try? Tuple(from: &reader)

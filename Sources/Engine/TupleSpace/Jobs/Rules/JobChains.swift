@@ -32,9 +32,10 @@ struct JobChains: JobRule {
 
     /// Follows a chain as far as the caller may read it. Any other id stands for its job in this queue.
     func step(of id: TupleID) throws(Failure) -> Step {
-        guard hasLinks, var link = try link(of: id, in: queue) else {
-            return Step(id: id, queue: queue, tuple: try queue.tuple(ofJob: id), isLinked: false)
-        }
+        let own = Step(id: id, queue: queue, tuple: try queue.tuple(ofJob: id), isLinked: false)
+        guard hasLinks, var link = try link(of: id, in: queue) else { return own }
+        // A forged job in an earlier queue can claim the id of one of this queue's jobs.
+        if link.step != id, try exists(own) { return own }
         while let next = try neighbour(of: link, \.next, back: \.previous) { link = next }
         return Step(id: id, queue: link.queue, tuple: try link.queue.tuple(ofJob: link.step), isLinked: true)
     }
@@ -50,8 +51,9 @@ struct JobChains: JobRule {
     }
 
     /// Whether the chain's present step is in its queue, or can be retried.
-    func goesOn(_ chain: TupleID) throws(Failure) -> Bool {
-        let step = try step(of: chain)
+    func goesOn(_ chain: TupleID) throws(Failure) -> Bool { try exists(step(of: chain)) }
+
+    private func exists(_ step: Step) throws(Failure) -> Bool {
         if draft.exists(step.tuple, in: step.queue.jobs) { return true }
         return try ifAllowed { () throws(Failure) in try step.queue.failedTuple(of: step.tuple) } != nil
     }

@@ -17,6 +17,12 @@ struct JobQueries: JobRule {
     private func state(of id: TupleID, _ tuple: TupleID) throws(Failure) -> JobFields {
         var found = try stateInQueue(tuple)
         if found == nil { found = try stateAfterEnd(of: id, tuple) }
+        // A later step's result is filed under the id of its chain.
+        if found == nil, case let chain = try JobChains(queue: queue).addedID(of: tuple), chain != id,
+            try queue.jobID(of: tuple) == id
+        {
+            found = try stateAfterEnd(of: chain, tuple)
+        }
         guard var state = found else { return .reply(.unknown, ["attempts": .int(0), "id": .decimal(id)]) }
         let failures = try JobFailing(queue: queue).failures(of: tuple)
         let attempts = failures.count + (state.status == .running || state.status == .done ? 1 : 0)
