@@ -123,6 +123,7 @@ public struct Replica: Sendable {
         raft = Node(id: id, cluster: cluster, recovered: recovered, settings: settings.raft, now: now, seed: seed)
         lastAtStart = raft.status.last
         if !lacksState { self.machine.begin(after: recovered.snapshot.index.rawValue) }
+        self.machine.prepareReplay(of: recovered.entries.filter { $0.kind == .command }.map(\.payload))
         subscriptions.dispatched = self.machine.lastPosition
     }
 

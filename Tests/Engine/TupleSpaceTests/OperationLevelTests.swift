@@ -47,6 +47,18 @@ struct OperationLevelTests {
         #expect(new.send(folding, as: "!") == .done)
     }
 
+    @Test("A log keeps the effect of an early verb only if 0.4.0 has built on it", arguments: [10, 11, 12] as [UInt32])
+    func replay(lastLevel: UInt32) {
+        var harness = TestMachine(level: 10).harness
+        harness.add(1, 1, Self.pause)
+        let early = harness.finish()
+        harness.add(0, 0, .raiseLevel(lastLevel))
+        let log = [early, harness.finish()]
+        harness.machine.prepareReplay(of: log)
+        for batch in log { harness.apply(batch) }
+        #expect(harness.machine.tupleCount == (lastLevel == 11 ? 1 : 0))
+    }
+
     @Test("An entry that ends with a new level can have the operations of that level", arguments: [1, Int.max])
     func raisingEntry(commandsPerPart: Int) {
         // Only the leader's announcement counts.

@@ -46,6 +46,18 @@ extension StateMachine {
         itemIndex = scan.offset
     }
 
+    /// Prepares the replay of a server's own log.
+    ///
+    /// If the log rises to the level of release 0.4.0, that release has replayed it before, and has executed the verbs that 0.3.0 had refused.
+    /// The later entries build on that: without such a job, each take would get the next one, and its `finish` would end a job that never ran.
+    package mutating func prepareReplay(of batches: [[UInt8]]) {
+        guard featureLevel < FeatureLevels.jobs else { return }
+        let wasReplayed = batches.contains { batch in
+            batch.withUnsafeBytes { BatchFrame.isValid($0) && BatchFrame.announcedLevel(in: $0) == FeatureLevels.jobs }
+        }
+        if wasReplayed { entryLevel = FeatureLevels.jobs }
+    }
+
     /// - Returns: false if there is nothing to apply.
     private mutating func begin(
         _ batch: UnsafeRawBufferPointer, at index: UInt64, into applied: inout Applied
@@ -58,8 +70,8 @@ extension StateMachine {
             note(.malformedBatch, UInt64(batch.count))
             return false
         }
-        entryLevel = featureLevel
-        if featureLevel < FeatureLevels.highest { entryLevel = max(featureLevel, BatchFrame.announcedLevel(in: batch)) }
+        entryLevel = max(entryLevel, featureLevel)
+        if featureLevel < FeatureLevels.highest { entryLevel = max(entryLevel, BatchFrame.announcedLevel(in: batch)) }
         var scan = ByteScan(batch, at: 1)
         leaseTime = max(leaseTime, scan.word())
         let time = min(scan.word(), Self.highestWallStamp)

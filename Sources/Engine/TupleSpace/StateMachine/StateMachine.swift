@@ -30,7 +30,7 @@ public struct StateMachine: Sendable {
     /// The ordinal of the next event within the entry being applied.
     var ordinal: UInt32 = 0
     /// The feature level that decides which operations the entry being applied can have. A leader accepts the operations of a new level at once,
-    /// and announces that level at the end of the same entry.
+    /// and announces that level at the end of the same entry. See also `prepareReplay`.
     var entryLevel: UInt32 = 0
     var acknowledgements = Acknowledgements()
     /// Hidden tuples that the entry being applied has written or returned. They are offered to the waiters before they become visible.
