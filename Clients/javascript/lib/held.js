@@ -1,4 +1,5 @@
 import { isCode, StarlingError } from "./errors.js";
+import { FULL } from "./replies.js";
 import { isAnswer, isOverload } from "./session.js";
 import { encodeTransaction } from "./transactions.js";
 import { encodeTuple } from "./values.js";
@@ -82,10 +83,23 @@ export class Held {
                 // request gets the same reply, so a failed step was not done by an earlier attempt either.
                 const isUndone = error instanceof StarlingError && (!error.mayBeDone || isCode(error, "statement-failed"));
                 const isRefused = isUndone && isAnswer(error) && !isCode(error, "session-expired", ...done);
-                if (isRefused) await session.change("POST", `${this.#path}/tuples`, `{"tuple":${encodeTuple(this.#tuple)}}`, { finishing: sequence });
+                if (isRefused) await this.#writeBack(/** @type {StarlingError} */ (error));
                 throw error;
             }
         });
+    }
+
+    /** @param {StarlingError} refusal the error of `finish` */
+    async #writeBack(refusal) {
+        const { session, sequence } = this.hold;
+        try {
+            await session.change("POST", `${this.#path}/tuples`, `{"tuple":${encodeTuple(this.#tuple)}}`, { finishing: sequence });
+        } catch (cause) {
+            // A full cluster has acknowledged nothing, so the tuple is still held.
+            if (FULL.includes(refusal.code) && isCode(cause, ...FULL)) throw cause;
+            const told = `the tuple may be gone, so write it again. finish failed: ${refusal.message}. Writing it back failed: ${cause}`;
+            throw new StarlingError("tuple-lost", told, { cause });
+        }
     }
 
     /**

@@ -203,6 +203,14 @@ describe("a worker", { concurrency: true }, () => {
         assert.deepEqual([await space.count(["tea"]), await space.count(["served"])], [0, 1]);
     }));
 
+    it("says that a tuple is lost if it cannot be written back", withCluster(async ({ client, faults }) => {
+        const space = client.space("orders");
+        await space.write("tea");
+        const held = await space.hold(["tea"]);
+        faults.tuples = refuse("limit-reached", 503);
+        await assert.rejects(held.finish({ take: { space, template: ["milk"] } }), { code: "tuple-lost" });
+    }));
+
     it("loses no plain tuple whose steps meet a full memory", withCluster(async ({ client, faults }) => {
         const space = client.space("orders");
         await space.write("tea");

@@ -5,7 +5,7 @@ import os
 from collections.abc import Awaitable, Callable, Coroutine, Generator
 from typing import Any, Generic, TypeVar
 
-from .errors import NoMatch, StarlingError
+from .errors import FULL, NoMatch, StarlingError
 from .operations import Done, Found, Transaction, Write
 from .session import Session
 from .sessions import Sessions
@@ -81,9 +81,16 @@ class Held(Generic[Fields]):
                 await self.session.acknowledge()
             raise
 
-    async def write_back(self, _: StarlingError) -> None:
+    async def write_back(self, refusal: StarlingError) -> None:
         """Writes the tuple again, because it was acknowledged although its results were refused."""
-        await self.sessions.do(Write(self.space, tuple_json(self.found.fields), None))
+        try:
+            await self.sessions.do(Write(self.space, tuple_json(self.found.fields), None))
+        except StarlingError as error:
+            # A full cluster has acknowledged nothing, so the tuple returns with the end of its session.
+            if refusal.code in FULL:
+                raise
+            told = f"tuple {self.id} may be gone, so write its fields again. `finish` failed: {refusal}. Writing it back failed: {error}"
+            raise StarlingError("tuple-lost", told) from error
 
     async def end(self, how: Callable[[], Awaitable[Result]]) -> Result | None:
         """Runs `how` at most once, and to completion even if the caller is cancelled. If its outcome is unknown, ends the session, too."""

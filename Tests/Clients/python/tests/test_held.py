@@ -2,7 +2,7 @@ import unittest
 
 from starling import steps
 from starling.errors import StarlingError
-from starling.operations import Transaction
+from starling.operations import Transaction, Write
 
 from .memory import Memory, connect
 
@@ -37,6 +37,16 @@ class HeldTests(unittest.IsolatedAsyncioTestCase):
         with self.assertRaisesRegex(StarlingError, "1 MiB"):
             await held.finish()
         self.assertEqual((repr(self.memory.all("jobs")), self.memory.hidden), ("[['resize', 640]]", []))
+
+    async def test_says_that_it_is_lost_if_it_cannot_be_written_back(self):
+        def refuse(operation):
+            if isinstance(operation, Write):
+                raise StarlingError("limit-reached", "the memory is full")
+
+        held = await self.jobs.take("resize", int)
+        self.memory.before = refuse
+        with self.assertRaisesRegex(StarlingError, "step 1.*memory is full.*tuple-lost"):
+            await held.finish(steps.take("nowhere", "anything"))
 
     async def test_is_still_held_after_busy(self):
         def refuse(operation):
