@@ -192,7 +192,7 @@ struct TransactionTests {
         #expect(transaction.problem()?.contains(problem) == true, "\(transaction.problem() ?? "nothing")")
         #expect(throws: Failure.self) { try Operation.statement(transaction).validate() }
         // As bytes too, wherever they come from.
-        var harness = Harness(sessions: 1)
+        var harness = TestMachine(level: FeatureLevels.queues).harness
         guard case .failed(let failure)? = harness.reply(1, 1, .statement(transaction)) else {
             return #expect(Bool(false))
         }

@@ -19,6 +19,8 @@ struct TestBackup {
         }
         let next = machine.appliedIndex + 1
         batch.finish(leaseTime: 0, wallStamp: 1).withUnsafeBytes { machine.apply($0, at: next, into: &applied) }
+        // The state of a feed has no feature level.
+        machine.featureLevel = FeatureLevels.highest
         self.machine = machine
     }
 

@@ -23,7 +23,10 @@ struct FederatedMicroblog {
     var federationMaintenance: FederationMaintenance { blog.federationMaintenance }
 
     /// Gives the body the people of `TestMicroblog`, with federation turned on.
-    static func use(memoryLimit: UInt64 = 0, level: UInt32 = 0, _ body: (FederatedMicroblog) async throws -> Void)
+    static func use(
+        memoryLimit: UInt64 = 0, level: UInt32 = FeatureLevels.highest,
+        _ body: (FederatedMicroblog) async throws -> Void
+    )
         async throws
     {
         try await TestMicroblog.use(memoryLimit: memoryLimit, level: level, { $0.endpoint = { Self.endpoint } }) {

@@ -4,6 +4,7 @@ import HTTPServer
 import Microblog
 @testable import TestGateway
 import Testing
+import TupleSpace
 
 extension TestBrowser {
     fileprivate func confirm(_ path: String, _ fields: [(String, String)] = []) async throws -> RawClient.Reply {
@@ -51,8 +52,11 @@ extension TestBrowser {
 
 @Suite("Second factors on the page")
 struct SecondFactorPageTests {
-    private func withPeople(_ body: (_ alice: TestBrowser, _ bob: TestBrowser) async throws -> Void) async throws {
-        try await withServer { client in
+    private func withPeople(
+        store: InMemoryTupleStore = InMemoryTupleStore(),
+        _ body: (_ alice: TestBrowser, _ bob: TestBrowser) async throws -> Void
+    ) async throws {
+        try await withServer(store: store) { client in
             let (alice, bob) = (TestBrowser(client, "alice"), TestBrowser(client, "bob"))
             try await alice.setUp()
             try await bob.signUp(invitedBy: alice)
@@ -152,7 +156,8 @@ struct SecondFactorPageTests {
 
     @Test("Exports and the activity log have no secrets, and an admin's token reads none even without the policy")
     func secrets() async throws {
-        try await withPeople { alice, _ in
+        let store = InMemoryTupleStore()
+        try await withPeople(store: store) { alice, _ in
             let (key, codes) = try await alice.addApp()
             let reply = try await alice.requestKey(code: codes[0])
             let token = try #require(reply.body.firstMatch(of: #/"token":"([^"]+)"/#)?.1)
@@ -163,7 +168,8 @@ struct SecondFactorPageTests {
             let (admin, space) = (
                 Application(client: alice.client, id: "", token: String(token)), "/v1/spaces/credentials"
             )
-            #expect(try await admin.ask("DELETE", "\(space)/policy").status == 200)
+            #expect(try await admin.ask("DELETE", "\(space)/policy").status == 403)
+            _ = try await store.acting(as: .operator).setPolicy(nil, of: "credentials")
             let template = #""template":[null,null,null,null]"#
             let read = #"{"read":{"space":"credentials",\#(template)}}"#
             for (path, body) in [
