@@ -35,7 +35,9 @@ struct MutationTests {
             let text = try String(contentsOf: Repository.url("Sources/Engine/" + file), encoding: .utf8)
             let declared = text.matches(of: /public static let (\w+) = \w*Mutations\(/).map { String($0.1) }
             #expect(declared.count >= 5)
-            #expect(Set(declared) == Set(KnownMutation.all.filter { $0.layer == layer }.map(\.name)))
+            // This one switches off no defence.
+            let defences = Set(declared).subtracting(["pricesAreEstimated"])
+            #expect(defences == Set(KnownMutation.all.filter { $0.layer == layer }.map(\.name)))
         }
         for mutation in KnownMutation.all where mutation.proof == .directedTest {
             #expect(mutation.directedTest != nil, "nothing shows that \(mutation.name) matters")

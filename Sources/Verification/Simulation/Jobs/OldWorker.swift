@@ -11,7 +11,7 @@ final class OldWorker: QueueProgram {
         /// A command after which the job is still held.
         case note(OldTransactions.Steps)
         case release
-        /// These two acknowledge the take, even if they are refused.
+        /// These two acknowledge the take. If they are refused, the next command does.
         case store(Record)
         case end(Operation)
     }

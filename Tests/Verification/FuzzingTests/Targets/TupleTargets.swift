@@ -21,7 +21,8 @@ extension FuzzTarget {
                 "TupleSpace.Transaction.init(from:extended:)", "TupleSpace.ReservationAction.init(from:)",
                 "TupleSpace.FailureTuple.init(from:)", "TupleSpace.Policy.init(from:)",
                 "TupleSpace.TokenRecord.init(from:)", "TupleSpace.TokenDigest.init(from:)",
-                "TupleSpace.JobRequest.init(from:asQuery:)", "TupleSpace.JobFields.init(from:)",
+                "TupleSpace.Policy.init(from:at:)", "TupleSpace.Operation.decode(_:at:underKey:)",
+                "TupleSpace.JobRequest.init(from:asQuery:at:)", "TupleSpace.JobFields.init(from:)",
                 "TupleSpace.NextRun.init(from:)",
             ],
             seeds: { (Samples.operations + Samples.verbs).map { Samples.encoded($0) } }
