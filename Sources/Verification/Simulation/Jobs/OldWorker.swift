@@ -11,7 +11,7 @@ final class OldWorker: QueueProgram {
         /// A command after which the job is still held.
         case note(OldTransactions.Steps)
         case release
-        /// These two acknowledge the take. If they are refused, the next command does.
+        /// These two acknowledge the take, unless a cluster of level 12 refuses them for now.
         case store(Record)
         case end(Operation)
     }
@@ -56,6 +56,8 @@ final class OldWorker: QueueProgram {
         case (.take, _): session.rest(milliseconds: 20...200)
         case (.begin(let job), .statement(_, let results)): run(job, hasDied: results[1].isFound, session)
         case (.begin, _), (.note, .failed): session.abandon()
+        // The released Python worker drops its session if it can neither finish a tuple nor write it back.
+        case (.end, .failed(let failure)) where failure.code == .limitReached: session.abandon()
         case (.store(let job), .failed(let failure)):
             steps = [
                 .end(.always(failure.code == .statementFailed ? transactions.ending(job) : transactions.givingUp(job)))

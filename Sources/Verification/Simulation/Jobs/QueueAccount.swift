@@ -88,10 +88,7 @@ struct QueueAccount {
 
     mutating func noteOldTransaction(lacksMemory: Bool) {
         claims.isOld = true
-        guard lacksMemory else { return }
-        // From level 12 on, the refusal leaves the tick held, and the worker's next command acknowledges it.
-        let lost = now.marks("schedule").filter { now.ticks(of: $0).allSatisfy { $0.place == .held } }
-        lostSchedules.formUnion(lost.map(\.id))
+        if lacksMemory { lostSchedules.formUnion(now.marks("schedule").filter { now.ticks(of: $0).isEmpty }.map(\.id)) }
     }
 
     mutating func noteOldRelease(in session: SessionID) { oldHolders = oldHolders.filter { $0.value != session } }
