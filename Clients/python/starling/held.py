@@ -77,14 +77,18 @@ class Held(Generic[Fields]):
             # An acknowledgement counts even if the command that carries it fails. But the command may have been refused before that.
             if error.is_final:
                 self.session.keep_on(taken)
-                await self.write_back(error)
+                await self._save(error)
                 await self.session.acknowledge()
             raise
 
-    async def write_back(self, refusal: StarlingError) -> None:
+    async def write_back(self, _: StarlingError) -> None:
         """Writes the tuple again, because it was acknowledged although its results were refused."""
+        await self.sessions.do(Write(self.space, tuple_json(self.found.fields), None))
+
+    async def _save(self, refusal: StarlingError) -> None:
+        """Writes the tuple back, or says that it is lost."""
         try:
-            await self.sessions.do(Write(self.space, tuple_json(self.found.fields), None))
+            await self.write_back(refusal)
         except StarlingError as error:
             # A full cluster has acknowledged nothing, so the tuple returns with the end of its session.
             if refusal.code in FULL:

@@ -26,7 +26,7 @@ import Testing
                 "--checks",
                 "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance",
             ]
-            let (described, verbs) = (52, 20)
+            let (described, verbs) = (53, 21)
             let ofPolicies = ["--include-path-regex", "/policy$", "--header", "Authorization: Bearer \(token)"]
             let runs: [(Bool, [String], Int)] = [
                 (true, ["--exclude-path-regex", "^/v1/queues/"], described - verbs),
