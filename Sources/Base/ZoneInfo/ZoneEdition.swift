@@ -1,6 +1,6 @@
 /// Says which of two machines has the newer rules for a zone. A stored time names the edition that it follows, and no older one may change it.
 package struct ZoneEdition: Hashable, Comparable, Sendable {
-    /// Of the tz database, such as `2026f`. For tables without a version, the year in which the zone's file was modified.
+    /// The version of the tz database, such as `2026f`. For tables without a version, the year in which the zone's file was modified.
     let version: String
     /// When the zone's file was modified, in ms since 1970. This orders files that somebody has compiled or patched.
     let modified: Int

@@ -70,6 +70,7 @@ struct PriceComparison {
         }
         let search = Operation.take([.any, .any, .prefix("z")], from: "blog")
         run.measure("priced as on disk;a prefix, among 30,000 posts in memory", search)
+        // After a read error, searches would find nothing, and their times would mislead.
         let files = TupleFolder(folder, files: PosixFileSystem(), settings: .init()) { fatalError($0) }
         if let move = run.driver.machine.beginMove(keeping: 0, inStepsOf: .max), let result = try files.perform(move) {
             run.driver.machine.finish(result)
