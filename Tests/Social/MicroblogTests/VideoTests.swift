@@ -91,15 +91,12 @@ struct VideoTests {
         // This launcher runs ffprobe, but sleeps instead of running ffmpeg, so the conversion cannot finish.
         let launcher = FileManager.default.temporaryDirectory.appending(path: "launcher-\(UUID())").path
         let script = """
-            #!/bin/sh
             until [ "$1" = -- ]; do shift; done
             shift
             case $1 in */ffmpeg) : > "$0.started"; exec /bin/sleep 120 ;; esac
             exec "$@"
             """
-        try #require(
-            FileManager.default.createFile(
-                atPath: launcher, contents: Data(script.utf8), attributes: [.posixPermissions: 0o700]))
+        try ShellScript.write(script, to: launcher)
         defer { for path in [launcher, launcher + ".started"] { unlink(path) } }
         try await withUpload { _, pictures, _, draft in
             let id = draft.details.images[0].id

@@ -1,5 +1,6 @@
 import Foundation
 import InputFiles
+import Repository
 import Synchronization
 import Testing
 
@@ -38,9 +39,8 @@ struct PictureProcessTests {
         defer { try? FileManager.default.removeItem(at: folder) }
         let program = folder.appending(path: "program").path
         let text =
-            "#!/bin/sh\necho x >> \(folder.path)/asked\n[ $(wc -l < \(folder.path)/asked) -gt 1 ] && printf 'image/jpeg\\nimage/png\\nlibvips yes\\nsandbox seccomp\\n'\n"
-        try text.write(toFile: program, atomically: true, encoding: .utf8)
-        try FileManager.default.setAttributes([.posixPermissions: 0o700], ofItemAtPath: program)
+            "echo x >> \(folder.path)/asked\n[ $(wc -l < \(folder.path)/asked) -gt 1 ] && printf 'image/jpeg\\nimage/png\\nlibvips yes\\nsandbox seccomp\\n'\n"
+        try ShellScript.write(text, to: program)
         let processor = PictureProcessor(.program(program))
         // The first time it fails, which is not kept.
         #expect(await processor.abilities() == nil)
@@ -59,9 +59,8 @@ struct PictureProcessTests {
     func missingVips(installed: String) async throws {
         let program = FileManager.default.temporaryDirectory.appending(path: "formats-\(UUID().uuidString)").path
         defer { try? FileManager.default.removeItem(atPath: program) }
-        let text = "#!/bin/sh\nprintf 'image/jpeg\\nlibvips \(installed)\\nsandbox seccomp\\n'\n"
-        try text.write(toFile: program, atomically: true, encoding: .utf8)
-        try FileManager.default.setAttributes([.posixPermissions: 0o700], ofItemAtPath: program)
+        let text = "printf 'image/jpeg\\nlibvips \(installed)\\nsandbox seccomp\\n'\n"
+        try ShellScript.write(text, to: program)
         let lines = Mutex<[String]>([])
         let processor = PictureProcessor(.program(program)) { line in lines.withLock { $0.append(line) } }
         for _ in 1...2 { #expect(await processor.abilities()?.hasSizes == (installed == "yes")) }

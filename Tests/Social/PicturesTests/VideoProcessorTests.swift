@@ -118,10 +118,8 @@ struct VideoProcessorTests {
     func priority(source: String, waits: Bool) async throws {
         // This launcher notes its arguments, and enters no sandbox.
         let launcher = "/tmp/launcher-\(UUID())"
-        let script = "#!/bin/sh\necho \"$@\" >> $0.log\nuntil [ $1 = -- ]; do shift; done\nshift\nexec \"$@\"\n"
-        try #require(
-            FileManager.default.createFile(
-                atPath: launcher, contents: Data(script.utf8), attributes: [.posixPermissions: 0o755]))
+        let script = "echo \"$@\" >> $0.log\nuntil [ $1 = -- ]; do shift; done\nshift\nexec \"$@\"\n"
+        try ShellScript.write(script, to: launcher)
         defer { for path in [launcher, launcher + ".log"] { unlink(path) } }
         let noting = try #require(VideoProcessor(launcher: launcher))
         let file = try TemporaryFile(SampleVideo.bytes(source, as: "wav"), in: "/tmp")

@@ -1,4 +1,5 @@
 import Foundation
+import Repository
 import Testing
 
 @testable import Pictures
@@ -11,10 +12,7 @@ struct VideoTrialTests {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(atPath: folder) }
         for name in ["ffmpeg", "ffprobe"] {
-            let script = Data("#!/bin/sh\n\(code)\nexec \(name) \"$@\"\n".utf8)
-            try #require(
-                FileManager.default.createFile(
-                    atPath: "\(folder)/\(name)", contents: script, attributes: [.posixPermissions: 0o755]))
+            try ShellScript.write("\(code)\nexec \(name) \"$@\"", to: "\(folder)/\(name)")
         }
         return await (try #require(VideoProcessor(launcher: nil, searchPath: folder))).trial(in: folder)
     }
