@@ -50,6 +50,12 @@ struct RegexAutomatonTests {
     @Test("It finds both cases of a letter where Debian 12's RE2 loses one")
     func cases() { #expect(search("a|[Aa]", in: ["A", "a", "b"]).results == [true, true, false]) }
 
+    @Test("A waiter needs no automaton for a text that lacks the plain characters of each alternative")
+    func alternatives() {
+        let found = ["draft-18", "draft-17"].map { search("report-17|draft-17", in: [$0]) }
+        #expect(found.flatMap(\.results) == [false, true] && found[0].work < 500)
+    }
+
     @Test("Nested repetitions do not multiply the program")
     func nesting() {
         let found = search(String(repeating: "(", count: 16) + "a" + String(repeating: ")+", count: 16), in: ["aa"])

@@ -27,14 +27,14 @@ struct RegexMatcher {
         return automaton?.matches(text, &allowance)
     }
 
-    /// Whether a text lacks a run of plain characters that every match has.
+    /// Whether each alternative of the expression requires a run of plain characters that the text lacks.
     private func lacksPlainPart(_ text: UnsafeRawBufferPointer, _ price: inout Int) -> Bool {
         var (start, at, depth, lacksOne) = (0, 0, 0, false)
         while at <= pattern.count {
             var end = at
             let isRequired = depth == 0
-            switch at < pattern.count ? Unicode.Scalar(pattern[at]) : "$" {
-            case "|" where isRequired: return false
+            let sign = at < pattern.count ? Unicode.Scalar(pattern[at]) : "|"
+            switch sign {
             case "*", "?", "{":
                 // The last character may be optional.
                 repeat { end -= 1 } while end > start && UTF8.isContinuation(pattern[end])
@@ -43,16 +43,20 @@ struct RegexMatcher {
             case "\\": at += 1
             case "(": depth += 1
             case ")": depth -= 1
-            case "+", ".", "^", "$": break
+            case "+", ".", "^", "$", "|": break
             default:
                 at += 1
                 continue
             }
             if isRequired, !lacksOne, end > start { lacksOne = lacks(start..<end, in: text, &price) }
+            if isRequired, sign == "|" {
+                guard lacksOne, at < pattern.count else { return lacksOne }
+                lacksOne = false
+            }
             at += 1
             start = at
         }
-        return lacksOne
+        return false
     }
 
     /// The place of the next such sign that is not escaped.
