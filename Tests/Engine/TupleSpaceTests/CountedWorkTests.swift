@@ -49,6 +49,24 @@ struct CountedWorkTests {
         #expect((test.machine.work.shares.debts.map(\.paidAt) == debts) == (level == 12))
     }
 
+    @Test("A costly command leaves its caller's cheap waiters their free work", arguments: [11, 12] as [UInt32])
+    func ownWaiter(level: UInt32) {
+        var budget = WorkBudget()
+        budget.terms = site(level: level).machine.termsOfWork
+        Array("ann".utf8).withUnsafeBytes { name in
+            let (command, waiter) = (WorkBudget.Payer(name, hasWaited: false), WorkBudget.Payer(name, hasWaited: true))
+            func spends(_ work: Int, as payer: WorkBudget.Payer) -> Bool {
+                var allowance = budget.allowance(for: payer)
+                defer { budget.charge(allowance, to: payer) }
+                return allowance.spend(work)
+            }
+            let results = [
+                spends(Limits.workPerCommand, as: command), spends(Limits.freeWork, as: waiter), spends(1, as: waiter),
+            ]
+            #expect(results == [true, level == 12, false])
+        }
+    }
+
     @Test("A worker in debt can end a large job", arguments: [JobVerb.finish, .fail, .release])
     func ending(verb: JobVerb) {
         var test = site(level: 12)

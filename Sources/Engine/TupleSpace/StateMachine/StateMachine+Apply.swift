@@ -96,7 +96,7 @@ extension StateMachine {
         let isCounted = featureLevel >= FeatureLevels.countedWork
         return .init(
             isEnforced: featureLevel >= FeatureLevels.workBudget && !mutations.contains(.workIsUnlimited),
-            hasShares: rights.hasPolicies, sparesWrites: isCounted,
+            hasShares: rights.hasPolicies, sparesWrites: isCounted, separatesWaiters: isCounted,
             tariff: isCounted && !mutations.contains(.pricesAreEstimated) ? .counted : .estimated,
             misses: tuples.examinedCandidates, leaseTime: leaseTime)
     }

@@ -11,6 +11,8 @@ struct WorkBudget: Sendable {
         /// Callers have shares only where policies tell them apart.
         var hasShares = false
         var sparesWrites = false
+        /// Whether a caller's waiters have free work of their own, which that caller's command cannot use up.
+        var separatesWaiters = false
         var tariff = WorkPrices.Tariff.estimated
         var misses = Limits.examinedCandidates
         var leaseTime: UInt64 = 0
@@ -20,16 +22,20 @@ struct WorkBudget: Sendable {
         let name: UnsafeRawBufferPointer
         let isOperator: Bool
         /// One write can wake thousands of waiters, so their writes are not spared.
-        private(set) var hasWaited = false
+        let hasWaited: Bool
 
-        init(_ caller: Caller) { (name, isOperator) = (caller.charged.name, caller.name.isEmpty && caller.isAdmin) }
+        init(_ name: UnsafeRawBufferPointer, isOperator: Bool = false, hasWaited: Bool) {
+            (self.name, self.isOperator, self.hasWaited) = (name, isOperator, hasWaited)
+        }
+
+        init(_ caller: Caller) {
+            self.init(caller.charged.name, isOperator: caller.name.isEmpty && caller.isAdmin, hasWaited: false)
+        }
 
         /// Of all marked credentials, only an operator's has one byte.
         init(_ waiter: WaiterView) {
-            (name, isOperator) = (
-                Credential.payer(in: waiter.credential) ?? waiter.caller, waiter.credential.count == 1
-            )
-            hasWaited = true
+            let name = Credential.payer(in: waiter.credential) ?? waiter.caller
+            self.init(name, isOperator: waiter.credential.count == 1, hasWaited: true)
         }
 
         var isServer: Bool { name.first == Self.server.first && name.elementsEqual(Self.server) }
@@ -44,6 +50,10 @@ struct WorkBudget: Sendable {
         let key: UInt64
         let hasShare: Bool
         var caller: CostlyCaller
+        /// The part of the caller's work that their waiters have done.
+        var waitersWork = 0
+
+        func work(ofWaiters: Bool) -> Int { ofWaiters ? waitersWork : caller.work - waitersWork }
     }
 
     /// The log names callers who do this much work in one command.
@@ -85,7 +95,8 @@ struct WorkBudget: Sendable {
         let key = payer.key
         let place = Int(places[key])
         let own = place > 0 ? accounts[place - 1].caller.work : 0
-        let free = max(0, Limits.freeWork - own)
+        let used = place > 0 && terms.separatesWaiters ? accounts[place - 1].work(ofWaiters: payer.hasWaited) : own
+        let free = max(0, Limits.freeWork - used)
         if terms.hasShares, payer.hasShare, shares.isUsedUp(by: key, with: own, at: terms.leaseTime) {
             return WorkAllowance(work: free, misses: terms.misses, because: .share)
         }
@@ -104,11 +115,15 @@ struct WorkBudget: Sendable {
 
     private mutating func record(_ work: Int, for payer: Payer) {
         let key = payer.key
-        let place = Int(places.add(key, UInt64(accounts.count + 1)))
-        guard place == 0 else { return accounts[place - 1].caller.work += work }
-        let caller = CostlyCaller(
-            name: String(decoding: payer.name, as: UTF8.self), isOperator: payer.isOperator, work: work)
-        accounts.append(Account(key: key, hasShare: payer.hasShare, caller: caller))
+        var place = Int(places.add(key, UInt64(accounts.count + 1)))
+        if place == 0 {
+            let caller = CostlyCaller(
+                name: String(decoding: payer.name, as: UTF8.self), isOperator: payer.isOperator, work: 0)
+            accounts.append(Account(key: key, hasShare: payer.hasShare, caller: caller))
+            place = accounts.count
+        }
+        accounts[place - 1].caller.work += work
+        if payer.hasWaited { accounts[place - 1].waitersWork += work }
     }
 
     /// Ends a command, and adds its costly parts to their callers' debts.
