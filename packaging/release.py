@@ -10,6 +10,7 @@ from pathlib import Path
 import archive
 import check_archive
 import check_package
+import client_packages
 import container
 import debian_package
 import release_number
@@ -47,6 +48,8 @@ def make(program: Program, commit: str, check: bool, image: bool) -> Path:
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
     package, files = debian_package.build(program, folder), archive.build(program, folder)
+    client_packages.wheel(program.version, folder)
+    client_packages.npm_package(program.version, folder)
     sources = f"starling-{program.version}"
     subprocess.run(["git", "archive", f"--prefix={sources}/", "-o", folder / f"{sources}-sources.tar.gz", "HEAD"], check=True)
     for name in ("Containerfile", "compose.yaml", "kubernetes.yaml"):
@@ -67,6 +70,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="script/release", description=__doc__)
     parser.add_argument("--number", metavar="1.2.3", help="only write the next release's number to the program and all packages")
     parser.add_argument("--program", type=Path, help="a program that was built from this commit; without it a release build is made")
+    parser.add_argument("--tag", help="fail at once unless this is the release's number")
     parser.add_argument("--check", action="store_true", help="try everything in clean systems; needs root")
     parser.add_argument("--image", action="store_true", help="also make the container image, as a file; needs root")
     arguments = parser.parse_args()
@@ -74,7 +78,10 @@ def main() -> None:
         release_number.advance(arguments.number)
         print(f"The next release is {arguments.number}. Read `git diff`, then: git commit -am 'Begin {arguments.number}'")
         return
-    commit = check_commit(release_number.current())
+    version = release_number.current()
+    if arguments.tag not in (None, version):
+        raise SystemExit(f"the tag is {arguments.tag}, but this commit is release {version}. Delete the tag, and push the tag {version}.")
+    commit = check_commit(version)
     if not arguments.program:
         subprocess.run(["script/bootstrap", "package"], check=True)
         subprocess.run(BUILD.split(), check=True)

@@ -1,4 +1,4 @@
-# Runs the tests. For a tag, it also makes the release's files. All logic is in the scripts.
+# Runs the tests. For a tag, it also makes the release's files, and publishes them.
 name: Starling
 
 on:
@@ -36,11 +36,29 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: script/bootstrap test
-      - run: script/release --image
+      - run: script/bootstrap package
+      - run: script/release --image --tag "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
         with:
           name: starling-${{ github.ref_name }}
-          path: .build/release-files
+          path: .build/release-files/${{ github.ref_name }}
           include-hidden-files: true
           if-no-files-found: error
+
+  # Only this job may write, and it runs no code of the project or its tools.
+  publish:
+    needs: release
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: starling-${{ github.ref_name }}
+      - run: sha256sum --check --strict SHA256SUMS
+      # The release stays a draft until all its files have arrived.
+      - run: gh release create "$GITHUB_REF_NAME" --verify-tag --title "Starling $GITHUB_REF_NAME" --notes-file NOTES.md ./*
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
