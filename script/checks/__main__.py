@@ -3,12 +3,19 @@
 import sys
 
 import command
-import quick_plan
+import full_plan
+import short_plan
 import slow_plan
+from command import Plan
 
-TEST = """The checks for every commit: formatting, linting, a build without warnings, unit tests, simulations, each feature once with real
-processes, and compatibility with each earlier release. They need no root once their packages are installed.
+TEST = """Without a name, the short run: the engine's tests, seeds of the simulator, a site on three real servers, who may read a post, and
+the last release's data. It shares the demo's build, and installs no browser.
 
+`all` adds the other checks for every commit: formatting, linting, all unit tests, each feature once with real processes, and
+compatibility with each earlier release. No job needs root once its packages are installed.
+
+  script/test all                      what CI runs
+  script/test all --continue           after the short run, only the rest
   script/test unit                     only the unit tests and simulations
   script/test commands/Tuple clients   one job and one group
   SEEDS=5000 script/test unit/seeds    more simulated seeds"""
@@ -20,8 +27,9 @@ chaos, sanitizers, the demo, the packages in clean systems, and upgrades from ea
   SEEDS=5000 script/verify simulations     one group, with more seeds"""
 
 name = sys.argv.pop(1)
-description, plan = {"test": (TEST, quick_plan.jobs), "verify": (VERIFY, slow_plan.jobs)}[name]
+test, short = Plan(full_plan.jobs, ["script/bootstrap", "test"]), Plan(short_plan.jobs, ["script/bootstrap", "short"])
+verify = Plan(slow_plan.jobs, ["script/bootstrap", "verify"])
 try:
-    sys.exit(command.main(f"script/{name}", description, plan, ["script/bootstrap", name]))
+    sys.exit(command.main(f"script/{name}", *{"test": (TEST, test, short), "verify": (VERIFY, verify, verify)}[name]))
 except KeyboardInterrupt:
     sys.exit(130)

@@ -1,11 +1,12 @@
-"""The last job of script/test. It fails if a test belongs to no job."""
+"""The last job of `script/test all`. It fails if a test belongs to no job."""
 
 import subprocess
 import sys
 from collections import Counter
 from pathlib import PurePath
 
-import quick_plan
+import builds
+import full_plan
 import slow_plan
 import swift_tests
 from job import Job, file_of
@@ -41,13 +42,13 @@ def swift_tests_without_job(built: list[str], reports: list[str], thorough: list
 
 
 def main() -> None:
-    built = subprocess.check_output([*swift_tests.RUNNER.split(), "--list-tests"], text=True).splitlines()
+    built = subprocess.check_output([*swift_tests.runner(builds.ALL_TESTS), "--list-tests"], text=True).splitlines()
     reports = [file_of(job.name, "xml").read_text("utf-8") for job in swift_tests.quick_jobs()]
     thorough = [test for test in swift_tests.marked_tests() if test.is_thorough]
     lost = swift_tests_without_job(built, reports, thorough)
-    lost += files_without_job([*source_files()], quick_plan.jobs() + slow_plan.jobs())
+    lost += files_without_job([*source_files()], full_plan.jobs() + slow_plan.jobs())
     if lost:
-        sys.exit("These tests belong to no job. Add them to script/checks/quick_plan.py:\n" + "\n".join(lost))
+        sys.exit("These tests belong to no job. Add them to script/checks/full_plan.py:\n" + "\n".join(lost))
     print(f"All {len(built)} Swift tests have a job, {len(thorough)} of them in script/verify.")
 
 

@@ -9,6 +9,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable
+from dataclasses import dataclass
 from pathlib import Path
 
 import pool
@@ -21,10 +22,17 @@ from result import State, result_of
 DURATIONS = Path(__file__).with_name("durations.json")
 
 
+@dataclass(frozen=True)
+class Plan:
+    jobs: Callable[[], list[Job]]
+    # The command that installs what the jobs need.
+    bootstrap: list[str]
+
+
 def parser_of(script: str, description: str) -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(script, description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="JOB", help="run only these jobs or groups, and the builds that they need")
-    parser.add_argument("--list", action="store_true", help="print the jobs, and run nothing")
+    parser.add_argument("--list", action="store_true", help="print all jobs, or the named ones, and run nothing")
     parser.add_argument("--continue", dest="continues", action="store_true", help="omit the jobs that have passed with the same files")
     parser.add_argument("--cores", type=int, default=len(os.sched_getaffinity(0)), metavar="N", help="size the pool for N cores")
     parser.add_argument("--save-durations", action="store_true", help="store the last run's times, by which the longest jobs go first")
@@ -65,15 +73,18 @@ def lock(script: str) -> None:
         sys.exit(f"{script}: script/test or script/verify is already running in this checkout. Wait for it, or use another clone.")
 
 
-def main(script: str, description: str, plan: Callable[[], list[Job]], bootstrap: list[str]) -> int:
+def main(script: str, description: str, full: Plan, default: Plan) -> int:
+    """The default plan is a part of the full one. It runs if no job is named."""
     start = time.monotonic()
     parser = parser_of(script, description)
     options = parser.parse_intermixed_args()
     if options.cores < 1:
         parser.error(f"--cores must be at least 1, and is {options.cores}")
     use_this_python()
+    all_jobs, default_jobs = full.jobs(), default.jobs()
+    is_default = not (options.names or options.list or options.save_durations)
     try:
-        jobs = selection.named(options.names, plan()) if options.names else plan()
+        jobs = default_jobs if is_default else selection.named(options.names or ["all"], all_jobs)
     except LookupError as error:
         parser.error(str(error))
     if options.list:
@@ -87,8 +98,8 @@ def main(script: str, description: str, plan: Callable[[], list[Job]], bootstrap
     print_left_out(left_out)
     jobs = [job for job in jobs if not any(job.name in names for names in left_out.values())]
     lock(script)
-    print(f"{script}: {counted(len(jobs), 'job')} on {counted(options.cores, 'core')}{'' if left_out else ', none left out'}")
-    if status := subprocess.call(bootstrap):
+    print(f"{script}: {len(jobs)} of {counted(len(all_jobs), 'job')}, on {counted(options.cores, 'core')}")
+    if status := subprocess.call((default if set(jobs) <= set(default_jobs) else full).bootstrap):
         return status
     digest = sources.digest()
     pending = selection.unfinished(jobs, digest) if options.continues else jobs
@@ -98,4 +109,4 @@ def main(script: str, description: str, plan: Callable[[], list[Job]], bootstrap
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, signal.default_int_handler)
     pool.run(pending, digest, durations(), options.cores, report.show_progress)
-    return 0 if report.finish(left_out) else 1
+    return 0 if report.finish(left_out, [job for job in all_jobs if is_default and job not in default_jobs]) else 1

@@ -39,6 +39,8 @@ class Job:
     kind: Kind = Kind.REAL
     # The jobs that must have passed.
     needs: tuple[str, ...] = ()
+    # The jobs that must have ended, if they run at all.
+    follows: tuple[str, ...] = ()
     # The job is left out if the machine lacks one of these.
     requires: tuple[Requirement, ...] = ()
     # It asserts a duration, so it starts after all builds, and has priority.

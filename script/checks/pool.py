@@ -32,7 +32,7 @@ def slots(cores: int) -> dict[Kind, int]:
 
 
 def waits_for(job: Job, other: Job) -> bool:
-    if other.name in job.needs:
+    if other.name in job.needs + job.follows:
         return True
     if job.kind == Kind.EXCLUSIVE:
         return other.kind not in (Kind.EXCLUSIVE, Kind.COMPUTING)
@@ -42,7 +42,8 @@ def waits_for(job: Job, other: Job) -> bool:
 def ninja_file(jobs: list[Job], durations: dict[str, int], cores: int) -> str:
     @cache
     def remaining_seconds(name: str) -> int:
-        return durations.get(name, USUAL_SECONDS) + max((remaining_seconds(job.name) for job in jobs if name in job.needs), default=0)
+        later = [job.name for job in jobs if name in job.needs + job.follows]
+        return durations.get(name, USUAL_SECONDS) + max(map(remaining_seconds, later), default=0)
 
     command = shlex.join(["exec", "setpriv", "--pdeathsig", "TERM", sys.executable, execution.__file__]).replace("$", "$$")
     lines = [f"builddir = {FOLDER}", "rule job", f"  command = {command} $name"]

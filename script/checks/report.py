@@ -5,14 +5,14 @@ import shutil
 import sys
 import textwrap
 import time
-from collections import Counter
+from collections import Counter, defaultdict
 
+from failures import excerpt, first_error
 from job import Job, Kind, file_of
 from result import Result, State, result_of
 
 # Without a terminal, the running jobs are named after this many silent seconds.
 SILENCE = 30
-EXCERPT_LINES = 30
 
 
 def clock(seconds: float) -> str:
@@ -27,18 +27,23 @@ def log_of(job: Job) -> str:
     return file_of(job.name, "log").read_text("utf-8", "replace")
 
 
-def excerpt(log: str) -> str:
-    """The lines from the first failure on, or else the last ones. Lines about passing tests are left out."""
-    lines = [line[:300] for line in log.splitlines()[1:] if not re.match(r"[◇✔]|passed |\[\d+/\d+\]|.* \.\.\. ok$|\s*$", line)]
-    # The last line only says that the job has failed.
-    first = next((index for index, line in enumerate(lines[:-1]) if re.match(r"[✘✖]|FAIL|ERROR|.*\berror: ", line)), -EXCERPT_LINES)
-    return "\n".join(lines[first:][:EXCERPT_LINES])
+def print_wrapped(text: str) -> None:
+    print(textwrap.fill(text, 120, initial_indent="    ", subsequent_indent="    ", break_on_hyphens=False))
+
+
+def print_first_errors(failed: list[Job]) -> None:
+    """CI shows only the end of a log. So each error gets one line, with all jobs that have it."""
+    names = defaultdict(list)
+    for job in failed:
+        names[first_error(log_of(job))].append(job.name)
+    for error, jobs in names.items():
+        print(f"FAILED {', '.join(jobs)}: {error}")
 
 
 def print_left_out(left_out: dict[str, list[str]]) -> None:
     for text, names in left_out.items():
         print(f"Left out, because they need {text}")
-        print(textwrap.fill(" ".join(names), 120, initial_indent="    ", subsequent_indent="    ", break_on_hyphens=False))
+        print_wrapped(" ".join(names))
 
 
 class Report:
@@ -84,8 +89,13 @@ class Report:
     def directions(self, job: Job) -> str:
         return f"    log:    {file_of(job.name, 'log')}\n    repeat: {self.script} {job.name}"
 
-    def finish(self, left_out: dict[str, list[str]]) -> bool:
-        """Prints the summary, and returns whether all jobs have passed."""
+    def print_rest(self, rest: list[Job]) -> None:
+        groups = Counter(job.name.partition("/")[0] for job in rest)
+        print(f"This short run left out {counted(len(rest), 'job')}. To run them: {self.script} all --continue")
+        print_wrapped(", ".join(group + (f" ({count})" if count > 1 else "") for group, count in sorted(groups.items())))
+
+    def finish(self, left_out: dict[str, list[str]], rest: list[Job]) -> bool:
+        """Prints the summary, and returns whether all jobs have passed. `rest` has the jobs that a short run omits."""
         results = {job: result for job in self.jobs if (result := result_of(job.name))}
         failed = [job for job, result in results.items() if result.state == State.FAILED]
         passed = sum(result.state == State.PASSED for result in results.values())
@@ -99,8 +109,11 @@ class Report:
         for job in failed:
             print(f"\nFAILED {job.name}\n{textwrap.indent(excerpt(log_of(job)), '    | ')}\n{self.directions(job)}\n")
         print_left_out(left_out)
+        if rest:
+            self.print_rest(rest)
         if self.pending:
             print("The run was interrupted. To go on, repeat the command with --continue.")
+        print_first_errors(failed)
         others = {
             "failed": len(failed),
             "not run": len(self.jobs) - passed - len(failed),

@@ -14,10 +14,10 @@ def with_needs(chosen: list[Job], plan: list[Job]) -> list[Job]:
 
 
 def named(names: list[str], plan: list[Job]) -> list[Job]:
-    """A name is that of a job, or of a group such as `unit`. Raises LookupError for any other."""
+    """A name is that of a job, or of a group such as `unit` or `all`. Raises LookupError for any other."""
 
     def is_in(job: Job, name: str) -> bool:
-        return f"{job.name}/".startswith(f"{name.rstrip('/')}/")
+        return name == "all" or f"{job.name}/".startswith(f"{name.rstrip('/')}/")
 
     for name in names:
         if not any(is_in(job, name) for job in plan):
@@ -45,4 +45,4 @@ def unfinished(jobs: list[Job], sources: str) -> list[Job]:
         return result is not None and (result.state, result.sources, result.command) == (State.PASSED, sources, job.command)
 
     rest = [job for job in jobs if not has_passed(job)]
-    return [job for job in with_needs(rest, jobs) if job in rest or job.kind == Kind.BUILD]
+    return with_needs(rest, [job for job in jobs if job in rest or job.kind == Kind.BUILD])

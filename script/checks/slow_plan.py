@@ -4,7 +4,9 @@ import os
 from dataclasses import replace
 from pathlib import Path
 
-import quick_plan
+import builds
+import full_plan
+import short_plan
 import swift_tests
 from job import Job, Kind, parts_of
 from requirements import ROOT, Requirement, conda_program, released_program
@@ -31,7 +33,7 @@ def thorough_jobs() -> list[Job]:
 def computing_jobs() -> list[Job]:
     seeds = int(os.environ.get("SEEDS", "2000"))
     commands = {
-        "simulations/seeds": f"{PROGRAM} simulate --start {quick_plan.SEEDS + 1} --seeds {seeds}",
+        "simulations/seeds": f"{PROGRAM} simulate --start {short_plan.SEEDS + 1} --seeds {seeds}",
         "simulations/small": f"{PROGRAM} simulate --start 1000000 --seeds {max(1, seeds // 8)} --small",
         "simulations/workers": f"{PROGRAM} simulate --certain workers --seeds {max(1, seeds // 4)}",
         "simulations/mutations": f"{PROGRAM} simulate --mutations --seeds 40 --check",
@@ -43,7 +45,8 @@ def computing_jobs() -> list[Job]:
 def jobs_with_own_builds() -> list[Job]:
     jobs = [
         Job("build/application", "Tests/Compatibility/build-application", Kind.BUILD),
-        Job("build/demo", "script/demo --help", Kind.BUILD),
+        # The demo shares the tests' build, so it must compile nothing.
+        Job("build/demo", 'said=$(script/demo --help) && ! grep Compiling <<<"$said"', Kind.BUILD, ("build/tests",)),
         Job("demo", "script/demo --check", needs=("build/demo",)),
         Job("build/fuzzers", "script/fuzz --self-test --build", Kind.BUILD),
         Job("fuzzers", "script/fuzz --self-test", needs=("build/fuzzers",)),
@@ -57,7 +60,7 @@ def jobs_with_own_builds() -> list[Job]:
 def server_jobs() -> list[Job]:
     community = "script/chaos --community --all"
     commands = {f"community/{part}": f"{community} --part {part} --jobs 1 --program {PROGRAM}" for part in parts_of(community)}
-    commands["framing/seeds"] = f"Tests/Framing/run {PROGRAM} --start {quick_plan.FRAMING_SEEDS} --seeds 30000"
+    commands["framing/seeds"] = f"Tests/Framing/run {PROGRAM} --start {full_plan.FRAMING_SEEDS} --seeds 30000"
     commands["audience/seeds"] = f"Tests/Audience/run {PROGRAM} --start 2 --seeds 5"
     commands["timeline/seeds"] = f"Tests/Timeline/run {PROGRAM} --start 2 --seeds 5"
     jobs = [Job(name, command, needs=RELEASE) for name, command in commands.items()]
@@ -102,6 +105,7 @@ def package_jobs() -> list[Job]:
     jobs = [
         Job("build/libvips", "python3 packaging/prepare.py libvips", Kind.BUILD),
         build("image", f"python3 packaging/container.py {DEB}", "build/deb", "build/trixie", requires=(ROOT,)),
+        Job("packages/clients", "python3 packaging/check_clients.py", downloads=True),
         check("archive", "check_archive.py .build/package/starling-*.tar.xz", "build/archive", "build/bookworm", "build/trixie"),
         check("libraries", f"check_libraries.py {DEB}", "build/deb", "build/trixie", "build/tests", kind=Kind.REAL),
         replace(check("upgrade", f"check_upgrade.py {DEB}", *machines), requires=(ROOT, released_program("8c4b1786"))),
@@ -123,14 +127,14 @@ def package_jobs() -> list[Job]:
 def jobs() -> list[Job]:
     actionlint = 'PATH="$PWD/.build/actionlint/bin:$PWD/.build/python/lint/bin:$PATH" actionlint'
     return [
-        *quick_plan.BUILDS,
+        *builds.full_jobs(),
         Job("build/release", "script/support/release-build", Kind.BUILD),
         Job("workflow", actionlint, requires=(conda_program("actionlint"),)),
         *thorough_jobs(),
         *computing_jobs(),
         *jobs_with_own_builds(),
         *server_jobs(),
-        *quick_plan.manual_jobs(PROGRAM, RELEASE, for_admins=True),
+        *full_plan.manual_jobs(PROGRAM, RELEASE, for_admins=True),
         *network_jobs(),
         *package_jobs(),
     ]

@@ -1,17 +1,14 @@
 """Divides the Swift tests into jobs. It reads their sources, because the pool is planned before they are built. census.py checks it."""
 
-import os
 import re
 import shlex
 from collections import defaultdict
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+import builds
 from job import Job, Kind, file_of
 
-# Not the link `release`, which each build replaces while other jobs use the programs.
-BUILT = f".build/test/{os.uname().machine}-unknown-linux-gnu/release"
-RUNNER = f"{BUILT}/starlingPackageTests.xctest --testing-library swift-testing"
 # The tests of these modules use no real clock.
 SIMULATED = """Raft Replica WriteAheadLog Blobs ClientProtocol TupleJSON RichText Federation ConnectionRules ReferenceModel Simulation Lab
     Chaos Fuzzing""".split()
@@ -55,16 +52,22 @@ def marked_tests() -> list[MarkedTest]:
     return [test for module, file in files for test in marked_in(file.read_text("utf-8"), module, file.stem)]
 
 
+def runner(tests: str) -> list[str]:
+    return [tests, "--testing-library", "swift-testing"]
+
+
 def swift_job(name: str, module: str, pattern: str, without: list[MarkedTest], is_thorough: bool = False) -> Job:
+    is_short = not is_thorough and module in builds.engine_modules()
+    build, tests = ("build/engine-tests", builds.ENGINE_TESTS) if is_short else ("build/tests", builds.ALL_TESTS)
     # Many tests use real clocks, and would time out if more of them ran at once.
     words = ["env", "-uSTARLING_QUICK_TESTS" if is_thorough else "STARLING_QUICK_TESTS=1"]
-    words += ["SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=4", *RUNNER.split(), "--filter", pattern]
+    words += ["SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=4", *runner(tests), "--filter", pattern]
     words += [word for test in without for word in ("--skip", test.pattern)]
     words += ["--xunit-output", str(file_of(name, "xml"))]
     if module == "Command":
         # These tests start whole clusters, some of them under constant load.
         words.append("--no-parallel")
-    return Job(name, shlex.join(words), Kind.COMPUTING if module in SIMULATED else Kind.REAL, ("build/tests",), has_tests=True)
+    return Job(name, shlex.join(words), Kind.COMPUTING if module in SIMULATED else Kind.REAL, (build,), has_tests=True)
 
 
 def group_of(module: str) -> str:

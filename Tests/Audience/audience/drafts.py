@@ -3,9 +3,10 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from playwright.sync_api import Page, sync_playwright
+from playwright.sync_api import Error, Page, sync_playwright
 
 from browsing import PATIENCE, launch
+from servers import Failed
 
 from .clients import page_of
 from .model import OPEN_TOPIC, TOPIC_READER, Choice
@@ -22,7 +23,10 @@ def tab_of(person: Person) -> Iterator[Page]:
         context.set_default_timeout(PATIENCE)
         cookies = (cookie.split("=", 1) for cookie in person.cookie["Cookie"].split("; "))
         context.add_cookies([{"name": name, "value": value, "url": address} for name, value in cookies])
-        yield context.new_page()
+        try:
+            yield context.new_page()
+        except Error as error:
+            raise Failed(str(error)) from error
 
 
 def open_composer(tab: Page, path: str) -> str:

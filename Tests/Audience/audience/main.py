@@ -7,15 +7,14 @@ from contextlib import suppress
 from pathlib import Path
 from random import Random
 
-from playwright.sync_api import Error as BrowserError
-
 from servers import BROKEN, Cluster, Failed, Program, finish
 
-from . import drafts, imports, readers
+from . import imports, readers
 from .community import Community
 from .instances import Instances
 from .ledger import Ledger, Post
 from .model import AUTHOR, FOLLOWER, MEMBERS, TOPIC_READER
+from .person import Person
 from .story import Ended, Story
 from .texts import AUDIENCES
 
@@ -56,18 +55,27 @@ def tell_stories(new_story: Callable[[], Story]) -> None:
         tell(audience, Story.write, Story.redraft, is_unusual=True)
 
 
-def run(program: Program, seed: int, ledger: Ledger) -> None:
+def tell_drafts(author: Person, new_story: Callable[[], Story]) -> None:
+    # The other stories must run where Playwright is not installed.
+    from . import drafts
+
+    with drafts.tab_of(author) as tab:
+        for tell in (drafts.resumed_draft, drafts.leftover_draft):
+            with suppress(Ended):
+                tell(new_story(), tab)
+
+
+def run(program: Program, seed: int, ledger: Ledger, part: str | None) -> None:
     random = Random(seed)
     with Instances(program.home) as instances, Cluster(program, program.home / "site", ["a"]) as cluster:
         community = Community(cluster, MEMBERS, instances.options)
         community.add_topics()
         community.add_groups()
         community.federate(instances)
-        with drafts.tab_of(community.people[AUTHOR]) as tab:
-            for tell in (drafts.resumed_draft, drafts.leftover_draft):
-                with suppress(Ended):
-                    tell(Story(community, ledger, seed), tab)
-        tell_stories(lambda: Story(community, ledger, seed))
+        if part != "stories":
+            tell_drafts(community.people[AUTHOR], lambda: Story(community, ledger, seed))
+        if part != "drafts":
+            tell_stories(lambda: Story(community, ledger, seed))
         readers.read_locally(community, ledger, random)
         readers.fetch_remotely(community, instances, ledger, random)
         readers.read_deliveries(community, instances, ledger)
@@ -84,6 +92,7 @@ def main() -> None:
     parser.add_argument("program")
     parser.add_argument("--start", type=int, default=1, help="the first seed")
     parser.add_argument("--seeds", type=int, default=1, help="the number of seeds")
+    parser.add_argument("--part", choices=("drafts", "stories"), help="only the drafts, which need a browser, or only the other stories")
     parser.add_argument("--verbose", action="store_true", help="print all stories")
     options = parser.parse_args()
     passed = failed = 0
@@ -91,8 +100,8 @@ def main() -> None:
         ledger = Ledger()
         with tempfile.TemporaryDirectory() as folder:
             try:
-                run(Program(options.program, Path(folder)), seed, ledger)
-            except (Failed, BrowserError, *BROKEN) as error:
+                run(Program(options.program, Path(folder)), seed, ledger, options.part)
+            except (Failed, *BROKEN) as error:
                 (ledger.logs or [ledger.new_log()])[-1].faults.append(f"STOPPED: {error}")
         for log in ledger.logs:
             if log.faults or options.verbose:
@@ -101,7 +110,7 @@ def main() -> None:
         counts = ", ".join(f"{kind} {ledger.worked[kind]}/{count}" for kind, count in sorted(ledger.tried.items()))
         print(f"seed {seed}, steps that reached a chosen reader: {counts}", flush=True)
         if faulty := sum(bool(log.faults) for log in ledger.logs):
-            print(f"repeat: Tests/Audience/run {options.program} --start {seed}")
+            print(f"repeat: Tests/Audience/run {options.program} --start {seed}" + (f" --part {options.part}" if options.part else ""))
         passed, failed = passed + len(ledger.logs) - faulty, failed + faulty
     finish(passed, failed)
 

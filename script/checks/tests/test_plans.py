@@ -1,11 +1,14 @@
 """The plans, and the census that checks them."""
 
+import re
 import unittest
-from pathlib import PurePath
+from pathlib import Path, PurePath
 
+import builds
 import census
-import quick_plan
+import full_plan
 import selection
+import short_plan
 import slow_plan
 import swift_tests
 import tally
@@ -17,21 +20,31 @@ REPORT = """<testsuites><testsuite><testcase classname="ATests.Suite" name="ran(
 class PlanTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.quick, cls.slow = quick_plan.jobs(), slow_plan.jobs()
+        cls.full, cls.slow = full_plan.jobs(), slow_plan.jobs()
 
     def test_the_scripts_share_only_builds(self):
-        self.assertEqual([job for job in self.slow if job.name in {each.name for each in self.quick}], quick_plan.BUILDS)
+        self.assertEqual([job for job in self.slow if job.name in {each.name for each in self.full}], builds.full_jobs())
 
     def test_each_name_selects_one_job_and_what_it_needs(self):
-        for plan in (self.quick, self.slow):
+        for plan in (short_plan.jobs(), self.full, self.slow):
             names = {job.name for job in plan}
             self.assertEqual(len(names), len(plan))
             for job in plan:
                 self.assertLessEqual(set(job.needs), names)
                 self.assertEqual(selection.named([job.name], plan), selection.with_needs([job], plan))
 
+    def test_the_rest_of_all_needs_no_build_of_the_short_run(self):
+        short = short_plan.jobs()
+        self.assertLessEqual(set(short), set(self.full))
+        needed = {name for job in self.full if job not in short for name in job.needs}
+        self.assertEqual(needed & {job.name for job in builds.short_jobs()}, set())
+
+    def test_the_short_run_opens_the_data_of_the_last_release(self):
+        rows = re.findall(r"^\|.*`([0-9a-f]{7,8})`", Path("docs/administration/upgrade.md").read_text(), re.MULTILINE)
+        self.assertEqual(short_plan.LAST_RELEASE, rows[-1])
+
     def test_script_test_leaves_nothing_out_on_any_machine(self):
-        self.assertEqual([job.name for job in self.quick if job.requires or job.downloads], [])
+        self.assertEqual([job.name for job in self.full if job.requires or job.downloads], [])
 
     def test_traits_are_found_only_in_attributes(self):
         source = """import TestPlan
@@ -45,10 +58,10 @@ class PlanTests(unittest.TestCase):
     def test_a_file_without_a_job_is_found(self):
         lost = ["packaging/check_new.py", "Tests/New/run", "script/checks/tests/deep/test_a.py", "Tests/New/ATests.swift", "a.test.js"]
         files = [*lost, "script/checks/tests/test_new.py", "Tests/TLS/run", "Tests/Engine/RaftTests/NewTests.swift"]
-        self.assertEqual(census.files_without_job(list(map(PurePath, files)), self.quick + self.slow), lost)
+        self.assertEqual(census.files_without_job(list(map(PurePath, files)), self.full + self.slow), lost)
 
     def test_each_test_file_of_this_checkout_has_a_job(self):
-        self.assertEqual(census.files_without_job(census.source_files(), self.quick + self.slow), [])
+        self.assertEqual(census.files_without_job(census.source_files(), self.full + self.slow), [])
 
     def test_a_swift_test_without_a_job_is_found(self):
         built = ["ATests.Suite/ran(_:)", "ATests.Suite/slow()", "ATests.Suite/lost()/A.swift:1:2"]

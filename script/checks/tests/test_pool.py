@@ -18,7 +18,9 @@ import command
 from job import Job, Kind
 from requirements import Requirement
 command.durations = lambda: {{"long": 100, "longer": 200}}
-sys.exit(command.main("check", "", lambda: [{jobs}], ["true"]))
+jobs = [{jobs}]
+default = command.Plan(lambda: [job for job in jobs if not job.name.startswith("more/")], ["echo", "installing little"])
+sys.exit(command.main("check", "", command.Plan(lambda: jobs, ["echo", "installing everything"]), default))
 """
 
 
@@ -71,6 +73,27 @@ class PoolTests(unittest.TestCase):
         self.assertIn("1 job passed, 1 failed, 1 not run", output.splitlines()[-1])
         self.check(jobs, "a/bad", status=1)
         self.assertEqual(self.ran(), ["a/bad"])
+
+    def test_the_last_lines_name_each_failed_job_and_its_first_error(self):
+        causes = {"a": "no disk", "b": "no port", "c": "no disk"}
+        jobs = [step(name, then=f"seq 50; echo error: {cause}; seq 50; echo error: later; false") for name, cause in causes.items()]
+        self.assertEqual(self.check(jobs, status=1).splitlines()[-3:-1], ["FAILED a, c: error: no disk", "FAILED b: error: no port"])
+
+    def test_the_short_run_names_the_rest_which_repeats_no_job(self):
+        jobs = [step("build", "Kind.BUILD"), step("a", "needs=('build',)"), step("more/b", "needs=('a',)"), step("more/c")]
+        self.assertRegex(self.check(jobs), r"(?s)installing little.*left out 2 jobs. To run them: check all --continue\n +more \(2\)")
+        self.assertEqual(self.ran(), ["build", "a"])
+        self.assertRegex(self.check(jobs, "all", "--continue"), r"(?s)installing everything.*\n\ncheck: 4 jobs passed;")
+        self.assertCountEqual(self.ran(), ["more/b", "more/c"])
+        self.assertIn("installing little", self.check(jobs, "a"))
+        self.assertEqual(self.check(jobs, "--list").split(), ["a", "build", "more/b", "more/c"])
+
+    def test_a_job_follows_another_without_needing_it(self):
+        jobs = [step("longer", "Kind.BUILD, follows=('first',)"), step("first", "Kind.BUILD", "sleep 1; echo built >>.build/ran")]
+        self.check(jobs)
+        self.assertEqual(self.ran(), ["first", "built", "longer"])
+        self.check(jobs, "longer")
+        self.assertEqual(self.ran(), ["longer"])
 
     def test_a_job_that_hangs_fails(self):
         self.assertIn("did not end within 2 seconds", self.check([step("hangs", "timeout_seconds=2", "sleep 600")], status=1))

@@ -1,23 +1,17 @@
-"""The jobs of script/test."""
+"""The jobs of `script/test all`."""
 
-import os
 from dataclasses import replace
 from pathlib import Path
 
+import builds
+import short_plan
 import swift_tests
+from builds import BUILT, PROGRAM
 from job import Job, Kind, parts_of
-from swift_tests import BUILT
 
-PROGRAM = f"{BUILT}/starling"
 PROGRAMS = ("build/programs",)
 # script/verify goes on with the seeds after these.
-SEEDS = 100
 FRAMING_SEEDS = 1000
-# Both use the same flags, so the second compiles only the tests. Package.swift makes warnings errors.
-BUILDS = [
-    Job("build/programs", "script/quick-build .build/test -Xswiftc -enable-testing", Kind.BUILD),
-    Job("build/tests", "script/quick-build .build/test --build-tests -Xswiftc -enable-testing", Kind.BUILD, PROGRAMS),
-]
 
 
 def python_tests(name: str, folder: str, top: str = "", files: str = "test*.py") -> Job:
@@ -68,25 +62,25 @@ def client_jobs() -> list[Job]:
 
 
 def server_jobs() -> list[Job]:
-    compatibility = f"Tests/Compatibility/run {PROGRAM} --modules {BUILT}/Modules"
-    commands = {f"compatibility/{part}": f"{compatibility} --part {part}" for part in parts_of("Tests/Compatibility/run")}
-    commands["compatibility/logs"] = f"Tests/Compatibility/compare {PROGRAM}"
-    commands["framing"] = f"Tests/Framing/run {PROGRAM} --seeds {FRAMING_SEEDS}"
-    commands["audience"] = f"Tests/Audience/run {PROGRAM}"
-    commands["timeline"] = f"Tests/Timeline/run {PROGRAM}"
-    commands["community"] = f"script/chaos --community --quick --jobs 1 --program {PROGRAM}"
-    return [Job(name, command, needs=PROGRAMS) for name, command in commands.items()]
+    commands = {
+        "framing": f"Tests/Framing/run {PROGRAM} --seeds {FRAMING_SEEDS}",
+        "audience/drafts": f"Tests/Audience/run {PROGRAM} --part drafts",
+        "timeline": f"Tests/Timeline/run {PROGRAM}",
+        "community": f"script/chaos --community --quick --jobs 1 --program {PROGRAM}",
+    }
+    jobs = [Job(name, command, needs=PROGRAMS) for name, command in commands.items()]
+    return jobs + [short_plan.compatibility_job(part, PROGRAMS) for part in parts_of("Tests/Compatibility/run")]
 
 
 def jobs() -> list[Job]:
-    swift = swift_tests.quick_jobs()
-    return [
-        *BUILDS,
+    short, swift = {job.name: job for job in short_plan.jobs()}, swift_tests.quick_jobs()
+    others = [
+        *builds.full_jobs(),
         *source_jobs(),
         *swift,
-        Job("unit/seeds", f"{PROGRAM} simulate --seeds {os.environ.get('SEEDS', SEEDS)}", Kind.COMPUTING, PROGRAMS),
         *client_jobs(),
         *server_jobs(),
         *manual_jobs(PROGRAM, PROGRAMS, for_admins=False),
-        Job("census", "python3 script/checks/census.py", needs=tuple(job.name for job in swift)),
+        Job("census", "python3 script/checks/census.py", needs=("build/tests", *(job.name for job in swift))),
     ]
+    return [*short.values(), *(job for job in others if job.name not in short)]
