@@ -2,7 +2,7 @@
 
     sudo python3 packaging/check_libraries.py .build/package/starling_*.deb [NAME ...] [--tests PROGRAM]
 
-It builds nothing, and uses the tests that script/test has built.
+It builds nothing, and uses the tests that script/test all has built.
 """
 
 import argparse
@@ -94,7 +94,7 @@ def main() -> None:
     arguments = parser.parse_args()
     tests = arguments.tests.resolve()
     if not tests.exists():
-        sys.exit(f"{arguments.tests} is missing: script/test builds it")
+        sys.exit(f"{arguments.tests} is missing: script/test all builds it")
     runtime = libraries(tests)["libswiftCore.so"].parent
     # The tests read files of the checkout in which they were built.
     checkout = next((folder for folder in tests.parents if (folder / "Package.swift").exists()), Path.cwd())

@@ -41,7 +41,7 @@ def options() -> argparse.Namespace:
     amount = parser.add_mutually_exclusive_group()
     amount.add_argument("--seeds", type=positive, metavar="COUNT", help="the number of trials; 10, or 1 with --seed")
     amount.add_argument("--all", action="store_true", help="one trial for each point, other than those of --quick")
-    amount.add_argument("--quick", action="store_true", help="the fixed trials of script/test")
+    amount.add_argument("--quick", action="store_true", help="the fixed trials of script/test all")
     amount.add_argument("--list", action="store_true", help="only print the points")
     parser.add_argument("--seed", type=int, help="the first seed; random unless given")
     parser.add_argument("--point", default="*", metavar="SCENE:OPERATION:FILE", help="only these points, such as 'start:read:*'")
