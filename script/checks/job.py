@@ -39,12 +39,12 @@ class Job:
     kind: Kind = Kind.REAL
     # The jobs that must have passed.
     needs: tuple[str, ...] = ()
-    # The jobs that must have ended, if they run at all.
-    follows: tuple[str, ...] = ()
     # The job is left out if the machine lacks one of these.
     requires: tuple[Requirement, ...] = ()
     # It asserts a duration, so it starts after all builds, and has priority.
     is_timed: bool = False
+    # The jobs that must have ended, if they run at all.
+    follows: tuple[str, ...] = ()
     # Builds and computing jobs have no timeout, because other jobs can delay them at will.
     timeout_seconds: int = 1800
     # Without a slot, it starts however many jobs of its kind are running.
