@@ -158,4 +158,5 @@ class PoolTests(unittest.TestCase):
         output = self.check([step(name, "has_tests=True", command) for name, command in commands.items()], status=1)
         self.assertIn("1 job passed, 5 failed", output)
         self.assertIn("passed  listed", output)
-        self.assertEqual(output.count("does not list the reason"), 4, output)
+        for name in ("python", "quiet", "node, own"):
+            self.assertRegex(output, f"\nFAILED {name}: .*does not list the reason")
