@@ -6,6 +6,7 @@ import re
 import shutil
 import subprocess
 from pathlib import Path
+from urllib.parse import urljoin
 
 import archive
 import check_archive
@@ -19,10 +20,12 @@ from contents import Program, output
 BUILD = "script/support/release-build starling"
 
 
-def notes() -> str:
+def notes(sources_url: str) -> str:
     """The first section of the change log, which is about the current version."""
     parts = re.split(r"^## ", release_number.CHANGES.read_text(encoding="utf-8"), flags=re.MULTILINE)
     title, _, text = parts[1].partition("\n")
+    if sources_url:
+        text = re.sub(r"(?<=\]\()[^)]+", lambda link: urljoin(f"{sources_url.rstrip('/')}/CHANGELOG.md", link[0]), text)
     return f"# Starling {title}\n\n{text.strip()}\n"
 
 
@@ -41,7 +44,7 @@ def check_commit(version: str) -> str:
     return commit
 
 
-def make(program: Program, commit: str, check: bool, image: bool) -> Path:
+def make(program: Program, commit: str, check: bool, image: bool, sources_url: str) -> Path:
     if program.commit != commit:
         raise SystemExit(f"{program.path} is of commit {program.commit}, and this is {commit}. Build it anew: {BUILD}")
     folder = Path(".build/release-files", program.version)
@@ -56,7 +59,7 @@ def make(program: Program, commit: str, check: bool, image: bool) -> Path:
         shutil.copyfile(f"packaging/{name}", folder / name)
     if image:
         container.save(package, folder / f"{sources}-image.tar")
-    (folder / "NOTES.md").write_text(notes(), encoding="utf-8")
+    (folder / "NOTES.md").write_text(notes(sources_url), encoding="utf-8")
     sums = [f"{hashlib.sha256(file.read_bytes()).hexdigest()}  {file.name}\n" for file in sorted(folder.iterdir())]
     (folder / "SHA256SUMS").write_text("".join(sums), encoding="utf-8")
     if check:
@@ -71,6 +74,7 @@ def main() -> None:
     parser.add_argument("--number", metavar="1.2.3", help="only write the next release's number to the program and all packages")
     parser.add_argument("--program", type=Path, help="a program that was built from this commit; without it a release build is made")
     parser.add_argument("--tag", help="fail at once unless this is the release's number")
+    parser.add_argument("--sources-url", default="", metavar="URL", help="where the forge shows this commit's files, for the notes' links")
     parser.add_argument("--check", action="store_true", help="try everything in clean systems; needs root")
     parser.add_argument("--image", action="store_true", help="also make the container image, as a file; needs root")
     arguments = parser.parse_args()
@@ -85,7 +89,8 @@ def main() -> None:
     if not arguments.program:
         subprocess.run(["script/bootstrap", "package"], check=True)
         subprocess.run(BUILD.split(), check=True)
-    folder = make(Program.at(arguments.program or Path(".build/release/starling")), commit, arguments.check, arguments.image)
+    program = Program.at(arguments.program or Path(".build/release/starling"))
+    folder = make(program, commit, arguments.check, arguments.image, arguments.sources_url)
     for file in sorted(folder.iterdir()):
         print(f"{file.stat().st_size / 1e6:8.1f} MB  {file}")
 

@@ -37,7 +37,7 @@ jobs:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: script/bootstrap package
-      - run: script/release --image --tag "$GITHUB_REF_NAME"
+      - run: script/release --image --tag "$GITHUB_REF_NAME" --sources-url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
         with:
           name: starling-${{ github.ref_name }}
