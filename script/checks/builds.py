@@ -9,7 +9,7 @@ from job import Job, Kind
 BUILT = f".build/test/{os.uname().machine}-unknown-linux-gnu/release"
 PROGRAM = f"{BUILT}/starling"
 ALL_TESTS = f"{BUILT}/starlingPackageTests.xctest"
-# A copy, because the next build replaces the original while these tests run.
+# SwiftPM gives both programs one name. This one is renamed, because it runs while the other is built.
 ENGINE_TESTS = f"{BUILT}/engineTests.xctest"
 
 
@@ -20,7 +20,7 @@ def engine_modules() -> list[str]:
 
 def short_jobs() -> list[Job]:
     targets = ",".join(f"{module}Tests" for module in engine_modules())
-    engine = f"STARLING_TESTS={targets} script/quick-build --build-tests && cp --remove-destination {ALL_TESTS} {ENGINE_TESTS}"
+    engine = f"STARLING_TESTS={targets} script/quick-build --build-tests && mv {ALL_TESTS} {ENGINE_TESTS}"
     return [
         Job("build/starling", "script/quick-build --product starling", Kind.BUILD),
         Job("build/engine-tests", engine, Kind.BUILD, follows=("build/starling",)),

@@ -107,7 +107,9 @@ def package_jobs() -> list[Job]:
         build("image", f"python3 packaging/container.py {DEB}", "build/deb", "build/trixie", requires=(ROOT,)),
         Job("packages/clients", "python3 packaging/check_clients.py", downloads=True),
         check("archive", "check_archive.py .build/package/starling-*.tar.xz", "build/archive", "build/bookworm", "build/trixie"),
-        check("libraries", f"check_libraries.py {DEB}", "build/deb", "build/trixie", "build/tests", kind=Kind.REAL),
+        check(
+            "libraries", f"check_libraries.py {DEB} --tests {builds.ALL_TESTS}", "build/deb", "build/trixie", "build/tests", kind=Kind.REAL
+        ),
         replace(check("upgrade", f"check_upgrade.py {DEB}", *machines), requires=(ROOT, released_program("8c4b1786"))),
         replace(check("failover/upgrade", f"check_failover.py {DEB} upgrade", *machines), requires=(ROOT, released_program("13764c83"))),
     ]
