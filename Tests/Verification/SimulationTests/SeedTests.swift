@@ -26,6 +26,12 @@ struct SeedTests {
         #expect(result.statistics.transactionsDone > 0 && result.statistics.leasesEnded > 0)
     }
 
+    @Test("A client that is near the limits repeats a release until it is answered")
+    func patientRelease() async {
+        let result = await Simulator.runMany(seeds: 489_823_251..<489_823_252, options: SimulationOptions(), threads: 1)
+        #expect(result.failures.isEmpty, Self.describe(result))
+    }
+
     @Test("Small histories are linearizable by Wing & Gong")
     func small() async {
         var options = Self.options(800)

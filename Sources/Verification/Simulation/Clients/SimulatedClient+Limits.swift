@@ -20,10 +20,11 @@ extension SimulatedClient {
     }
 
     /// Gives up a command that has been refused several times, because a share of work returns only long after a run.
+    /// It never gives up a command that holds or releases a tuple, which would then stay held.
     /// - Returns: whether it did.
     func losesPatience(_ index: Int, after failure: Failure, in cluster: SimulatedCluster) -> Bool {
         guard cluster.faults.reachesLimits, programUser == nil, failure.code.isPassing, operations[index].attempts >= 3,
-            case .command = operations[index].kind, !operations[index].holds
+            case .command = operations[index].kind, operations[index].purpose == .reply
         else { return false }
         let operation = operations.remove(at: index)
         cluster.history.gaveUp(operation.id)
