@@ -65,6 +65,14 @@ def tell_drafts(author: Person, new_story: Callable[[], Story]) -> None:
                 tell(new_story(), tab)
 
 
+def import_posts(program: Program, community: Community, ledger: Ledger, seed: int) -> None:
+    if seed % 2 == 0:
+        with Cluster(program, program.home / "new-site", ["a"]) as other:
+            imports.move(community, Community(other, [FOLLOWER, TOPIC_READER]), ledger, Random(seed))
+    else:
+        imports.move(community, community, ledger, Random(seed))
+
+
 def run(program: Program, seed: int, ledger: Ledger, part: str | None) -> None:
     random = Random(seed)
     with Instances(program.home) as instances, Cluster(program, program.home / "site", ["a"]) as cluster:
@@ -79,11 +87,9 @@ def run(program: Program, seed: int, ledger: Ledger, part: str | None) -> None:
         readers.read_locally(community, ledger, random)
         readers.fetch_remotely(community, instances, ledger, random)
         readers.read_deliveries(community, instances, ledger)
-        if seed % 2 == 0:
-            with Cluster(program, program.home / "new-site", ["a"]) as other:
-                imports.move(community, Community(other, [FOLLOWER, TOPIC_READER]), ledger, Random(seed))
-        else:
-            imports.move(community, community, ledger, Random(seed))
+        # Both drafts may be in private topics, where the importing account may not post.
+        if part != "drafts":
+            import_posts(program, community, ledger, seed)
     ledger.close()
 
 
