@@ -13,6 +13,7 @@ LOGS = {
     "  ✖ takes (1ms)\n    TypeError: no function": "✖ takes (1ms) TypeError: no function",
     "FAILED: seed 1, story 2\n    1. write\n    LEAK: bob reads it\n1 checks passed": "FAILED: seed 1, story 2 LEAK: bob reads it",
     "starling: seed 7, step 2: one leader\n  last steps:": "starling: seed 7, step 2: one leader",
+    "starling: 2 seeds fail: 1, 2\nseed 1, step 9: one leader\n  last steps:": "seed 1, step 9: one leader",
     "waiting\nerror: the job did not end within 2 seconds": "error: the job did not end within 2 seconds",
     "starting\nbash: jq: command not found": "bash: jq: command not found",
     "": ENDING,
