@@ -139,12 +139,13 @@ struct StreamTests {
             let post = try await people.post("one", by: people.bob)
             #expect(try await people.bob.ask("PUT", "/api/v1/statuses/\(post)", #"{"status":"two"}"#).status == 200)
             let boost = try people.id(try await people.bob.ask("POST", "/api/v1/statuses/\(post)/reblog"))
+            // The post has just arrived, so the boost does not show it again. Deleting it now would overtake its events.
+            #expect(kinds(try await people.events(of: socket)) == ["update", "status.update"])
             #expect(try await people.bob.ask("POST", "/api/v1/statuses/\(post)/unreblog").status == 200)
             #expect(try await people.bob.ask("DELETE", "/api/v1/statuses/\(post)").status == 200)
             let events = try await people.events(of: socket)
-            // The post has just arrived, so the boost does not show it again.
-            #expect(kinds(events) == ["update", "status.update", "delete", "delete"])
-            #expect(events.suffix(2).map { $0.contains(boost) } == [true, false], "\(events)")
+            #expect(kinds(events) == ["delete", "delete"])
+            #expect(events.map { $0.contains(boost) } == [true, false], "\(events)")
         }
     }
 
@@ -179,8 +180,10 @@ struct StreamTests {
             let post = try await people.post("@alice only", #","visibility":"direct""#, by: people.bob)
             let talk = try #require(await talks.text(with: "event"))
             #expect(talk.contains(#""event":"conversation""#) && talk.contains(post), "\(talk)")
+            // A stream sends no notification for a post that is already deleted.
+            #expect(kinds([try #require(await named.text(with: "event"))]) == ["notification"])
             #expect(try await people.bob.ask("DELETE", "/api/v1/statuses/\(post)").status == 200)
-            #expect(kinds(try await people.events(of: named)) == ["notification", "delete"])
+            #expect(kinds(try await people.events(of: named)) == ["delete"])
             #expect(await stranger.text(with: "event")?.contains("the end") == true)
         }
     }
