@@ -8,7 +8,9 @@ NOISE = re.compile(r"[◇✔]|passed |\[\d+/\d+\]|.* \.\.\. ok$|\s*$")
 # execution.py adds these lines to the log, and they name no cause.
 ENDING = re.compile(r"error: (the job ended with status|its temporary files)")
 # These are the forms of Swift Testing, Node, Python, the simulator, crashes, linters and compilers.
-FAILURE = re.compile(r"\s*[✘✖]|FAIL|ERROR|Traceback|(starling: )?seed \d+, step |.*Program crashed|\S+:\d+:\d+: (?!note|warning)|.*\berror: ")
+FAILURE = re.compile(
+    r"\s*[✘✖]|FAIL|ERROR|Traceback|(starling: )?seed \d+, step |.*Program crashed|\S+:\d+:\d+: (?!note|warning)|.*\berror: "
+)
 # Some forms only name the test, and a later line has the cause.
 HEADING = re.compile(r"\s*✖|FAIL: |ERROR: |Traceback|FAILED: seed")
 CAUSE = re.compile(r"\s*([\w.]*(Error|Exception|Failed|Expired)\b|(LEAK|REFUSED|LOST|RARE|STOPPED): )")
