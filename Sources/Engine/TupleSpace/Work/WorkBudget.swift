@@ -32,7 +32,7 @@ struct WorkBudget: Sendable {
             self.init(caller.charged.name, isOperator: caller.name.isEmpty && caller.isAdmin, hasWaited: false)
         }
 
-        /// Of all marked credentials, only an operator's has one byte.
+        /// An operator's credential is the only marked one with a single byte.
         init(_ waiter: WaiterView) {
             let name = Credential.payer(in: waiter.credential) ?? waiter.caller
             self.init(name, isOperator: waiter.credential.count == 1, hasWaited: true)
