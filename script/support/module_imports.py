@@ -25,7 +25,7 @@ IMPORT = re.compile(r"\n *(?:@\w+(?:\(\w+\))? +)*(?:\w+ +)?import +(?:\w+ +(?=\w
 class Target:
     name: str
     path: str
-    imports: tuple[str, ...]
+    built_on: tuple[str, ...]
 
     @property
     def layer(self) -> int:
@@ -47,7 +47,7 @@ def read_targets(manifest: str) -> dict[str, Target]:
             folder = name
         else:
             (path,) = strings("path", arguments) or (f"{folder}/{name}",)
-            targets[name.replace("-", "_")] = Target(name, path, strings("imports", arguments))
+            targets[name.replace("-", "_")] = Target(name, path, strings("on", arguments))
     return targets
 
 
@@ -58,8 +58,30 @@ def imports(text: str) -> Iterator[tuple[int, str]]:
             yield text.count("\n", 0, found.start()) + 1, found[1]
 
 
+def below(target: Target, targets: dict[str, Target]) -> set[str]:
+    """The names of all targets that this one is built on, directly or not."""
+    found, waiting = set(), list(target.built_on)
+    while waiting:
+        if (name := waiting.pop()) not in found:
+            found.add(name)
+            waiting += targets[name.replace("-", "_")].built_on
+    return found
+
+
+def list_problems(targets: dict[str, Target]) -> Iterator[str]:
+    """Each list names only earlier targets, and none that another entry brings along."""
+    earlier: dict[str, set[str]] = {}
+    for target in targets.values():
+        for name in target.built_on:
+            if name not in earlier:
+                yield f"Package.swift: {name} must come before {target.name}"
+            elif through := next((other for other in target.built_on if name in earlier.get(other, ())), None):
+                yield f"Package.swift: remove {name} from the list of {target.name}, because {through} is built on it"
+        earlier[target.name] = set(target.built_on).union(*(earlier.get(name, ()) for name in target.built_on))
+
+
 def problems(target: Target, files: dict[str, str], targets: dict[str, Target]) -> Iterator[str]:
-    unused = set(target.imports)
+    unused, allowed = set(target.built_on), below(target, targets)
     for path, text in files.items():
         if path.startswith("Sources/Web/") and MAKES_USER.search(text):
             yield f"{path}: this layer may not make or change a SignedInUser: ask SessionService"
@@ -71,7 +93,7 @@ def problems(target: Target, files: dict[str, str], targets: dict[str, Target]) 
                 yield f"{path}:{line}: {module} is in a higher layer than {target.name}"
             elif any(path.startswith(folder) and module in hidden for folder, hidden in HIDDEN.items()):
                 yield f"{path}:{line}: this layer may not import {module}: call a service of the microblog"
-            elif imported.name not in target.imports:
+            elif imported.name not in allowed:
                 yield f"{path}:{line}: Package.swift does not list {imported.name} for {target.name}"
     for name in sorted(unused):
         yield f"Package.swift: {target.name} lists {name}, but never imports it"
@@ -83,7 +105,8 @@ def swift_files(folder: str) -> dict[str, str]:
 
 def main() -> int:
     targets = read_targets(Path("Package.swift").read_text("utf-8"))
-    found = [problem for target in targets.values() for problem in problems(target, swift_files(target.path), targets)]
+    found = list(list_problems(targets))
+    found = found or [problem for target in targets.values() for problem in problems(target, swift_files(target.path), targets)]
     # A declaration that this script cannot read must not exempt its module.
     folders = tuple(f"{target.path}/" for target in targets.values())
     strays = {file.parent for file in Path("Sources").rglob("*.swift") if not file.as_posix().startswith(folders)}

@@ -2,7 +2,7 @@
 
 import unittest
 
-from module_imports import Target, problems, read_targets
+from module_imports import Target, list_problems, problems, read_targets
 
 TARGETS = read_targets("""
     let social = folder("Sources/Social", [
@@ -11,9 +11,10 @@ TARGETS = read_targets("""
     ])
     let web = folder("Sources/Web", [
         module(
-            "WebPages", imports: "BlogStore",
+            "WebPages", on: "BlogStore",
             "Microblog", exclude: "README.md"),
         module("HTTPServer"),
+        module("Gateways", on: "WebPages"),
     ])
     let others = [program("chaos-clients", needs: "Microblog", path: "Chaos/Clients"), tests("ChaosTests", path: "Tests/Chaos")]
 """)
@@ -40,6 +41,17 @@ class ModuleImportsTests(unittest.TestCase):
 
     def test_a_listed_module_must_be_imported(self):
         self.assertEqual(found("WebPages", "import Microblog"), ["Package.swift: WebPages lists BlogStore, but never imports it"])
+
+    def test_an_indirect_dependency_may_be_imported(self):
+        self.assertEqual(found("Gateways", "import Microblog\nimport WebPages"), [])
+
+    def test_lists_are_short_and_name_only_earlier_modules(self):
+        self.assertEqual(list(list_problems(TARGETS)), [])
+        wrong = read_targets('module("A") module("B", on: "A") module("C", on: "A", "B", "D") module("D")')
+        self.assertEqual(
+            list(list_problems(wrong)),
+            ["Package.swift: remove A from the list of C, because B is built on it", "Package.swift: D must come before C"],
+        )
 
     def test_a_higher_layer_is_refused(self):
         self.assertEqual(found("Microblog", "import HTTPServer"), ["A.swift:1: HTTPServer is in a higher layer than Microblog"])
