@@ -47,8 +47,6 @@ extension HTTPField {
             (rawName, self.digest) = (text, digest)
         }
 
-        /// The name in lower case.
-        package var canonicalName: String { String(decoding: rawName.utf8.map(Self.lowered), as: UTF8.self) }
         package var description: String { rawName }
 
         package static func == (left: Name, right: Name) -> Bool {

@@ -6,7 +6,6 @@ package struct TransportStatistics: Equatable, Sendable {
 
     /// The number of frames that were dropped for this reason.
     package func dropped(_ reason: DropReason) -> Int { drops[reason.rawValue] }
-    package var totalDropped: Int { drops.reduce(0, +) }
 
     mutating func countDrop(_ reason: DropReason) { drops[reason.rawValue] += 1 }
 }

@@ -15,7 +15,7 @@ struct HTTPMessageTests {
     func names() throws {
         let name = try #require(HTTPField.Name("content-TYPE"))
         #expect(name == .contentType && Set([name, .contentType]).count == 1 && name != .contentRange)
-        #expect(name.rawName == "content-TYPE" && name.canonicalName == "content-type")
+        #expect(name.rawName == "content-TYPE")
     }
 
     @Test("several values of a name are joined, and a new value replaces all of them")

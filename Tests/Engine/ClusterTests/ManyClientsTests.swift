@@ -4,6 +4,7 @@ import ClusterStatus
 import Glibc
 import Raft
 import StarlingClient
+import Synchronization
 import TestPlan
 import Testing
 import TupleSpace
@@ -339,4 +340,9 @@ func residentMegabytes() -> Int {
     let count = read(descriptor, &text, text.count)
     let fields = String(decoding: text.prefix(max(0, count)), as: UTF8.self).split(separator: " ")
     return (fields.count > 1 ? Int(fields[1]) ?? 0 : 0) / 256
+}
+
+extension LocalClient {
+    /// The number of the gateways' requests that have no answer yet.
+    fileprivate var waitingCount: Int { state.withLock { $0.waiting.count } }
 }

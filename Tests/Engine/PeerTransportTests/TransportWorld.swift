@@ -147,3 +147,7 @@ extension TransportWorld {
 }
 
 struct GaveUp: Error {}
+
+extension TransportStatistics {
+    var totalDropped: Int { DropReason.allCases.map(dropped).reduce(0, +) }
+}

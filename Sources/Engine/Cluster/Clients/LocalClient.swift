@@ -119,9 +119,6 @@ final class LocalClient: Sendable {
         self.inbox = inbox
     }
 
-    /// The number of the gateways' requests that have no answer yet.
-    var waitingCount: Int { state.withLock { $0.waiting.count } }
-
     // MARK: - Commands
 
     private enum Begun {

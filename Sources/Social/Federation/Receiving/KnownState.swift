@@ -146,11 +146,6 @@ package struct VerifiedActivity: Sendable {
     /// The SHA-256 of the body: see `SeenActivity`.
     package var digest: [UInt8]
 
-    /// The id by which the activity can be undone: that of the post for posts, because a `Delete` names the post, and
-    /// else that of the activity. Pass it to `SeenActivity.apply`, and the ids in `delete` and `undo` to
-    /// `SeenActivity.undo`.
-    package var undoableID: String { if case .post(let note, _) = kind { note.id } else { id } }
-
     package init(_ kind: Kind, by person: RemotePerson, id: String, digest: [UInt8]) {
         self.kind = kind
         self.person = person

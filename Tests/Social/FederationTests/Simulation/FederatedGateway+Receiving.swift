@@ -66,7 +66,7 @@ extension FederatedGateway {
         let (name, relations) = (verified.person.name, SiteTuples.relations)
         switch verified.kind {
         case .post(let note, _):
-            return SeenActivity.apply([post(note)], once: verified.digest, id: verified.undoableID)
+            return SeenActivity.apply([post(note)], once: verified.digest, id: note.id)
         case .delete(let uri):
             return SeenActivity.undo(
                 .take(space: "limited", .init(SiteTuples.post(uri))), [], once: verified.digest, id: uri)
@@ -154,7 +154,7 @@ extension FederatedGateway {
     private func applyWithFault(_ verified: VerifiedActivity, _ answer: @escaping (Int) -> Void) -> Bool {
         switch (site.world.mutation, verified.kind) {
         case (.markApart, .post(let note, _)):
-            run(SeenActivity.apply([], once: verified.digest, id: verified.undoableID)) { [self] reply in
+            run(SeenActivity.apply([], once: verified.digest, id: note.id)) { [self] reply in
                 guard case .statement = reply else { return answer(202) }
                 postpone(by: Self.pause) { [self] in
                     run(Transaction([.init(.always, [post(note)])])) { _ in answer(202) }
