@@ -8,30 +8,11 @@ import TupleSpace
 import WebPages
 
 /// The forms by which authors post, change and cancel events.
-final class EventFormPages: Sendable {
-    private let clock: BlogClock
-    private let events: EventService
-    private let groups: GroupService
-    private let posts: PostService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-
-    init(
-        clock: BlogClock, events: EventService, groups: GroupService, posts: PostService, viewers: Viewers,
-        frames: Frames, forms: Forms
-    ) {
-        self.clock = clock
-        self.events = events
-        self.groups = groups
-        self.posts = posts
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-    }
+struct EventFormPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/events/new", needs: .user) { [self] context, viewer, user in
+        viewers.onPage(&routes, "/events/new", needs: .user) { context, viewer, user in
             var entered = EnteredEvent()
             entered[.key] = FormKey.random()
             let topic = try context.query(allowing: "group")["group"]
@@ -40,13 +21,13 @@ final class EventFormPages: Sendable {
             entered[.zone] = topics.lazy.compactMap { self.events.usualZone(inTopic: $0, for: user.reader) }.first ?? ""
             return try await page(entered, of: nil, viewer, user)
         }
-        routes.on(.post, "/events/new") { [self] in try await post($0) }
-        viewers.onPage(&routes, "/events/:id/edit", needs: .user) { [self] context, viewer, user in
+        routes.on(.post, "/events/new") { try await post($0) }
+        viewers.onPage(&routes, "/events/:id/edit", needs: .user) { context, viewer, user in
             let event = try await ownEvent(context, user)
             return try await page(EnteredEvent(event), of: event, viewer, user)
         }
-        routes.on(.post, "/events/:id/edit") { [self] in try await change($0) }
-        routes.on(.post, "/events/:id/cancel") { [self] context in
+        routes.on(.post, "/events/:id/edit") { try await change($0) }
+        routes.on(.post, "/events/:id/cancel") { context in
             let (form, viewer, user) = try await forms.submitted(context)
             let event = try await ownEvent(context, user)
             do { try await events.setCancelled(form["cancelled"] != "no", event.id, as: user) } catch {

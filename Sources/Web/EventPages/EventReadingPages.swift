@@ -9,25 +9,13 @@ import WebBasics
 import WebPages
 
 /// An event's answers, its calendar file, and all next events of a group.
-final class EventReadingPages: Sendable {
-    private let clock: BlogClock
-    private let events: EventService
-    private let groups: GroupService
-    private let viewers: Viewers
-    private let frames: Frames
-
-    init(clock: BlogClock, events: EventService, groups: GroupService, viewers: Viewers, frames: Frames) {
-        self.clock = clock
-        self.events = events
-        self.groups = groups
-        self.viewers = viewers
-        self.frames = frames
-    }
+struct EventReadingPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/events", needs: .user) { [self] in try await list($0, $1, $2) }
-        viewers.onPage(&routes, "/events/:id", needs: .user) { [self] in try await answers($0, $1, $2) }
-        routes.on(.get, "/events/:id/calendar.ics") { [self] context in
+        viewers.onPage(&routes, "/events", needs: .user) { try await list($0, $1, $2) }
+        viewers.onPage(&routes, "/events/:id", needs: .user) { try await answers($0, $1, $2) }
+        routes.on(.get, "/events/:id/calendar.ics") { context in
             let reader = try await viewers.viewer(context).user?.reader
             let event = try await events.event(try context.postID(), for: reader)
             let headers: HTTPFields = [

@@ -6,12 +6,12 @@ import WebBasics
 import WebPages
 
 /// The list of a group's next events.
-package struct NextEvents: Sendable {
+package struct NextEvents: PagePart {
     private static let onGroupPage = 2
 
-    private let events: EventService
+    package let parts: PageParts
 
-    package init(events: EventService) { self.events = events }
+    package init(parts: PageParts) { self.parts = parts }
 
     /// The section on the group's page.
     package func html(inTopic topic: String, mayPost: Bool, _ viewer: Viewer) async throws -> HTML {

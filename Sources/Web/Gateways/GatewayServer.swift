@@ -149,22 +149,17 @@ package struct GatewayServer: Sendable {
             microblog: microblog, cluster: cluster, positions: positions, limits: limits, webSessions: sessions,
             passwords: passwords, tuples: tuples, setupSecret: configuration.setupSecret ?? Secret().text,
             caches: caches)
-        let pages = WebPages(microblog: microblog, parts: parts).makeRoutes()
-        let eventPages = EventPages.makeRoutes(microblog: microblog, parts: parts)
-        let groupPages = GroupPages(microblog: microblog, parts: parts).makeRoutes()
-        let staffPages = StaffPages(microblog: microblog, parts: parts).makeRoutes()
         operations = OperationsRoutes(
             cluster: cluster, microblog: microblog, metrics: metrics, openRequests: openRequests, push: push,
             certificate: certificate)
         let request = RequestRoute(store: store, timeout: configuration.legacyTimeout)
-        let mastodon = MastodonAPI(
+        let apiParts = APIParts(
             microblog: microblog, limits: limits, passwords: passwords, openRequests: openRequests, streams: streams,
             heartbeat: configuration.heartbeat, caches: caches)
         var routes = Routes()
         for table in [
-            tuples.routes, operations.routes, request.routes, pages, groupPages, eventPages, staffPages,
-            mastodon.routes,
-            federation.routes,
+            tuples.routes, operations.routes, request.routes, WebPages.routes(parts), GroupPages.routes(parts),
+            EventPages.routes(parts), StaffPages.routes(parts), MastodonAPI.routes(apiParts), federation.routes,
         ] {
             routes.add(table)
         }

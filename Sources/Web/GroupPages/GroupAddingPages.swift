@@ -6,25 +6,13 @@ import MicroblogHTTP
 import WebPages
 
 /// The page where owners add people: one by one from a list, or many by their names.
-final class GroupAddingPages: Sendable {
-    private let groups: GroupService
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let forms: Forms
-    private let heads: GroupHeads
-
-    init(groups: GroupService, timelines: TimelineService, viewers: Viewers, forms: Forms, heads: GroupHeads) {
-        self.groups = groups
-        self.timelines = timelines
-        self.viewers = viewers
-        self.forms = forms
-        self.heads = heads
-    }
+struct GroupAddingPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let pattern = GroupPage.adding.pattern
-        viewers.onPage(&routes, pattern, needs: .user) { [self] in try await page($0, $1, $2, .none) }
-        routes.on(.post, pattern) { [self] context in
+        viewers.onPage(&routes, pattern, needs: .user) { try await page($0, $1, $2, .none) }
+        routes.on(.post, pattern) { context in
             try await forms.reply(to: context, showing: { try await page(context, $0, $1, $2) }) { user, form in
                 let id = try heads.group(context, for: user).id
                 var seen = Set<String>()
@@ -35,7 +23,7 @@ final class GroupAddingPages: Sendable {
                     try await add(names, to: id, by: user, context.language), address: GroupPage.members.path(id))
             }
         }
-        routes.on(.post, pattern + "/:user") { [self] context in
+        routes.on(.post, pattern + "/:user") { context in
             try await forms.pressed(context) { user, _, say in
                 let (id, name) = (try heads.group(context, for: user).id, AccountName(context.parameter("user")))
                 return FlashMessage(try await add([name], to: id, by: user, say))

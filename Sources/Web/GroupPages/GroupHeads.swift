@@ -36,16 +36,8 @@ struct GroupHead: Encodable, Sendable {
 }
 
 /// Finds the group that an address names, and makes the parts that all its pages share.
-final class GroupHeads: Sendable {
-    private let accounts: AccountService
-    private let groups: GroupService
-    private let frames: Frames
-
-    init(accounts: AccountService, groups: GroupService, frames: Frames) {
-        self.accounts = accounts
-        self.groups = groups
-        self.frames = frames
-    }
+struct GroupHeads: PagePart {
+    let parts: PageParts
 
     /// - Throws: the same error for outsiders as for a group that does not exist.
     func group(_ context: RequestContext, for user: SignedInUser) throws(BlogError) -> BlogGroup {
@@ -76,4 +68,8 @@ final class GroupHeads: Sendable {
             card: GroupCard(group, say), about: description.isEmpty ? nil : accounts.withLinks(description),
             isAskedBack: group.isAskedBack, tabs: tabs)
     }
+}
+
+extension PagePart {
+    var heads: GroupHeads { GroupHeads(parts: parts) }
 }

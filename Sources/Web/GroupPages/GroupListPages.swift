@@ -8,28 +8,12 @@ import WebBasics
 import WebPages
 
 /// The user's groups, the one with the newest post first, and the groups that they can join.
-final class GroupListPages: Sendable {
-    private let clock: BlogClock
-    private let groups: GroupService
-    private let news: GroupNews
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let frames: Frames
-
-    init(
-        clock: BlogClock, groups: GroupService, news: GroupNews, timelines: TimelineService, viewers: Viewers,
-        frames: Frames
-    ) {
-        self.clock = clock
-        self.groups = groups
-        self.news = news
-        self.timelines = timelines
-        self.viewers = viewers
-        self.frames = frames
-    }
+struct GroupListPages: PageArea {
+    let parts: PageParts
+    private var news: GroupNews { notifications.groups }
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/groups", needs: .user) { [self] context, viewer, user in
+        viewers.onPage(&routes, "/groups", needs: .user) { context, viewer, user in
             let (say, window) = (viewer.say, try ListWindow(context, at: "/groups"))
             let own = window.offset > 0 ? [] : groups.groups(of: user)
             let others = groups.otherGroups(for: user)

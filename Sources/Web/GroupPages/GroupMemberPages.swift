@@ -6,22 +6,12 @@ import MicroblogHTTP
 import WebPages
 
 /// The list of a group's members, where owners remove people and appoint further owners.
-final class GroupMemberPages: Sendable {
-    private let groups: GroupService
-    private let viewers: Viewers
-    private let forms: Forms
-    private let heads: GroupHeads
-
-    init(groups: GroupService, viewers: Viewers, forms: Forms, heads: GroupHeads) {
-        self.groups = groups
-        self.viewers = viewers
-        self.forms = forms
-        self.heads = heads
-    }
+struct GroupMemberPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, GroupPage.members.pattern, needs: .user) { [self] in try await page($0, $1, $2, .none) }
-        routes.on(.post, GroupPage.members.pattern + "/:user") { [self] context in
+        viewers.onPage(&routes, GroupPage.members.pattern, needs: .user) { try await page($0, $1, $2, .none) }
+        routes.on(.post, GroupPage.members.pattern + "/:user") { context in
             try await forms.reply(to: context, showing: { try await page(context, $0, $1, $2) }) { user, form in
                 let id = try heads.group(context, for: user).id
                 let name = AccountName(context.parameter("user"))

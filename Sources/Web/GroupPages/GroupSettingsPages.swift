@@ -7,43 +7,21 @@ import TupleSpace
 import WebPages
 
 /// The forms with which owners create, change and delete a group, and members join, leave and choose notifications.
-final class GroupSettingsPages: Sendable {
+struct GroupSettingsPages: PageArea {
     private static let newPath = "/groups/new"
 
-    private let groups: GroupService
-    private let news: GroupNews
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let flash: FlashCookies
-    private let heads: GroupHeads
-
-    init(
-        groups: GroupService, news: GroupNews, timelines: TimelineService, viewers: Viewers, frames: Frames,
-        forms: Forms, flash: FlashCookies,
-        heads: GroupHeads
-    ) {
-        self.groups = groups
-        self.news = news
-        self.timelines = timelines
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.flash = flash
-        self.heads = heads
-    }
+    let parts: PageParts
+    private var news: GroupNews { notifications.groups }
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, Self.newPath, needs: .user) { [self] _, viewer, user in
+        viewers.onPage(&routes, Self.newPath, needs: .user) { _, viewer, user in
             guard try await groups.mayCreate(user) else { return .redirect("/groups") }
             return await newPage(viewer, .none, sent: nil)
         }
-        routes.on(.post, Self.newPath) { [self] in try await create($0) }
-        viewers.onPage(&routes, GroupPage.settings.pattern, needs: .user) { [self] in try await page($0, $1, $2, .none)
-        }
-        routes.on(.post, GroupPage.settings.pattern) { [self] in try await change($0) }
-        routes.on(.post, "/groups/:id/notifications") { [self] in try await chooseAlerts($0) }
+        routes.on(.post, Self.newPath) { try await create($0) }
+        viewers.onPage(&routes, GroupPage.settings.pattern, needs: .user) { try await page($0, $1, $2, .none) }
+        routes.on(.post, GroupPage.settings.pattern) { try await change($0) }
+        routes.on(.post, "/groups/:id/notifications") { try await chooseAlerts($0) }
         onButton(&routes, "join") { [groups] group, user, say in
             try await groups.join(group.id, as: user)
             return FlashMessage(
@@ -65,7 +43,7 @@ final class GroupSettingsPages: Sendable {
         _ routes: inout Routes, _ name: String,
         _ action: @escaping @Sendable (BlogGroup, SignedInUser, Language) async throws -> FlashMessage
     ) {
-        routes.on(.post, "/groups/:id/\(name)") { [self] context in
+        routes.on(.post, "/groups/:id/\(name)") { context in
             let (_, viewer, user) = try await forms.submitted(context)
             // The user may have pressed the button twice.
             guard let group = try? heads.group(context, for: user) else { return .redirect("/groups") }

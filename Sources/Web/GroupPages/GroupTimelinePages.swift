@@ -9,28 +9,13 @@ import TupleSpace
 import WebPages
 
 /// A group's posts, below its next events and the post form. Opening the newest ones marks all as read.
-final class GroupTimelinePages: Sendable {
-    private let news: GroupNews
-    private let nextEvents: NextEvents
-    private let viewers: Viewers
-    private let heads: GroupHeads
-    private let timelineViews: TimelineViews
-    private let postForms: PostForms
-
-    init(
-        news: GroupNews, nextEvents: NextEvents, viewers: Viewers, heads: GroupHeads, timelineViews: TimelineViews,
-        postForms: PostForms
-    ) {
-        self.news = news
-        self.nextEvents = nextEvents
-        self.viewers = viewers
-        self.heads = heads
-        self.timelineViews = timelineViews
-        self.postForms = postForms
-    }
+struct GroupTimelinePages: PageArea {
+    let parts: PageParts
+    private var news: GroupNews { notifications.groups }
+    private var nextEvents: NextEvents { NextEvents(parts: parts) }
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, GroupPage.posts.pattern, needs: .user) { [self] in
+        viewers.onPage(&routes, GroupPage.posts.pattern, needs: .user) {
             .page(try await view($0, $1, $2), template: "group")
         }
     }

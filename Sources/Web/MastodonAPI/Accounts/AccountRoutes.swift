@@ -6,30 +6,15 @@ import TupleJSON
 import TupleSpace
 
 /// People's accounts, their posts and follows, and reports about them.
-final class AccountRoutes: APIArea {
-    private let accounts: AccountService
-    private let timelines: TimelineService
-    private let moderation: ModerationService
-    private let federation: FederationService
-    private let pager: TimelinePager
-
-    init(
-        accounts: AccountService, timelines: TimelineService, moderation: ModerationService,
-        federation: FederationService, pager: TimelinePager
-    ) {
-        self.accounts = accounts
-        self.timelines = timelines
-        self.moderation = moderation
-        self.federation = federation
-        self.pager = pager
-    }
+struct AccountRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
         routes.on(.get, "/api/v1/accounts") { call in
             call.respond(.array(call.accounts("id", upTo: 40).map(call.entities.account)))
         }
         routes.on(.get, "/api/v1/accounts/:id") { call in call.respond(call.entities.account(try call.account())) }
-        routes.onCached("/api/v1/accounts/:id/statuses") { [self] call in
+        routes.onCached("/api/v1/accounts/:id/statuses") { call in
             let account = try call.account()
             let (parameters, page) = (call.parameters, try call.parameters.page())
             // Moderators get an empty list, too, as in Mastodon. They see the posts on the page.
@@ -54,21 +39,21 @@ final class AccountRoutes: APIArea {
                     withoutDirect: parameters.flag("exclude_direct"),
                     topic: parameters["tagged"].flatMap { $0.isEmpty ? nil : $0 }))
         }
-        routes.on(.get, "/api/v1/accounts/:id/following") { [self] call in
+        routes.on(.get, "/api/v1/accounts/:id/following") { call in
             call.respond(
                 accounts: timelines.accounts(
                     followedBy: try call.account().name, try call.parameters.page(default: 40, maximum: 80),
                     for: call.reader
                 ))
         }
-        routes.on(.get, "/api/v1/accounts/:id/followers") { [self] call in
+        routes.on(.get, "/api/v1/accounts/:id/followers") { call in
             call.respond(
                 accounts: timelines.accounts(
                     following: try call.account().name, try call.parameters.page(default: 40, maximum: 80),
                     for: call.reader)
             )
         }
-        routes.on(.post, "/api/v1/reports", needs: "write:reports") { [self] call, user in
+        routes.on(.post, "/api/v1/reports", needs: "write:reports") { call, user in
             guard let account = try call.parameters.id("account_id").flatMap(accounts.account) else {
                 throw APIError.noRecord
             }

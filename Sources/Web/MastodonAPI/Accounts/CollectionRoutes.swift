@@ -6,28 +6,21 @@ import TupleJSON
 import TupleSpace
 
 /// Collections of people whom users recommend.
-final class CollectionRoutes: APIArea {
-    private let accounts: AccountService
-    private let relationships: RelationshipService
-
-    init(accounts: AccountService, relationships: RelationshipService) {
-        self.accounts = accounts
-        self.relationships = relationships
-    }
+struct CollectionRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
         // `v1_alpha` is the path before Mastodon 4.6.
         for version in ["v1", "v1_alpha"] {
             let path = "/api/\(version)/collections"
-            routes.on(.get, "/api/\(version)/accounts/:id/collections") { [self] call in
+            routes.on(.get, "/api/\(version)/accounts/:id/collections") { call in
                 call.collections(relationships.collections(of: try call.account().name, for: call.reader))
             }
-            routes.on(.get, "/api/\(version)/accounts/:id/in_collections", needs: "read:collections") {
-                [self] call, user in
+            routes.on(.get, "/api/\(version)/accounts/:id/in_collections", needs: "read:collections") { call, user in
                 guard try call.account().name == user.name else { throw APIError.notAllowed }
                 return call.collections(relationships.collections(with: user))
             }
-            routes.on(.get, "\(path)/:id") { [self] call in
+            routes.on(.get, "\(path)/:id") { call in
                 let shown = try relationships.collection(try call.id(), for: call.reader)
                 let people = [shown.owner] + shown.people.map(\.account).filter { $0.name != shown.owner.name }
                 return call.respond([
@@ -35,21 +28,21 @@ final class CollectionRoutes: APIArea {
                     "collection": call.entities.collection(shown),
                 ])
             }
-            routes.on(.post, path, needs: "write:collections") { [self] call, user in
+            routes.on(.post, path, needs: "write:collections") { call, user in
                 let name = try call.parameters.required("name")
                 let people = try call.parameters.all("account_ids").map { try account($0).name }
                 let id = try await relationships.add(
                     Self.changed(PeopleCollection(name: name), call.parameters), with: people, as: user)
                 return try show(id, call)
             }
-            routes.on(.put, "\(path)/:id", needs: "write:collections") { [self] call, user in
+            routes.on(.put, "\(path)/:id", needs: "write:collections") { call, user in
                 let id = try own(call, user)
                 try await relationships.changeCollection(id, as: user) { collection in
                     collection = Self.changed(collection, call.parameters)
                 }
                 return try show(id, call)
             }
-            routes.on(.delete, "\(path)/:id", needs: "write:collections") { [self] call, user in
+            routes.on(.delete, "\(path)/:id", needs: "write:collections") { call, user in
                 try await relationships.deleteCollection(try own(call, user), as: user)
                 return call.respond([:])
             }
@@ -58,19 +51,19 @@ final class CollectionRoutes: APIArea {
     }
 
     private func addCollectionItems(to routes: inout APIRoutes, _ path: String) {
-        routes.on(.post, "\(path)/:id/items", needs: "write:collections") { [self] call, user in
+        routes.on(.post, "\(path)/:id/items", needs: "write:collections") { call, user in
             let id = try own(call, user)
             let account = try account(try call.parameters.required("account_id"))
             let item = try await relationships.add(account.name, toCollection: id, as: user)
             return call.respond(["collection_item": call.entities.collectionItem(item, account)])
         }
-        routes.on(.delete, "\(path)/:id/items/:item", needs: "write:collections") { [self] call, user in
+        routes.on(.delete, "\(path)/:id/items/:item", needs: "write:collections") { call, user in
             let id = try own(call, user)
             try await relationships.remove(try call.id("item"), fromCollection: id, as: user)
             return call.respond([:])
         }
         // People can leave the collections of others.
-        routes.on(.post, "\(path)/:id/items/:item/revoke", needs: "write:collections") { [self] call, user in
+        routes.on(.post, "\(path)/:id/items/:item/revoke", needs: "write:collections") { call, user in
             let (id, item) = (try call.id(), try call.id("item"))
             let shown = try relationships.collection(id, for: user.reader)
             guard shown.people.contains(where: { $0.id == item && $0.account.name == user.name }) else {

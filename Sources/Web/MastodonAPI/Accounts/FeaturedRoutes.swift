@@ -6,29 +6,19 @@ import TupleJSON
 import TupleSpace
 
 /// Posts, people and topics that users show on their profiles, and muted conversations.
-final class FeaturedRoutes: APIArea {
-    private let accounts: AccountService
-    private let timelines: TimelineService
-    private let relationships: RelationshipService
-    private let clock: BlogClock
-
-    init(accounts: AccountService, timelines: TimelineService, relationships: RelationshipService, clock: BlogClock) {
-        self.accounts = accounts
-        self.timelines = timelines
-        self.relationships = relationships
-        self.clock = clock
-    }
+struct FeaturedRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
         for (path, isSet) in [("pin", true), ("unpin", false)] {
-            routes.on(.post, "/api/v1/statuses/:id/\(path)", needs: "write:accounts") { [self] call, user in
+            routes.on(.post, "/api/v1/statuses/:id/\(path)", needs: "write:accounts") { call, user in
                 try await accounts.pin(try call.id(), isSet, as: user)
                 return call.respond(
                     call.entities.status(try await timelines.status(try call.id(), for: user.reader)))
             }
         }
         for (path, isSet) in [("mute", true), ("unmute", false)] {
-            routes.on(.post, "/api/v1/statuses/:id/\(path)", needs: "write:mutes") { [self] call, user in
+            routes.on(.post, "/api/v1/statuses/:id/\(path)", needs: "write:mutes") { call, user in
                 try await relationships.muteConversation(of: try call.id(), isSet, as: user)
                 return call.respond(
                     call.entities.status(try await timelines.status(try call.id(), for: user.reader)))
@@ -36,14 +26,14 @@ final class FeaturedRoutes: APIArea {
         }
         // `pin` and `unpin` are the names before Mastodon 4.4.
         for (path, isSet) in [("pin", true), ("endorse", true), ("unpin", false), ("unendorse", false)] {
-            routes.onRelation(path, needs: "write:accounts") { [self] _, account, user in
+            routes.onRelation(path, needs: "write:accounts") { _, account, user in
                 try await accounts.endorse(account.name, isSet, as: user)
             }
         }
-        routes.on(.get, "/api/v1/endorsements", needs: "read:accounts") { [self] call, user in
+        routes.on(.get, "/api/v1/endorsements", needs: "read:accounts") { call, user in
             endorsements(call, of: user.account, try call.parameters.page(default: 40, maximum: 80))
         }
-        routes.on(.get, "/api/v1/accounts/:id/endorsements") { [self] call in
+        routes.on(.get, "/api/v1/accounts/:id/endorsements") { call in
             endorsements(call, of: try call.account(), try call.parameters.page(default: 40, maximum: 80))
         }
         addFeaturedTags(to: &routes)
@@ -54,22 +44,22 @@ final class FeaturedRoutes: APIArea {
     }
 
     private func addFeaturedTags(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v1/featured_tags", needs: "read:accounts") { [self] call, user in
+        routes.on(.get, "/api/v1/featured_tags", needs: "read:accounts") { call, user in
             featuredTags(call, of: user.account, for: user.reader)
         }
-        routes.on(.get, "/api/v1/accounts/:id/featured_tags") { [self] call in
+        routes.on(.get, "/api/v1/accounts/:id/featured_tags") { call in
             featuredTags(call, of: try call.account(), for: call.reader)
         }
-        routes.on(.post, "/api/v1/featured_tags", needs: "write:accounts") { [self] call, user in
+        routes.on(.post, "/api/v1/featured_tags", needs: "write:accounts") { call, user in
             let topic = try await accounts.feature(topic: try call.parameters.required("name"), as: user)
             return call.respond(call.entities.featured(topic, of: user.account))
         }
-        routes.on(.delete, "/api/v1/featured_tags/:id", needs: "write:accounts") { [self] call, user in
+        routes.on(.delete, "/api/v1/featured_tags/:id", needs: "write:accounts") { call, user in
             try await accounts.unfeature(try call.id(), as: user)
             return call.respond([:])
         }
         for (path, isSet) in [("feature", true), ("unfeature", false)] {
-            routes.on(.post, "/api/v1/tags/:name/\(path)", needs: "write:accounts") { [self] call, user in
+            routes.on(.post, "/api/v1/tags/:name/\(path)", needs: "write:accounts") { call, user in
                 let name = call.context.parameter("name")
                 if isSet {
                     _ = try await accounts.feature(topic: name, as: user)
@@ -80,7 +70,7 @@ final class FeaturedRoutes: APIArea {
                 return call.respond(call.entities.tag(topic, isFollowed: isFollowed))
             }
         }
-        routes.on(.get, "/api/v1/featured_tags/suggestions", needs: "read:accounts") { [self] call, user in
+        routes.on(.get, "/api/v1/featured_tags/suggestions", needs: "read:accounts") { call, user in
             let topics = accounts.topicsToFeature(of: user.name, limit: 10, now: clock.now)
             return call.respond(.array(topics.map { call.entities.tag($0) }))
         }

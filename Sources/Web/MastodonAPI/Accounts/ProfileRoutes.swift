@@ -7,40 +7,30 @@ import TupleJSON
 import TupleSpace
 
 /// A user's own profile and preferences.
-final class ProfileRoutes: APIArea {
-    private let accounts: AccountService
-    private let pictures: PictureService
-    private let pushTokens: PushTokens
-    private let limits: RequestLimits
-
-    init(accounts: AccountService, pictures: PictureService, pushTokens: PushTokens, limits: RequestLimits) {
-        self.accounts = accounts
-        self.pictures = pictures
-        self.pushTokens = pushTokens
-        self.limits = limits
-    }
+struct ProfileRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v1/accounts/verify_credentials", needs: "profile") { [self] call, user in
+        routes.on(.get, "/api/v1/accounts/verify_credentials", needs: "profile") { call, user in
             // Apps ask this whenever they start.
             await pushTokens.learn(call.context.applicationToken, of: user)
             return call.respond(call.entities.ownAccount(user.account))
         }
-        routes.onUpload(.patch, "/api/v1/accounts/update_credentials", needs: "write:accounts") { [self] call, user in
+        routes.onUpload(.patch, "/api/v1/accounts/update_credentials", needs: "write:accounts") { call, user in
             call.respond(call.entities.ownAccount(try await updateProfile(call, user)))
         }
         // The same as the two above, in the form of Mastodon 4.6.
         routes.on(.get, "/api/v1/profile", needs: "profile") { call, user in
             call.respond(call.entities.profile(user.account))
         }
-        routes.onUpload(.patch, "/api/v1/profile", needs: "write:accounts") { [self] call, user in
+        routes.onUpload(.patch, "/api/v1/profile", needs: "write:accounts") { call, user in
             call.respond(call.entities.profile(try await updateProfile(call, user)))
         }
         let places: [(String, any WritableKeyPath<Profile, TupleID?> & Sendable)] = [
             ("avatar", \.avatar), ("header", \.header),
         ]
         for (name, path) in places {
-            routes.on(.delete, "/api/v1/profile/\(name)", needs: "write:accounts") { [self] call, user in
+            routes.on(.delete, "/api/v1/profile/\(name)", needs: "write:accounts") { call, user in
                 var profile = user.account.profile
                 profile[keyPath: path] = nil
                 return call.respond(call.entities.ownAccount(try await accounts.update(profile, of: user)))

@@ -7,14 +7,8 @@ import TupleSpace
 import WebBasics
 
 /// Follows, mutes, blocks and notes.
-final class RelationRoutes: APIArea {
-    private let timelines: TimelineService
-    private let relationships: RelationshipService
-
-    init(timelines: TimelineService, relationships: RelationshipService) {
-        self.timelines = timelines
-        self.relationships = relationships
-    }
+struct RelationRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
         routes.on(.get, "/api/v1/accounts/relationships", needs: "read:follows") { call, user in
@@ -23,7 +17,7 @@ final class RelationRoutes: APIArea {
             }
             return call.respond(.array(accounts.map { call.entities.relationship(of: user.name, to: $0) }))
         }
-        routes.on(.get, "/api/v1/accounts/familiar_followers", needs: "read:follows") { [self] call, user in
+        routes.on(.get, "/api/v1/accounts/familiar_followers", needs: "read:follows") { call, user in
             let accounts = call.accounts("id", upTo: 40)
             return call.respond(
                 .array(
@@ -40,11 +34,11 @@ final class RelationRoutes: APIArea {
             ("block", "write:blocks", .block, true), ("unblock", "write:blocks", .block, false),
         ]
         for (path, scope, relation, isSet) in relations {
-            routes.onRelation(path, needs: scope) { [self] _, account, user in
+            routes.onRelation(path, needs: scope) { _, account, user in
                 try await relationships.relate(account.name, relation, isSet, as: user)
             }
         }
-        routes.on(.post, "/api/v1/accounts/:id/follow", needs: "write:follows") { [self] call, user in
+        routes.on(.post, "/api/v1/accounts/:id/follow", needs: "write:follows") { call, user in
             let account = try call.account()
             try await relationships.relate(account.name, .follow, true, as: user)
             let old = relationships.followOptions(of: user.name, about: account.name)
@@ -52,7 +46,7 @@ final class RelationRoutes: APIArea {
                 Self.changed(old, call.parameters), about: account.name, as: user)
             return call.respond(call.entities.relationship(of: user.name, to: account, isNew: true))
         }
-        routes.onRelation("mute", needs: "write:mutes") { [self] call, account, user in
+        routes.onRelation("mute", needs: "write:mutes") { call, account, user in
             guard let duration = UInt64(exactly: try call.parameters.number("duration") ?? 0) else {
                 throw APIError.invalid("'duration' is a number of seconds, and 0 for ever")
             }
@@ -60,10 +54,10 @@ final class RelationRoutes: APIArea {
             let seconds = duration > 0 ? duration : nil
             try await relationships.mute(account.name, hearsThem: hearsThem, seconds: seconds, as: user)
         }
-        routes.onRelation("remove_from_followers", needs: "write:follows") { [self] _, account, user in
+        routes.onRelation("remove_from_followers", needs: "write:follows") { _, account, user in
             try await relationships.removeFollower(account.name, as: user)
         }
-        routes.onRelation("note", needs: "write:accounts") { [self] call, account, user in
+        routes.onRelation("note", needs: "write:accounts") { call, account, user in
             try await relationships.note(
                 call.parameters.untrimmedText("comment") ?? "", on: account.name, as: user)
         }
@@ -80,7 +74,7 @@ final class RelationRoutes: APIArea {
     }
 
     private func addRelationLists(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v1/mutes", needs: "read:mutes") { [self] call, user in
+        routes.on(.get, "/api/v1/mutes", needs: "read:mutes") { call, user in
             let found = timelines.accounts(
                 mutedBy: user.name, try call.parameters.page(default: 40, maximum: 80))
             let accounts = found.accounts.map { account in
@@ -91,7 +85,7 @@ final class RelationRoutes: APIArea {
             }
             return call.respond(accounts, oldest: found.oldest, newest: found.newest, hasOlder: found.hasOlder)
         }
-        routes.on(.get, "/api/v1/blocks", needs: "read:blocks") { [self] call, user in
+        routes.on(.get, "/api/v1/blocks", needs: "read:blocks") { call, user in
             call.respond(
                 accounts: timelines.accounts(blockedBy: user.name, try call.parameters.page(default: 40, maximum: 80)))
         }

@@ -7,27 +7,12 @@ import TupleJSON
 import TupleSpace
 
 /// The accounts that moderators see in apps, and the actions that they can take. Mastodon calls this the admin API.
-final class AdminAccountRoutes: APIArea {
-    private let accounts: AccountService
-    private let moderation: ModerationService
-    private let decisions: DecisionService
-    private let spam: SpamService
-    private let site: SiteService
-
-    init(
-        accounts: AccountService, moderation: ModerationService, decisions: DecisionService, spam: SpamService,
-        site: SiteService
-    ) {
-        self.accounts = accounts
-        self.moderation = moderation
-        self.decisions = decisions
-        self.spam = spam
-        self.site = site
-    }
+struct AdminAccountRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
         for version in ["v1", "v2"] {
-            routes.onModeration(.get, "\(version)/admin/accounts", needs: "read:accounts") { [self] call, _ in
+            routes.onModeration(.get, "\(version)/admin/accounts", needs: "read:accounts") { call, _ in
                 let wanted = try AccountSelection(call.parameters)
                 if let domain = wanted.domain {
                     let remote = spam.remoteAccounts(at: domain).filter {
@@ -49,7 +34,7 @@ final class AdminAccountRoutes: APIArea {
                 return try call.respond(people, \.id, call.entities.moderatedAccount)
             }
         }
-        routes.onModeration(.get, "v1/admin/accounts/:id", needs: "read:accounts") { [self] call, _ in
+        routes.onModeration(.get, "v1/admin/accounts/:id", needs: "read:accounts") { call, _ in
             if let applicant = try await applicant(call) {
                 return call.respond(call.entities.pendingAccount(applicant))
             }
@@ -66,7 +51,7 @@ final class AdminAccountRoutes: APIArea {
 
     private func addApprovals(to routes: inout APIRoutes) {
         for path in ["approve", "reject"] {
-            routes.onModeration(.post, "v1/admin/accounts/:id/\(path)", needs: "write:accounts") { [self] call, user in
+            routes.onModeration(.post, "v1/admin/accounts/:id/\(path)", needs: "write:accounts") { call, user in
                 guard let applicant = try await applicant(call) else {
                     let name = try call.account().name
                     guard spam.isHeld(name) else { throw APIError.notAllowed }
@@ -88,13 +73,13 @@ final class AdminAccountRoutes: APIArea {
     }
 
     private func addAccountActions(to routes: inout APIRoutes) {
-        routes.onModeration(.post, "v1/admin/accounts/:id/action", needs: "write:accounts") { [self] call, user in
+        routes.onModeration(.post, "v1/admin/accounts/:id/action", needs: "write:accounts") { call, user in
             try await act(on: try call.account(), call.parameters, as: user)
             return call.respond([:])
         }
         // Suspended people cannot sign in, as those whom Mastodon calls disabled.
         for path in ["unsuspend", "enable"] {
-            routes.onModeration(.post, "v1/admin/accounts/:id/\(path)", needs: "write:accounts") { [self] call, user in
+            routes.onModeration(.post, "v1/admin/accounts/:id/\(path)", needs: "write:accounts") { call, user in
                 let account = try call.account()
                 guard account.standing == .suspended else {
                     if path == "unsuspend" { throw APIError.notAllowed }
@@ -108,11 +93,11 @@ final class AdminAccountRoutes: APIArea {
         routes.onModeration(.post, "v1/admin/accounts/:id/unsensitive", needs: "write:accounts") { call, _ in
             call.respond(call.entities.moderatedAccount(try call.account()))
         }
-        routes.onModeration(.post, "v1/admin/accounts/:id/unsilence", needs: "write:accounts") { [self] call, user in
+        routes.onModeration(.post, "v1/admin/accounts/:id/unsilence", needs: "write:accounts") { call, user in
             try await decisions.lift(.limit, of: call.account().name, by: .user(user))
             return call.respond(call.entities.moderatedAccount(try call.account()))
         }
-        routes.onModeration(.delete, "v1/admin/accounts/:id", needs: "write:accounts") { [self] call, user in
+        routes.onModeration(.delete, "v1/admin/accounts/:id", needs: "write:accounts") { call, user in
             let account = try call.account()
             guard account.standing == .suspended else { throw APIError.notAllowed }
             let posts = try await moderation.deletePosts(of: account.name, by: user)

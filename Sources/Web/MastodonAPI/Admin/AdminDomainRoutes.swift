@@ -8,12 +8,8 @@ import TupleSpace
 
 /// Rules for other instances, as admins see and change them in apps. Mastodon has two lists: blocked instances, and
 /// allowed ones.
-final class AdminDomainRoutes: APIArea {
-    private let federationAdmin: FederationAdmin
-
-    init(federationAdmin: FederationAdmin) {
-        self.federationAdmin = federationAdmin
-    }
+struct AdminDomainRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
         add("domain_blocks", to: &routes, isForAllowed: false, Self.blockedServer) { parameters, former in
@@ -51,7 +47,7 @@ final class AdminDomainRoutes: APIArea {
         routes.onModeration(.get, "\(path)/:id", needs: "read:\(name)") { call, _ in
             call.respond(json(try rule(call), call))
         }
-        routes.onModeration(.post, path, needs: "write:\(name)") { [self] call, user in
+        routes.onModeration(.post, path, needs: "write:\(name)") { call, user in
             let domain = try call.parameters.required("domain")
             let wanted = try change(call.parameters, nil)
             if let existing = try await federationAdmin.rule(inTheWayOf: wanted, for: domain),
@@ -66,13 +62,13 @@ final class AdminDomainRoutes: APIArea {
             let new = try await federationAdmin.change(domain, wanted, by: .user(user))
             return call.respond(json(new, call))
         }
-        routes.onModeration(.delete, "\(path)/:id", needs: "write:\(name)") { [self] call, user in
+        routes.onModeration(.delete, "\(path)/:id", needs: "write:\(name)") { call, user in
             let former = try rule(call)
             try await federationAdmin.removeRule(for: former.rule.host, by: user)
             return call.respond(isForAllowed ? json(former, call) : [:])
         }
         guard !isForAllowed else { return }
-        routes.onModeration(.put, "\(path)/:id", needs: "write:\(name)") { [self] call, user in
+        routes.onModeration(.put, "\(path)/:id", needs: "write:\(name)") { call, user in
             let former = try rule(call).rule
             let new = try await federationAdmin.change(
                 former.host, try change(call.parameters, former), by: .user(user))

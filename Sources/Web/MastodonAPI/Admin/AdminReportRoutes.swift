@@ -6,18 +6,12 @@ import TupleJSON
 import TupleSpace
 
 /// Reports, as moderators handle them in apps.
-final class AdminReportRoutes: APIArea {
-    private let accounts: AccountService
-    private let moderation: ModerationService
-
-    init(accounts: AccountService, moderation: ModerationService) {
-        self.accounts = accounts
-        self.moderation = moderation
-    }
+struct AdminReportRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
         let path = "v1/admin/reports"
-        routes.onModeration(.get, path, needs: "read:reports") { [self] call, user in
+        routes.onModeration(.get, path, needs: "read:reports") { call, user in
             let parameters = call.parameters
             let isResolved = parameters.flag("resolved")
             var reports = try await moderation.allReports(isResolved: isResolved, for: user)
@@ -29,7 +23,7 @@ final class AdminReportRoutes: APIArea {
             let shown = try await shown(try call.page(of: reports, \.id), call, areResolved: isResolved)
             return try call.respond(reports, \.id) { shown[$0.id] ?? .null }
         }
-        routes.onModeration(.get, "\(path)/:id", needs: "read:reports") { [self] call, user in
+        routes.onModeration(.get, "\(path)/:id", needs: "read:reports") { call, user in
             let id = try call.id()
             if let open = try? await moderation.openReport(id, for: user) {
                 return try await show(open, call)
@@ -38,7 +32,7 @@ final class AdminReportRoutes: APIArea {
             guard let report = resolved.first(where: { $0.id == id }) else { throw APIError.noRecord }
             return try await show(report, call, isResolved: true)
         }
-        routes.onModeration(.put, "\(path)/:id", needs: "write:reports") { [self] call, user in
+        routes.onModeration(.put, "\(path)/:id", needs: "write:reports") { call, user in
             let id = try call.id()
             let category = call.parameters["category"].flatMap { $0.isEmpty ? nil : $0 }
             let rules = call.parameters.has("rule_ids") ? try CitedRule.numbers(call.parameters.all("rule_ids")) : nil
@@ -46,19 +40,19 @@ final class AdminReportRoutes: APIArea {
                 try await moderation.classify(report: id, category: category, rules: rules, by: user), call)
         }
         for (action, isSet) in [("assign_to_self", true), ("unassign", false)] {
-            routes.onModeration(.post, "\(path)/:id/\(action)", needs: "write:reports") { [self] call, user in
+            routes.onModeration(.post, "\(path)/:id/\(action)", needs: "write:reports") { call, user in
                 let id = try call.id()
                 try await moderation.assign(report: id, isSet, by: user)
                 return try await show(try await moderation.openReport(id, for: user), call)
             }
         }
-        routes.onModeration(.post, "\(path)/:id/resolve", needs: "write:reports") { [self] call, user in
+        routes.onModeration(.post, "\(path)/:id/resolve", needs: "write:reports") { call, user in
             let report = try await moderation.openReport(try call.id(), for: user)
             try await moderation.resolve(report: report.id, by: user)
             let resolved = try await moderation.allReports(isResolved: true, for: user)
             return try await show(resolved.first { $0.id == report.id } ?? report, call, isResolved: true)
         }
-        routes.onModeration(.post, "\(path)/:id/reopen", needs: "write:reports") { [self] call, user in
+        routes.onModeration(.post, "\(path)/:id/reopen", needs: "write:reports") { call, user in
             let id = try call.id()
             if let open = try? await moderation.openReport(id, for: user) {
                 return try await show(open, call)

@@ -8,14 +8,8 @@ import TupleSpace
 import WebBasics
 
 /// The rest of Mastodon's API for moderators: figures, and blocklists.
-final class AdminSiteRoutes: APIArea {
-    private let accounts: AccountService
-    private let clock: BlogClock
-
-    init(accounts: AccountService, clock: BlogClock) {
-        self.accounts = accounts
-        self.clock = clock
-    }
+struct AdminSiteRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
         // Sign-up asks for no e-mail address. So there is nothing to block, and nobody can add anything.
@@ -25,7 +19,7 @@ final class AdminSiteRoutes: APIArea {
                 throw APIError.invalid("this server has no such list. Suspend accounts instead")
             }
         }
-        routes.onModeration(.post, "v1/admin/measures", needs: "read") { [self] call, _ in
+        routes.onModeration(.post, "v1/admin/measures", needs: "read") { call, _ in
             call.respond(.array(try call.parameters.all("keys").compactMap { try measure($0, call.parameters) }))
         }
         routes.onModeration(.post, "v1/admin/dimensions", needs: "read") { call, _ in

@@ -6,41 +6,32 @@ import TupleJSON
 import TupleSpace
 
 /// Starling's own routes for groups. `starling group` uses them.
-final class GroupRoutes: APIArea {
+struct GroupRoutes: APIArea {
     private static let path = "/api/starling/groups"
 
-    private let groups: GroupService
-    private let news: GroupNews
-    private let view: BlogView
-    private let pager: TimelinePager
-
-    init(groups: GroupService, news: GroupNews, view: BlogView, pager: TimelinePager) {
-        self.groups = groups
-        self.news = news
-        self.view = view
-        self.pager = pager
-    }
+    let parts: APIParts
+    private var news: GroupNews { notifications.groups }
 
     func add(to routes: inout APIRoutes) {
-        routes.on(.get, Self.path, needs: "read:accounts") { [self] call, user in
+        routes.on(.get, Self.path, needs: "read:accounts") { call, user in
             try await view.catchUp(.linearizable)
             let known = groups.groups(of: user) + groups.otherGroups(for: user)
             return call.respond(.array(known.map { entity($0, for: user) }))
         }
-        routes.on(.post, Self.path, needs: "write:accounts") { [self] call, user in
+        routes.on(.post, Self.path, needs: "write:accounts") { call, user in
             let id = try await groups.create(GroupSettings(title: "").changed(by: call.parameters), by: .user(user))
             return call.respond(try entity(of: id, for: user))
         }
-        routes.on(.get, "\(Self.path)/:group/statuses", needs: "read:statuses") { [self] call, user in
+        routes.on(.get, "\(Self.path)/:group/statuses", needs: "read:statuses") { call, user in
             try await pager.list(call, .group(try await group(call, user).id), of: user)
         }
-        on(.get, "", in: &routes) { [self] group, _, user in entity(group, for: user) }
-        on(.patch, "", in: &routes) { [self] group, parameters, user in
+        on(.get, "", in: &routes) { group, _, user in entity(group, for: user) }
+        on(.patch, "", in: &routes) { group, parameters, user in
             try await groups.change(group.id, to: group.settings.changed(by: parameters), by: .user(user))
             // An admin who makes a group private may be an outsider now.
             return (try? entity(of: group.id, for: user)) ?? [:]
         }
-        on(.delete, "", in: &routes) { [self] group, _, user in
+        on(.delete, "", in: &routes) { group, _, user in
             try await groups.delete(group.id, by: .user(user))
             return [:]
         }
@@ -49,21 +40,21 @@ final class GroupRoutes: APIArea {
     }
 
     private func addPeople(to routes: inout APIRoutes) {
-        on(.get, "/members", in: &routes) { [self] group, _, user in
+        on(.get, "/members", in: &routes) { group, _, user in
             .array(try groups.members(of: group.id, for: user).map(\.json))
         }
-        on(.post, "/members", in: &routes) { [self] group, parameters, user in
+        on(.post, "/members", in: &routes) { group, parameters, user in
             let names = parameters.all("names").map { AccountName($0).plain }
             guard !names.isEmpty else { throw APIError.invalid("'names' is missing") }
             let asked = try await groups.add(names, to: group.id, by: .user(user))
             return ["asked_back": .array(asked.map { .name($0) })]
         }
-        on(.delete, "/members", in: &routes) { [self] group, parameters, user in
+        on(.delete, "/members", in: &routes) { group, parameters, user in
             try await groups.remove(AccountName(parameters.required("name")).plain, from: group.id, by: .user(user))
             return [:]
         }
         for (method, isOwner) in [(HTTPRequest.Method.post, true), (.delete, false)] {
-            on(method, "/owners", in: &routes) { [self] group, parameters, user in
+            on(method, "/owners", in: &routes) { group, parameters, user in
                 let name = AccountName(try parameters.required("name")).plain
                 try await groups.setOwner(name, isOwner, of: group.id, by: .user(user))
                 return [:]
@@ -72,15 +63,15 @@ final class GroupRoutes: APIArea {
     }
 
     private func addOwnChoices(to routes: inout APIRoutes) {
-        on(.post, "/join", in: &routes) { [self] group, _, user in
+        on(.post, "/join", in: &routes) { group, _, user in
             try await groups.join(group.id, as: user)
             return try entity(of: group.id, for: user)
         }
-        on(.post, "/leave", in: &routes) { [self] group, _, user in
+        on(.post, "/leave", in: &routes) { group, _, user in
             try await groups.leave(group.id, as: user)
             return [:]
         }
-        on(.post, "/notify", in: &routes) { [self] group, parameters, user in
+        on(.post, "/notify", in: &routes) { group, parameters, user in
             guard let alerts = parameters["notify"].flatMap(GroupAlerts.init) else {
                 throw APIError.invalid("'notify' is all, owners or none")
             }
@@ -95,7 +86,7 @@ final class GroupRoutes: APIArea {
         _ answer: @escaping @Sendable (BlogGroup, Parameters, SignedInUser) async throws -> JSON
     ) {
         let scope = method == .get ? "read:accounts" : "write:accounts"
-        routes.on(method, "\(Self.path)/:group\(suffix)", needs: scope) { [self] call, user in
+        routes.on(method, "\(Self.path)/:group\(suffix)", needs: scope) { call, user in
             call.respond(try await answer(group(call, user), call.parameters, user))
         }
     }

@@ -9,18 +9,8 @@ import TupleJSON
 import TupleSpace
 
 /// Lets programs that know only a host name find out what this instance is, and find people by their full names.
-final class DiscoveryRoutes: APIArea {
-    private let accounts: AccountService
-    private let federation: FederationService
-    private let site: SiteService
-    private let sources: EntitySources
-
-    init(accounts: AccountService, federation: FederationService, site: SiteService, sources: EntitySources) {
-        self.accounts = accounts
-        self.federation = federation
-        self.site = site
-        self.sources = sources
-    }
+struct DiscoveryRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
         // Most programs take the first version that they know. Pages of other sites cannot read version 2.0. If Phanpy could, it would see that this is
@@ -36,7 +26,7 @@ final class DiscoveryRoutes: APIArea {
             return .json(["links": .array(links)])
         }
         for (version, options) in versions {
-            routes.table.on(.get, "/nodeinfo/\(version)", options) { [self] _ in try await nodeInfo(version) }
+            routes.table.on(.get, "/nodeinfo/\(version)", options) { _ in try await nodeInfo(version) }
         }
         routes.table.on(.get, "/.well-known/host-meta", .discovery) { context in
             let template = "\(context.origin.baseURL)/.well-known/webfinger?resource={uri}"
@@ -47,7 +37,7 @@ final class DiscoveryRoutes: APIArea {
                 """
             return .text(document.markup, type: "application/xrd+xml; charset=utf-8")
         }
-        routes.table.on(.get, "/.well-known/webfinger", .discovery) { [self] in try await webFinger($0) }
+        routes.table.on(.get, "/.well-known/webfinger", .discovery) { try await webFinger($0) }
     }
 
     /// The format is described at http://nodeinfo.diaspora.software/docson/index.html#/ns/schema/2.1.

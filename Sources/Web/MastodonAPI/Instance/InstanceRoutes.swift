@@ -11,41 +11,19 @@ import TupleSpace
 import WebBasics
 
 /// Public information about the site. Clients get it whatever token they send.
-final class InstanceRoutes: APIArea {
+struct InstanceRoutes: APIArea {
     /// Clients compare the number at the beginning with versions of Mastodon.
     private static let version = "4.5.0+starling-\(STARLING_VERSION)"
 
-    private let accounts: AccountService
-    private let pictures: PictureService
-    private let federation: FederationService
-    private let federationAdmin: FederationAdmin
-    private let site: SiteService
-    private let access: AccessService
-    private let secrets: SecretService
-    private let clock: BlogClock
-
-    init(
-        accounts: AccountService, pictures: PictureService, federation: FederationService,
-        federationAdmin: FederationAdmin, site: SiteService, access: AccessService, secrets: SecretService,
-        clock: BlogClock
-    ) {
-        self.accounts = accounts
-        self.pictures = pictures
-        self.federation = federation
-        self.federationAdmin = federationAdmin
-        self.site = site
-        self.access = access
-        self.secrets = secrets
-        self.clock = clock
-    }
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
         func on(_ path: String, _ answer: @escaping APIRoutes.Answer) {
             routes.on(.get, "/api/\(path)", withAnyToken: true, answer)
         }
-        on("v1/instance") { [self] in try await instance($0) }
-        on("v2/instance") { [self] in try await secondInstance($0) }
-        on("v1/instance/extended_description") { [self] call in
+        on("v1/instance") { try await instance($0) }
+        on("v2/instance") { try await secondInstance($0) }
+        on("v1/instance/extended_description") { call in
             let current = site.current
             let renderer = renderer(of: current.about, call)
             let text =
@@ -58,8 +36,8 @@ final class InstanceRoutes: APIArea {
                 "content": .string(text.markup),
             ])
         }
-        on("v1/instance/rules") { [self] in $0.respond(rules) }
-        on("v1/instance/privacy_policy") { [self] call in
+        on("v1/instance/rules") { $0.respond(rules) }
+        on("v1/instance/privacy_policy") { call in
             guard let (text, changed) = site.privacy else {
                 return call.respond([
                     "updated_at": .string(About.privacyDate),
@@ -72,19 +50,19 @@ final class InstanceRoutes: APIArea {
             ])
         }
         on("v1/instance/languages") { $0.respond(PostLanguages.json) }
-        on("v1/instance/peers") { [self] in $0.respond(.array(federation.peers.sorted().map { .string($0) })) }
-        on("v1/peers/search") { [self] call in
+        on("v1/instance/peers") { $0.respond(.array(federation.peers.sorted().map { .string($0) })) }
+        on("v1/peers/search") { call in
             let start = (call.parameters["q"] ?? "").lowercased()
             let found = federation.peers.filter { !start.isEmpty && $0.hasPrefix(start) }
             return call.respond(.array(found.sorted().prefix(10).map { .string($0) }))
         }
-        on("v1/instance/domain_blocks") { [self] in $0.respond(publishedServers ?? []) }
+        on("v1/instance/domain_blocks") { $0.respond(publishedServers ?? []) }
 
-        on("v1/custom_emojis") { [self] in $0.respond($0.entities.emoji(pictures.emoji)) }
+        on("v1/custom_emojis") { $0.respond($0.entities.emoji(pictures.emoji)) }
         on("v1/accounts/:id/identity_proofs") { $0.respond([]) }
         on("v1/annual_reports") { $0.respond(["annual_reports": [], "accounts": [], "statuses": []]) }
         on("v1/instance/translation_languages") { $0.respond([:]) }
-        on("v1/instance/activity") { [self] call in
+        on("v1/instance/activity") { call in
             let weeks = site.activity(now: clock.now)
             return call.respond(
                 .array(

@@ -6,13 +6,11 @@ import StarlingCollections
 import Synchronization
 
 /// Drawn avatars and headers for people who have chosen none.
-final class AvatarRoutes: APIArea {
-    private let avatars: AvatarCache
-
-    init(cacheBytes: Int) { avatars = AvatarCache(bytes: cacheBytes) }
+struct AvatarRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
-        routes.table.on(.get, "/avatars/:file", .page) { [self] context in
+        routes.table.on(.get, "/avatars/:file", .page) { context in
             let file = context.parameter("file")
             guard file.hasSuffix(".png") else {
                 // Earlier versions had SVG files at addresses without `.png`. Some clients have kept these.
@@ -21,15 +19,15 @@ final class AvatarRoutes: APIArea {
                 return Self.imageResponse(Array(svg.markup.utf8), "image/svg+xml")
             }
             return Self.imageResponse(
-                avatars.file("avatar " + file) { Avatar.png(for: String(file.dropLast(4))) }, "image/png")
+                parts.avatars.file("avatar " + file) { Avatar.png(for: String(file.dropLast(4))) }, "image/png")
         }
-        routes.table.on(.get, "/headers/:file", .page) { [self] context in
+        routes.table.on(.get, "/headers/:file", .page) { context in
             let file = context.parameter("file")
             guard file.hasSuffix(".png") else {
                 throw APIError(.notFound, "not-found", "there is nothing at this address")
             }
             return Self.imageResponse(
-                avatars.file("header " + file) { Avatar.header(for: String(file.dropLast(4))) }, "image/png")
+                parts.avatars.file("header " + file) { Avatar.header(for: String(file.dropLast(4))) }, "image/png")
         }
     }
 
@@ -44,7 +42,7 @@ final class AvatarRoutes: APIArea {
 }
 
 /// Caches the pictures that were asked for recently, because drawing one takes some milliseconds.
-private final class AvatarCache: Sendable {
+final class AvatarCache: Sendable {
     /// Each picture has about 3 kB.
     private let files: Mutex<ByteCache<String, [UInt8]>>
 

@@ -7,22 +7,12 @@ import TupleJSON
 import TupleSpace
 
 /// Receives, describes and serves attachments.
-final class MediaRoutes: APIArea {
-    private let sessions: SessionService
-    private let posts: PostService
-    private let pictures: PictureService
-    private let limits: RequestLimits
-
-    init(sessions: SessionService, posts: PostService, pictures: PictureService, limits: RequestLimits) {
-        self.sessions = sessions
-        self.posts = posts
-        self.pictures = pictures
-        self.limits = limits
-    }
+struct MediaRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
         for version in ["v1", "v2"] {
-            routes.onUpload(.post, "/api/\(version)/media", needs: "write:media") { [self] call, user in
+            routes.onUpload(.post, "/api/\(version)/media", needs: "write:media") { call, user in
                 guard let file = call.parameters.uploads["file"] else {
                     throw APIError(.unprocessableContent, "invalid", "Validation failed: a file is missing")
                 }
@@ -35,10 +25,10 @@ final class MediaRoutes: APIArea {
                 return try await attachment(image.id, call, user, whileProcessing: .accepted)
             }
         }
-        routes.on(.get, "/api/v1/media/:id", needs: "write:media") { [self] call, user in
+        routes.on(.get, "/api/v1/media/:id", needs: "write:media") { call, user in
             try await attachment(call.id(), call, user)
         }
-        routes.on(.put, "/api/v1/media/:id", needs: "write:media") { [self] call, user in
+        routes.on(.put, "/api/v1/media/:id", needs: "write:media") { call, user in
             let id = try call.id()
             // Values that the request does not contain stay unchanged.
             if let focus = try Self.focus(call) { try await pictures.focus(id, on: focus, as: user) }
@@ -47,12 +37,12 @@ final class MediaRoutes: APIArea {
             }
             return try await attachment(id, call, user)
         }
-        routes.on(.delete, "/api/v1/media/:id", needs: "write:media") { [self] call, user in
+        routes.on(.delete, "/api/v1/media/:id", needs: "write:media") { call, user in
             try await pictures.removePicture(try call.id(), as: user)
             return call.respond([:])
         }
         for (path, isSmall) in [("/media/:id", false), ("/media/:id/small", true)] {
-            routes.table.on(.get, path, .page) { [self] context in try await picture(context, isSmall: isSmall) }
+            routes.table.on(.get, path, .page) { context in try await picture(context, isSmall: isSmall) }
         }
     }
 

@@ -6,21 +6,17 @@ import TupleJSON
 import TupleSpace
 
 /// Settings for notifications from people whom a user does not know, and requests from such people.
-final class NotificationPolicyRoutes: APIArea {
-    private let notifications: NotificationService
-
-    init(notifications: NotificationService) {
-        self.notifications = notifications
-    }
+struct NotificationPolicyRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v2/notifications/policy", needs: "read:notifications") { [self] call, user in
+        routes.on(.get, "/api/v2/notifications/policy", needs: "read:notifications") { call, user in
             try await policy(call, user, isOld: false)
         }
-        routes.on(.get, "/api/v1/notifications/policy", needs: "read:notifications") { [self] call, user in
+        routes.on(.get, "/api/v1/notifications/policy", needs: "read:notifications") { call, user in
             try await policy(call, user, isOld: true)
         }
-        routes.on(.put, "/api/v2/notifications/policy", needs: "write:notifications") { [self] call, user in
+        routes.on(.put, "/api/v2/notifications/policy", needs: "write:notifications") { call, user in
             guard ["", "accept"].contains(call.parameters["for_bots"] ?? "") else {
                 throw APIError.invalid("there is no policy for bots here, so 'for_bots' can only be accept")
             }
@@ -37,7 +33,7 @@ final class NotificationPolicyRoutes: APIArea {
             try await notifications.setNotificationPolicy(policy, of: user)
             return try await self.policy(call, user, isOld: false)
         }
-        routes.on(.put, "/api/v1/notifications/policy", needs: "write:notifications") { [self] call, user in
+        routes.on(.put, "/api/v1/notifications/policy", needs: "write:notifications") { call, user in
             guard !call.parameters.flag("filter_bots") else {
                 throw APIError.invalid("there is no policy for bots here, so 'filter_bots' can only be false")
             }
@@ -75,7 +71,7 @@ final class NotificationPolicyRoutes: APIArea {
     }
 
     private func addRequests(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v1/notifications/requests", needs: "read:notifications") { [self] call, user in
+        routes.on(.get, "/api/v1/notifications/requests", needs: "read:notifications") { call, user in
             let page = try call.parameters.page(default: 40, maximum: 80)
             let found = try await notifications.notificationRequests(of: user)
             let shown = page.part(of: found, \.account.id)
@@ -89,7 +85,7 @@ final class NotificationPolicyRoutes: APIArea {
             // Accepted notifications appear at once.
             return call.respond(["merged": true])
         }
-        routes.on(.get, "/api/v1/notifications/requests/:id", needs: "read:notifications") { [self] call, user in
+        routes.on(.get, "/api/v1/notifications/requests/:id", needs: "read:notifications") { call, user in
             let id = try call.id()
             guard
                 let found = try await notifications.notificationRequests(of: user).first(where: {
@@ -99,14 +95,12 @@ final class NotificationPolicyRoutes: APIArea {
             return call.respond(call.entities.notificationRequest(found))
         }
         for (path, isHeard) in [("accept", true), ("dismiss", false)] {
-            routes.on(.post, "/api/v1/notifications/requests/\(path)", needs: "write:notifications") {
-                [self] call, user in
+            routes.on(.post, "/api/v1/notifications/requests/\(path)", needs: "write:notifications") { call, user in
                 let ids = call.parameters.all("id").compactMap { TupleID($0) }
                 try await notifications.answerRequests(of: ids, isHeard: isHeard, as: user)
                 return call.respond([:])
             }
-            routes.on(.post, "/api/v1/notifications/requests/:id/\(path)", needs: "write:notifications") {
-                [self] call, user in
+            routes.on(.post, "/api/v1/notifications/requests/:id/\(path)", needs: "write:notifications") { call, user in
                 try await notifications.answerRequests(of: [try call.id()], isHeard: isHeard, as: user)
                 return call.respond([:])
             }

@@ -6,18 +6,12 @@ import TupleJSON
 import TupleSpace
 
 /// A user's notifications, singly and in groups.
-final class NotificationRoutes: APIArea {
-    private let accounts: AccountService
-    private let notifications: NotificationService
-
-    init(accounts: AccountService, notifications: NotificationService) {
-        self.accounts = accounts
-        self.notifications = notifications
-    }
+struct NotificationRoutes: APIArea {
+    let parts: APIParts
 
     /// Fixed paths come before paths with an `:id`, which would match them, too.
     func add(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v1/notifications", needs: "read:notifications") { [self] call, user in
+        routes.on(.get, "/api/v1/notifications", needs: "read:notifications") { call, user in
             let numbers = await notifications.numbers(of: user.name)
             let selection = try selection(call)
             let found = try await notifications.notifications(
@@ -28,12 +22,12 @@ final class NotificationRoutes: APIArea {
                 oldest: oldest.map(numbers.number), newest: newest.map(numbers.number),
                 hasOlder: try await notifications.hasNotifications(before: oldest, of: user, selection))
         }
-        routes.on(.get, "/api/v1/notifications/unread_count", needs: "read:notifications") { [self] call, user in
+        routes.on(.get, "/api/v1/notifications/unread_count", needs: "read:notifications") { call, user in
             let count = await notifications.unread.count(
                 of: user, only: try selection(call), upTo: Self.countLimit(call))
             return call.respond(["count": .count(count)])
         }
-        routes.on(.get, "/api/v1/notifications/:id", needs: "read:notifications") { [self] call, user in
+        routes.on(.get, "/api/v1/notifications/:id", needs: "read:notifications") { call, user in
             let numbers = await notifications.numbers(of: user.name)
             guard let id = numbers.id(of: try call.id().rawValue),
                 let found = try await notifications.notice(near: id, for: user.reader)
@@ -43,12 +37,12 @@ final class NotificationRoutes: APIArea {
             return call.respond(call.entities.notification(found, numbers, fallback(call)))
         }
         for version in ["v1", "v2"] {
-            routes.on(.post, "/api/\(version)/notifications/clear", needs: "write:notifications") { [self] call, user in
+            routes.on(.post, "/api/\(version)/notifications/clear", needs: "write:notifications") { call, user in
                 try await notifications.clearNotifications(of: user)
                 return call.respond([:])
             }
         }
-        routes.on(.post, "/api/v1/notifications/:id/dismiss", needs: "write:notifications") { [self] call, user in
+        routes.on(.post, "/api/v1/notifications/:id/dismiss", needs: "write:notifications") { call, user in
             let numbers = await notifications.numbers(of: user.name)
             if let id = numbers.id(of: try call.id().rawValue) {
                 try await notifications.dismissNotification(id, of: user)
@@ -80,7 +74,7 @@ final class NotificationRoutes: APIArea {
     // MARK: - Groups
 
     private func addNotificationGroups(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v2/notifications", needs: "read:notifications") { [self] call, user in
+        routes.on(.get, "/api/v2/notifications", needs: "read:notifications") { call, user in
             let accounts = call.parameters["expand_accounts"] ?? "full"
             guard ["full", "partial_avatars"].contains(accounts) else {
                 throw APIError(
@@ -97,24 +91,24 @@ final class NotificationRoutes: APIArea {
                 oldest: found.oldest.map(numbers.number), newest: found.newest.map(numbers.number),
                 hasOlder: try await notifications.hasNotifications(before: found.oldest, of: user, selection))
         }
-        routes.on(.get, "/api/v2/notifications/unread_count", needs: "read:notifications") { [self] call, user in
+        routes.on(.get, "/api/v2/notifications/unread_count", needs: "read:notifications") { call, user in
             let count = await notifications.unread.count(
                 of: user, only: try selection(call), together: Self.grouped(call),
                 upTo: Self.countLimit(call))
             return call.respond(["count": .count(count)])
         }
-        routes.on(.get, "/api/v2/notifications/:key", needs: "read:notifications") { [self] call, user in
+        routes.on(.get, "/api/v2/notifications/:key", needs: "read:notifications") { call, user in
             let (key, numbers) = await groupKey(call, user)
             guard let group = try await notifications.notificationGroup(key, of: user) else {
                 throw APIError.noRecord
             }
             return call.respond(call.entities.notificationGroups([group], numbers, fallback(call)))
         }
-        routes.on(.get, "/api/v2/notifications/:key/accounts", needs: "read:notifications") { [self] call, user in
+        routes.on(.get, "/api/v2/notifications/:key/accounts", needs: "read:notifications") { call, user in
             let accounts = notifications.accounts(ofGroup: await groupKey(call, user).key, of: user)
             return call.respond(call.entities.unpaged(accounts))
         }
-        routes.on(.post, "/api/v2/notifications/:key/dismiss", needs: "write:notifications") { [self] call, user in
+        routes.on(.post, "/api/v2/notifications/:key/dismiss", needs: "write:notifications") { call, user in
             try await notifications.dismissNotifications(ofGroup: await groupKey(call, user).key, of: user)
             return call.respond([:])
         }

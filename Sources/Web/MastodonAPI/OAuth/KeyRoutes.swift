@@ -6,17 +6,11 @@ import TupleJSON
 
 /// Keys for people's own programs, which Mastodon does not have. They are also valid for the tuplespace's API.
 /// `starling login` asks for one.
-final class KeyRoutes: APIArea {
-    private let sessions: SessionService
-    private let passwords: PasswordGuard
-
-    init(sessions: SessionService, passwords: PasswordGuard) {
-        self.sessions = sessions
-        self.passwords = passwords
-    }
+struct KeyRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
-        routes.on(.post, "/api/starling/keys") { [self] call in
+        routes.on(.post, "/api/starling/keys") { call in
             let name = AccountName(try call.parameters.required("name"))
             let password = try call.parameters.required("password")
             let signedIn = try await passwords.check(.stranger(name: name), call.context) {
@@ -29,7 +23,7 @@ final class KeyRoutes: APIArea {
                 "role": .string(signedIn.user.role.rawValue),
             ])
         }
-        routes.on(.delete, "/api/starling/keys", needs: "read:accounts") { [self] call, user in
+        routes.on(.delete, "/api/starling/keys", needs: "read:accounts") { call, user in
             try await sessions.signOut(user)
             return call.respond([:])
         }

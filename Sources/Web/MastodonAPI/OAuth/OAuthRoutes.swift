@@ -9,21 +9,11 @@ import TupleSpace
 import WebBasics
 
 /// Registers applications, and gives them tokens with which they can act for users (RFC 6749, 7009, 7636).
-final class OAuthRoutes: APIArea {
-    private let accounts: AccountService
-    private let sessions: SessionService
-    private let secrets: SecretService
-    private let clock: BlogClock
-
-    init(accounts: AccountService, sessions: SessionService, secrets: SecretService, clock: BlogClock) {
-        self.accounts = accounts
-        self.sessions = sessions
-        self.secrets = secrets
-        self.clock = clock
-    }
+struct OAuthRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
-        routes.on(.post, "/api/v1/apps", withAnyToken: true) { [self] call in
+        routes.on(.post, "/api/v1/apps", withAnyToken: true) { call in
             // The first account changes the secret from which client ids and client secrets are made, so an earlier registration would become
             // invalid.
             guard try await accounts.hasAccounts() else {
@@ -47,7 +37,7 @@ final class OAuthRoutes: APIArea {
                     "client_secret": .string(ClientApplication.secret(ofID: id, key)), "client_secret_expires_at": 0,
                 ]))
         }
-        routes.on(.get, "/api/v1/apps/verify_credentials") { [self] call in
+        routes.on(.get, "/api/v1/apps/verify_credentials") { call in
             if let application = call.context.application {
                 return call.respond(try await json(application))
             }
@@ -63,8 +53,8 @@ final class OAuthRoutes: APIArea {
         }
         // These requests carry no token of an account.
         let options = RouteOptions(isForPrograms: true, otherSites: .all, counting: .byAddress)
-        routes.table.on(.post, "/oauth/token", options) { [self] in try await token($0) }
-        routes.table.on(.post, "/oauth/revoke", options) { [self] context in
+        routes.table.on(.post, "/oauth/token", options) { try await token($0) }
+        routes.table.on(.post, "/oauth/revoke", options) { context in
             let parameters = try await Parameters.read(context)
             _ = try await client(context, parameters)
             guard let token = parameters["token"], !token.isEmpty else {

@@ -7,21 +7,11 @@ import TupleJSON
 
 /// Lets people sign up in an app, which can then act for them. Mastodon asks for an email address. This server needs
 /// none, and stores none.
-final class SignUpRoutes: APIArea {
-    private let accounts: AccountService
-    private let sessions: SessionService
-    private let clock: BlogClock
-    private let passwords: PasswordGuard
-
-    init(accounts: AccountService, sessions: SessionService, clock: BlogClock, passwords: PasswordGuard) {
-        self.accounts = accounts
-        self.sessions = sessions
-        self.clock = clock
-        self.passwords = passwords
-    }
+struct SignUpRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
-        routes.on(.post, "/api/v1/accounts") { [self] call in
+        routes.on(.post, "/api/v1/accounts") { call in
             guard let application = call.context.application else {
                 throw APIError.unauthorized("unauthorized", "This method requires an application's own token")
             }

@@ -21,24 +21,12 @@ enum PushDraft: Sendable {
 }
 
 /// Writes the messages that are pushed.
-final class PushWriter: Sendable {
-    private let accounts: AccountService
-    private let relationships: RelationshipService
-    private let notifications: NotificationService
-    private let secrets: SecretService
-    private let clock: BlogClock
-    private let log: FailureLog
-    private let pushTokens: PushTokens
+final class PushWriter: ServiceUser {
+    let microblog: Microblog
     private let sources: EntitySources
 
     init(microblog: Microblog) {
-        accounts = microblog.accounts
-        relationships = microblog.relationships
-        notifications = microblog.notifications
-        secrets = microblog.secrets
-        clock = microblog.clock
-        log = microblog.log
-        pushTokens = PushTokens(microblog: microblog)
+        self.microblog = microblog
         sources = EntitySources(microblog: microblog)
     }
 

@@ -8,25 +8,14 @@ import TupleSpace
 
 /// Subscriptions to push notifications, for apps that do not run. Each access token has one subscription, which ends
 /// with it.
-final class PushRoutes: APIArea {
+struct PushRoutes: APIArea {
     private static let path = "/api/v1/push/subscription"
 
-    private let notifications: NotificationService
-    private let secrets: SecretService
-    private let subscriber: PushSubscriber
-    private let pushTokens: PushTokens
-
-    init(
-        notifications: NotificationService, secrets: SecretService, subscriber: PushSubscriber, pushTokens: PushTokens
-    ) {
-        self.notifications = notifications
-        self.secrets = secrets
-        self.subscriber = subscriber
-        self.pushTokens = pushTokens
-    }
+    let parts: APIParts
+    private var subscriber: PushSubscriber { PushSubscriber(microblog: microblog) }
 
     func add(to routes: inout APIRoutes) {
-        routes.on(.post, Self.path, needs: "push") { [self] call, user in
+        routes.on(.post, Self.path, needs: "push") { call, user in
             var subscription = try await subscriber.subscription(
                 call.parameters, of: user, token: call.context.applicationToken, origin: call.entities.origin)
             subscription.alerts = Self.alerts(call.parameters) ?? []
@@ -35,11 +24,11 @@ final class PushRoutes: APIArea {
             try await notifications.push(subscription, of: user)
             return call.respond(json(subscription))
         }
-        routes.on(.get, Self.path, needs: "push") { [self] call, user in
+        routes.on(.get, Self.path, needs: "push") { call, user in
             await pushTokens.learn(call.context.applicationToken, of: user)
             return call.respond(json(try current(user)))
         }
-        routes.on(.put, Self.path, needs: "push") { [self] call, user in
+        routes.on(.put, Self.path, needs: "push") { call, user in
             var subscription = try current(user)
             subscription.alerts = Self.alerts(call.parameters) ?? subscription.alerts
             subscription.policy = try Self.policy(call.parameters) ?? subscription.policy
@@ -47,7 +36,7 @@ final class PushRoutes: APIArea {
             try await notifications.push(subscription, of: user)
             return call.respond(json(subscription))
         }
-        routes.on(.delete, Self.path, needs: "push") { [self] call, user in
+        routes.on(.delete, Self.path, needs: "push") { call, user in
             try await notifications.push(nil, of: user)
             return call.respond([:])
         }

@@ -8,18 +8,14 @@ import TupleSpace
 import WebPush
 
 /// Checks the address and the keys with which a device subscribes.
-package struct PushSubscriber: PushSubscribing {
+package struct PushSubscriber: PushSubscribing, ServiceUser {
     /// All kinds of notifications that clients can ask for. `admin.sign_up` never occurs here.
     static let kinds =
         NotificationKind.allCases.filter { !$0.isAboutEvent && !$0.isGroupNotice }.map(\.apiName) + ["admin.sign_up"]
 
-    private let secrets: SecretService
-    private let pushTokens: PushTokens
+    let microblog: Microblog
 
-    package init(microblog: Microblog) {
-        secrets = microblog.secrets
-        pushTokens = PushTokens(microblog: microblog)
-    }
+    package init(microblog: Microblog) { self.microblog = microblog }
 
     package var serverKey: String? { secrets.knownPushKey }
 

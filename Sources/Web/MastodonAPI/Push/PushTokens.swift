@@ -5,20 +5,9 @@ import TupleSpace
 import WebPush
 
 /// Encrypts the access tokens in push subscriptions, with the site's secret and the `PushTokenKey`.
-final class PushTokens: Sendable {
-    private let notifications: NotificationService
-    private let secrets: SecretService
-    private let view: BlogView
-    private let log: FailureLog
-    private let key: PushTokenKey
-
-    init(microblog: Microblog) {
-        notifications = microblog.notifications
-        secrets = microblog.secrets
-        view = microblog.view
-        log = microblog.log
-        key = microblog.pushTokenKey
-    }
+struct PushTokens: ServiceUser {
+    let microblog: Microblog
+    private var key: PushTokenKey { microblog.pushTokenKey }
 
     func seal(_ token: String, of session: TokenDigest) async throws -> [UInt8] {
         let secret = try await secrets.current()
@@ -74,4 +63,8 @@ final class PushTokens: Sendable {
         let sealed = try await seal(token, of: subscription.session)
         try await notifications.replaceToken(of: subscription, by: sealed, for: name)
     }
+}
+
+extension ServiceUser {
+    var pushTokens: PushTokens { PushTokens(microblog: microblog) }
 }

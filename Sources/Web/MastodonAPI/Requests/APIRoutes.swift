@@ -4,11 +4,6 @@ import Localization
 import Microblog
 import MicroblogHTTP
 
-/// The routes of one subject, with the services that they use. It is a class, so that its handlers copy no service.
-protocol APIArea: AnyObject, Sendable {
-    func add(to routes: inout APIRoutes)
-}
-
 /// The table to which the areas add their routes.
 ///
 /// Each method wraps a handler in the steps that its kind of route needs: it reads the parameters, checks the token and
@@ -23,10 +18,10 @@ struct APIRoutes {
     private let cache: CallCache
     private let sources: EntitySources
 
-    init(authorizer: Authorizer, cache: CallCache, sources: EntitySources) {
-        self.authorizer = authorizer
-        self.cache = cache
-        self.sources = sources
+    init(parts: APIParts) {
+        authorizer = Authorizer(parts: parts)
+        sources = parts.streams.sources
+        cache = parts.cache
     }
 
     /// - Parameter withAnyToken: whether the response is public, so that even an invalid token is accepted.

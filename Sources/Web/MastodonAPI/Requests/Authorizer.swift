@@ -3,14 +3,8 @@ import Microblog
 import MicroblogHTTP
 
 /// The checks of a caller that need the request's body or its route. `RequestAdmission` has made the others.
-final class Authorizer: Sendable {
-    private let sessions: SessionService
-    private let limits: RequestLimits
-
-    init(sessions: SessionService, limits: RequestLimits) {
-        self.sessions = sessions
-        self.limits = limits
-    }
+struct Authorizer: APIPart {
+    let parts: APIParts
 
     /// Applies a token in the body (RFC 6750, 2.2). The request was admitted before that was read, and has counted for its address.
     func signIn(_ context: RequestContext, by token: String) async throws -> RequestContext {

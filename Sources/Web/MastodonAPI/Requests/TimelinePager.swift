@@ -5,14 +5,8 @@ import MicroblogHTTP
 import TupleSpace
 
 /// Responds with the page of a list of posts that a request asks for.
-final class TimelinePager: Sendable {
-    private let timelines: TimelineService
-    private let view: BlogView
-
-    init(timelines: TimelineService, view: BlogView) {
-        self.timelines = timelines
-        self.view = view
-    }
+struct TimelinePager: APIPart {
+    let parts: APIParts
 
     /// - Parameter owner: the owner of a personal list, which some applications may read although they may not read posts for the user. Nil for other lists.
     func list(_ call: Call, _ selection: PostSelection, of owner: SignedInUser? = nil) async throws -> Response {
@@ -29,4 +23,8 @@ final class TimelinePager: Sendable {
         return call.respond(
             page.statuses.map(call.entities.status), oldest: page.oldest, newest: page.newest, hasOlder: hasOlder)
     }
+}
+
+extension APIPart {
+    var pager: TimelinePager { TimelinePager(parts: parts) }
 }

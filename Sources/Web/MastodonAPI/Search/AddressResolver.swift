@@ -13,18 +13,8 @@ struct SearchResults {
 }
 
 /// Finds what an address or a full name leads to.
-final class AddressResolver: Sendable {
-    private let accounts: AccountService
-    private let timelines: TimelineService
-    private let federation: FederationService
-    private let clock: BlogClock
-
-    init(accounts: AccountService, timelines: TimelineService, federation: FederationService, clock: BlogClock) {
-        self.accounts = accounts
-        self.timelines = timelines
-        self.federation = federation
-        self.clock = clock
-    }
+struct AddressResolver: APIPart {
+    let parts: APIParts
 
     /// Finds the person, post or topic at an address of this site, if the reader can see it.
     func resolve(_ address: PagePath.Target, _ call: Call) async throws -> SearchResults {

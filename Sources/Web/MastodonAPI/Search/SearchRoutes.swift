@@ -6,33 +6,24 @@ import TupleJSON
 import TupleSpace
 
 /// Searches for people, posts and hashtags.
-final class SearchRoutes: APIArea {
-    private let accounts: AccountService
-    private let timelines: TimelineService
-    private let clock: BlogClock
-    private let resolver: AddressResolver
-
-    init(accounts: AccountService, timelines: TimelineService, clock: BlogClock, resolver: AddressResolver) {
-        self.accounts = accounts
-        self.timelines = timelines
-        self.clock = clock
-        self.resolver = resolver
-    }
+struct SearchRoutes: APIArea {
+    let parts: APIParts
+    private var resolver: AddressResolver { AddressResolver(parts: parts) }
 
     func add(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v2/search") { [self] call in
+        routes.on(.get, "/api/v2/search") { call in
             try await search(call) { call.entities.tag($0) }
         }
         // The search before Mastodon 3, for signed-in users. It returns hashtags as plain words.
-        routes.on(.get, "/api/v1/search", needs: "read:search") { [self] call, _ in
+        routes.on(.get, "/api/v1/search", needs: "read:search") { call, _ in
             try await search(call) { .string($0.name) }
         }
-        routes.on(.get, "/api/v1/accounts/search", needs: "read:accounts") { [self] call, _ in
+        routes.on(.get, "/api/v1/accounts/search", needs: "read:accounts") { call, _ in
             let (text, limit) = (call.parameters["q"] ?? "", try call.parameters.page(default: 40, maximum: 80).limit)
             let found = call.wantsStrangers ? try await resolver.find(text, call, "read:accounts") : nil
             return call.respond(.array(accounts(found, like: text, limit, call).map(call.entities.account)))
         }
-        routes.on(.get, "/api/v1/accounts/lookup") { [self] call in
+        routes.on(.get, "/api/v1/accounts/lookup") { call in
             let text = try call.parameters.required("acct")
             let name = call.context.origin.localName(text) ?? AccountName(text).plain
             var account = accounts.account(handle: name)

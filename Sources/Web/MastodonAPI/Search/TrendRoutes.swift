@@ -6,38 +6,30 @@ import TupleJSON
 import TupleSpace
 
 /// Trends, the directory, and suggestions of people to follow.
-final class TrendRoutes: APIArea {
-    private let timelines: TimelineService
-    private let relationships: RelationshipService
-    private let previews: PreviewService
-
-    init(timelines: TimelineService, relationships: RelationshipService, previews: PreviewService) {
-        self.timelines = timelines
-        self.relationships = relationships
-        self.previews = previews
-    }
+struct TrendRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v1/trends/statuses") { [self] call in
+        routes.on(.get, "/api/v1/trends/statuses") { call in
             let (limit, offset) = (try call.parameters.page().limit, call.offset)
             let statuses = try await timelines.popular(limit: limit + 1, offset: offset, for: call.reader)
             return call.respond(statuses.map(call.entities.status), limit: limit)
         }
         // `trends` is the path before Mastodon 3.5.
         for path in ["trends", "trends/tags"] {
-            routes.on(.get, "/api/v1/\(path)") { [self] call in
+            routes.on(.get, "/api/v1/\(path)") { call in
                 let limit = call.parameters.limit(default: 10, maximum: 20)
                 let topics = timelines.popularTopics(
                     limit: limit + 1, offset: call.offset, for: call.reader)
                 return call.respond(topics.map { call.entities.tag($0) }, limit: limit)
             }
         }
-        routes.on(.get, "/api/v1/trends/links") { [self] call in
+        routes.on(.get, "/api/v1/trends/links") { call in
             let limit = call.parameters.limit(default: 10, maximum: 20)
             let pages = previews.trending(limit: limit + 1, offset: call.offset, for: call.reader)
             return call.respond(pages.map(call.entities.trending), limit: limit)
         }
-        routes.on(.get, "/api/v1/directory") { [self] call in
+        routes.on(.get, "/api/v1/directory") { call in
             let name = call.parameters["order"] ?? ""
             guard let order = DirectoryOrder(rawValue: name.isEmpty ? "active" : name) else {
                 throw APIError.invalid("'order' is active or new, and not '\(name.prefix(32))'")
@@ -50,10 +42,10 @@ final class TrendRoutes: APIArea {
     }
 
     private func addSuggestions(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v1/suggestions", needs: "read:accounts") { [self] call, user in
+        routes.on(.get, "/api/v1/suggestions", needs: "read:accounts") { call, user in
             call.respond(.array(try suggestions(call, user).map { call.entities.account($0.account) }))
         }
-        routes.on(.get, "/api/v2/suggestions", needs: "read:accounts") { [self] call, user in
+        routes.on(.get, "/api/v2/suggestions", needs: "read:accounts") { call, user in
             call.respond(
                 .array(
                     try suggestions(call, user).map { account, reason in
@@ -66,7 +58,7 @@ final class TrendRoutes: APIArea {
                         ]
                     }))
         }
-        routes.on(.delete, "/api/v1/suggestions/:id", needs: "read:accounts") { [self] call, user in
+        routes.on(.delete, "/api/v1/suggestions/:id", needs: "read:accounts") { call, user in
             // An unknown account was no suggestion, so there is nothing to remove.
             guard let account = try? call.account() else { return call.respond([:]) }
             var followOptions = relationships.followOptions(of: user.name, about: account.name)

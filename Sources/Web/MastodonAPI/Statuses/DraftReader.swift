@@ -8,22 +8,9 @@ import TupleJSON
 import TupleSpace
 
 /// Reads a new or edited post from a request, and fills in the user's defaults.
-final class DraftReader: Sendable {
-    private let accounts: AccountService
-    private let posts: PostService
-    private let pictures: PictureService
-    let events: EventRedrafts
-    private let clock: BlogClock
-
-    init(
-        accounts: AccountService, posts: PostService, pictures: PictureService, events: EventRedrafts, clock: BlogClock
-    ) {
-        self.accounts = accounts
-        self.posts = posts
-        self.pictures = pictures
-        self.events = events
-        self.clock = clock
-    }
+struct DraftReader: APIPart {
+    let parts: APIParts
+    var redrafts: EventRedrafts { microblog.events.redrafts }
 
     func draft(_ call: Call, _ user: SignedInUser) async throws -> Draft {
         let parameters = call.parameters
@@ -171,7 +158,7 @@ final class DraftReader: Sendable {
         -> Poll?
     {
         let options = parameters.all("poll[options]").map(Parameters.line).filter { !$0.isEmpty }
-        guard let old else { return try await events.plan(forOptions: options, by: user).map(Poll.init(of:)) }
+        guard let old else { return try await redrafts.plan(forOptions: options, by: user).map(Poll.init(of:)) }
         guard old.event != nil else { return nil }
         guard options.isEmpty || EventAnswer.areTitles(options) && !parameters.flag("poll[multiple]") else {
             throw BlogError(.invalid, "The options of an event cannot change. Change its time or place on the site.")

@@ -6,17 +6,11 @@ import Microblog
 import TupleJSON
 
 /// Tells programs of other sites how to show a post on their pages: https://oembed.com.
-final class EmbeddingRoutes: APIArea {
-    private let timelines: TimelineService
-    private let site: SiteService
-
-    init(timelines: TimelineService, site: SiteService) {
-        self.timelines = timelines
-        self.site = site
-    }
+struct EmbeddingRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/oembed", withAnyToken: true) { [self] call in
+        routes.on(.get, "/api/oembed", withAnyToken: true) { call in
             guard ["", "json"].contains(call.parameters["format"] ?? "") else {
                 throw APIError(.notImplemented, "unsupported", "'format' is json")
             }

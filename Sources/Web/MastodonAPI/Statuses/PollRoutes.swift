@@ -6,20 +6,14 @@ import TupleJSON
 import TupleSpace
 
 /// The results of polls, and votes in them.
-final class PollRoutes: APIArea {
-    private let posts: PostService
-    private let timelines: TimelineService
-
-    init(posts: PostService, timelines: TimelineService) {
-        self.posts = posts
-        self.timelines = timelines
-    }
+struct PollRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v1/polls/:id") { [self] call in
+        routes.on(.get, "/api/v1/polls/:id") { call in
             try poll(try await timelines.status(try call.id(), for: call.reader), call)
         }
-        routes.on(.post, "/api/v1/polls/:id/votes", needs: "write:statuses") { [self] call, user in
+        routes.on(.post, "/api/v1/polls/:id/votes", needs: "write:statuses") { call, user in
             let choices = try call.parameters.all("choices").map { text in
                 guard let choice = Parameters.number(text) else {
                     throw APIError(

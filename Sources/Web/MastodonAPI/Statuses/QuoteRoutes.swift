@@ -6,25 +6,15 @@ import TupleJSON
 import TupleSpace
 
 /// Posts that quote other posts, and who may do that.
-final class QuoteRoutes: APIArea {
-    private let accounts: AccountService
-    private let posts: PostService
-    private let timelines: TimelineService
-    private let pager: TimelinePager
-
-    init(accounts: AccountService, posts: PostService, timelines: TimelineService, pager: TimelinePager) {
-        self.accounts = accounts
-        self.posts = posts
-        self.timelines = timelines
-        self.pager = pager
-    }
+struct QuoteRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v1/statuses/:id/quotes", needs: "read:statuses") { [self] call, user in
+        routes.on(.get, "/api/v1/statuses/:id/quotes", needs: "read:statuses") { call, user in
             let post = try await timelines.status(try call.id(), for: user.reader).original.id
             return try await pager.list(call, .quotes(of: post), of: user)
         }
-        routes.on(.post, "/api/v1/statuses/:id/quotes/:quote/revoke", needs: "write:statuses") { [self] call, user in
+        routes.on(.post, "/api/v1/statuses/:id/quotes/:quote/revoke", needs: "write:statuses") { call, user in
             let (post, quote) = (try call.id(), try call.id("quote"))
             _ = try await timelines.status(post, for: user.reader)
             try await posts.withdraw(from: quote, quoted: post, as: user)
@@ -32,7 +22,7 @@ final class QuoteRoutes: APIArea {
             let status = try await timelines.statuses([quote], for: user.reader).first
             return call.respond(status.map(call.entities.status) ?? [:])
         }
-        routes.on(.put, "/api/v1/statuses/:id/interaction_policy", needs: "write:statuses") { [self] call, user in
+        routes.on(.put, "/api/v1/statuses/:id/interaction_policy", needs: "write:statuses") { call, user in
             let id = try call.id()
             let status = try await timelines.status(id, for: user.reader)
             guard status.original.account.name == user.name else { throw APIError.noRecord }

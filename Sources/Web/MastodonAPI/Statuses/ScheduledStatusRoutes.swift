@@ -6,18 +6,12 @@ import TupleJSON
 import TupleSpace
 
 /// Posts that wait for their time. `StatusRoutes` creates them.
-final class ScheduledStatusRoutes: APIArea {
-    private let posts: PostService
-    private let view: BlogView
-
-    init(posts: PostService, view: BlogView) {
-        self.posts = posts
-        self.view = view
-    }
+struct ScheduledStatusRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
         let path = "/api/v1/scheduled_statuses"
-        routes.on(.get, path, needs: "read:statuses") { [self] call, user in
+        routes.on(.get, path, needs: "read:statuses") { call, user in
             let found = posts.scheduledPosts(try call.parameters.page(), of: user).withinResponseLimits
             let oldest = found.last?.id
             let older = oldest.map { posts.scheduledPosts(StatusPage(limit: 1, maxID: $0), of: user) }
@@ -25,11 +19,11 @@ final class ScheduledStatusRoutes: APIArea {
                 found.map { call.entities.scheduled($0, of: user.account) }, oldest: oldest,
                 newest: found.first?.id, hasOlder: !(older ?? []).isEmpty)
         }
-        routes.on(.get, "\(path)/:id", needs: "read:statuses") { [self] call, user in
+        routes.on(.get, "\(path)/:id", needs: "read:statuses") { call, user in
             call.respond(
                 call.entities.scheduled(try posts.scheduledPost(try call.id(), of: user), of: user.account))
         }
-        routes.on(.put, "\(path)/:id", needs: "write:statuses") { [self] call, user in
+        routes.on(.put, "\(path)/:id", needs: "write:statuses") { call, user in
             guard let time = try await call.parameters.scheduledTime(view) else {
                 throw APIError.invalid("'scheduled_at' is a time in the future")
             }
@@ -37,7 +31,7 @@ final class ScheduledStatusRoutes: APIArea {
                 call.entities.scheduled(
                     try await posts.reschedule(try call.id(), to: time, as: user), of: user.account))
         }
-        routes.on(.delete, "\(path)/:id", needs: "write:statuses") { [self] call, user in
+        routes.on(.delete, "\(path)/:id", needs: "write:statuses") { call, user in
             try await posts.expectRedraft(ofScheduled: try call.id(), by: user)
             try await posts.cancel(scheduled: try call.id(), as: user)
             return call.respond([:])

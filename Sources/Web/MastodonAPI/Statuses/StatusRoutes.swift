@@ -6,50 +6,37 @@ import TupleJSON
 import TupleSpace
 
 /// Publishes, shows, edits, deletes and marks single posts.
-final class StatusRoutes: APIArea {
-    private let accounts: AccountService
-    private let posts: PostService
-    private let timelines: TimelineService
-    private let view: BlogView
-    private let drafts: DraftReader
-
-    init(
-        accounts: AccountService, posts: PostService, timelines: TimelineService, view: BlogView, drafts: DraftReader
-    ) {
-        self.accounts = accounts
-        self.posts = posts
-        self.timelines = timelines
-        self.view = view
-        self.drafts = drafts
-    }
+struct StatusRoutes: APIArea {
+    let parts: APIParts
+    private var drafts: DraftReader { DraftReader(parts: parts) }
 
     func add(to routes: inout APIRoutes) {
-        routes.on(.post, "/api/v1/statuses", needs: "write:statuses") { [self] call, user in
+        routes.on(.post, "/api/v1/statuses", needs: "write:statuses") { call, user in
             let (draft, key) = (try await drafts.draft(call, user), DraftReader.key(call, user))
             let time = try await call.parameters.scheduledTime(view)
             let mayLeave = DraftReader.isLocalOnly(call.parameters) == false
             return try await posts.redrafting(draft, at: time, mayLeave: mayLeave, as: user) { draft in
                 guard let time else {
                     let status = try await posts.publish(draft, as: user, key: key)
-                    if draft.details.event != nil { await drafts.events.finish(for: user) }
+                    if draft.details.event != nil { await drafts.redrafts.finish(for: user) }
                     return call.respond(call.entities.status(status))
                 }
                 let later = try await posts.schedule(draft, at: time, as: user, key: key)
                 return call.respond(call.entities.scheduled(later, of: user.account))
             }
         }
-        routes.onCached("/api/v1/statuses/:id") { [self] call in
+        routes.onCached("/api/v1/statuses/:id") { call in
             call.respond(call.entities.status(try await timelines.status(try call.id(), for: call.reader)))
         }
-        routes.on(.get, "/api/v1/statuses") { [self] call in
+        routes.on(.get, "/api/v1/statuses") { call in
             let ids = call.parameters.all("id").prefix(40).compactMap { TupleID($0) }
             return call.respond(
                 .array(try await timelines.statuses(Array(ids), for: call.reader).map(call.entities.status)))
         }
-        routes.on(.put, "/api/v1/statuses/:id", needs: "write:statuses") { [self] call, user in
+        routes.on(.put, "/api/v1/statuses/:id", needs: "write:statuses") { call, user in
             call.respond(call.entities.status(try await edit(try call.id(), call, user)))
         }
-        routes.on(.delete, "/api/v1/statuses/:id", needs: "write:statuses", costs: .delete) { [self] call, user in
+        routes.on(.delete, "/api/v1/statuses/:id", needs: "write:statuses", costs: .delete) { call, user in
             let id = try call.id()
             let status = try await timelines.status(id, for: user.reader)
             if case .boost = status.content {
@@ -58,7 +45,9 @@ final class StatusRoutes: APIArea {
             } else {
                 if status.account.name == user.name {
                     try await posts.expectRedraft(of: status.original.post, by: user)
-                    if let plan = status.original.post.details.event { try await drafts.events.expect(plan, by: user) }
+                    if let plan = status.original.post.details.event {
+                        try await drafts.redrafts.expect(plan, by: user)
+                    }
                 }
                 _ = try await posts.delete(id, as: user)
             }
@@ -67,7 +56,7 @@ final class StatusRoutes: APIArea {
             return call.respond(
                 call.entities.status(status).adding(["text": .string(status.original.post.sourceForApps)]))
         }
-        routes.on(.get, "/api/v1/statuses/:id/source", needs: "read:statuses") { [self] call, user in
+        routes.on(.get, "/api/v1/statuses/:id/source", needs: "read:statuses") { call, user in
             let status = try await timelines.status(try call.id(), for: user.reader)
             let post = status.original.post
             return call.respond([
@@ -76,7 +65,7 @@ final class StatusRoutes: APIArea {
                 "content_type": post.details.isMarkdown ? "text/markdown" : "text/plain",
             ])
         }
-        routes.on(.get, "/api/v1/statuses/:id/history") { [self] call in
+        routes.on(.get, "/api/v1/statuses/:id/history") { call in
             let id = try call.id()
             let (_, author, post) = try await timelines.status(id, for: call.reader).original
             let versions = try await timelines.history(of: id, for: call.reader)
@@ -90,11 +79,11 @@ final class StatusRoutes: APIArea {
                     }))
         }
         // Since Mastodon 2.6, the card is part of the post itself.
-        routes.on(.get, "/api/v1/statuses/:id/card") { [self] call in
+        routes.on(.get, "/api/v1/statuses/:id/card") { call in
             let status = try await timelines.status(try call.id(), for: call.reader)
             return call.respond(status.original.post.card.map(call.entities.card) ?? [:])
         }
-        routes.on(.post, "/api/v1/statuses/:id/translate", needs: "read:statuses") { [self] call, user in
+        routes.on(.post, "/api/v1/statuses/:id/translate", needs: "read:statuses") { call, user in
             _ = try await timelines.status(try call.id(), for: user.reader)
             throw APIError(.unprocessableContent, "unsupported", "This server translates no posts")
         }
@@ -104,7 +93,7 @@ final class StatusRoutes: APIArea {
             ("bookmark", "write:bookmarks", .bookmark, true), ("unbookmark", "write:bookmarks", .bookmark, false),
         ]
         for (path, scope, mark, isSet) in marks {
-            routes.on(.post, "/api/v1/statuses/:id/\(path)", needs: scope) { [self] call, user in
+            routes.on(.post, "/api/v1/statuses/:id/\(path)", needs: scope) { call, user in
                 if mark == .boost, isSet { try checkBoost(call, by: user) }
                 if !isSet, let hidden = try await posts.unmark(hidden: try call.id(), mark, as: user) {
                     return call.respond(call.entities.status(hidden))
@@ -119,7 +108,7 @@ final class StatusRoutes: APIArea {
             }
         }
         for (path, mark) in [("favourited_by", Mark.favourite), ("reblogged_by", .boost)] {
-            routes.on(.get, "/api/v1/statuses/:id/\(path)") { [self] call in
+            routes.on(.get, "/api/v1/statuses/:id/\(path)") { call in
                 let status = try await timelines.status(try call.id(), for: call.reader)
                 let page = try call.parameters.page(default: 40, maximum: 80)
                 return call.respond(

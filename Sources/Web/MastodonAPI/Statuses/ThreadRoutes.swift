@@ -6,21 +6,12 @@ import TupleJSON
 import TupleSpace
 
 /// The posts above and below a post.
-final class ThreadRoutes: APIArea {
-    private let timelines: TimelineService
-    private let unread: UnreadNotifications
-    private let federation: FederationService
-    private let clock: BlogClock
-
-    init(timelines: TimelineService, unread: UnreadNotifications, federation: FederationService, clock: BlogClock) {
-        self.timelines = timelines
-        self.unread = unread
-        self.federation = federation
-        self.clock = clock
-    }
+struct ThreadRoutes: APIArea {
+    let parts: APIParts
+    private var unread: UnreadNotifications { notifications.unread }
 
     func add(to routes: inout APIRoutes) {
-        routes.onCached("/api/v1/statuses/:id/context") { [self] call in
+        routes.onCached("/api/v1/statuses/:id/context") { call in
             let id = try call.id()
             let isComplete = await completeThread(around: id, call)
             let (above, below) = try await context(of: id, call)
@@ -38,7 +29,7 @@ final class ThreadRoutes: APIArea {
                     "descendants": .array(below.map(call.entities.status)),
                 ], isComplete ? [:] : refresh.header)
         }
-        routes.on(.get, "/api/v1_alpha/async_refreshes/:id", needs: "read:statuses") { [self] call, _ in
+        routes.on(.get, "/api/v1_alpha/async_refreshes/:id", needs: "read:statuses") { call, _ in
             guard let refresh = ThreadRefresh(call.context.parameter("id")) else { throw APIError.noRecord }
             let (above, below) = try await context(of: refresh.post, call)
             return call.respond(refresh.answer(count: above.count + below.count, now: clock.now))

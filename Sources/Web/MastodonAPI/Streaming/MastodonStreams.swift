@@ -6,7 +6,7 @@ import Synchronization
 import TupleSpace
 
 /// Sends news to all clients that follow a stream. Each event is written once for all clients that get the same text.
-package final class MastodonStreams: Sendable {
+package final class MastodonStreams: ServiceUser {
     /// All listeners of the same stream who may see the same posts.
     struct Audience: Hashable, Sendable {
         var stream: StreamName
@@ -43,25 +43,13 @@ package final class MastodonStreams: Sendable {
         var moving: Set<TupleID> = []
     }
 
-    private let posts: PostService
-    private let timelines: TimelineService
-    private let relationships: RelationshipService
-    private let notifications: NotificationService
-    private let announcements: AnnouncementService
-    private let federation: FederationService
-    private let view: BlogView
+    let microblog: Microblog
     /// The routes render with these, too, so that both share one cache.
     let sources: EntitySources
     private let state = Mutex(State())
 
     package init(microblog: Microblog, caches: CacheSizes) {
-        posts = microblog.posts
-        timelines = microblog.timelines
-        relationships = microblog.relationships
-        notifications = microblog.notifications
-        announcements = microblog.announcements
-        federation = microblog.federation
-        view = microblog.view
+        self.microblog = microblog
         sources = EntitySources(microblog: microblog, caches: caches)
     }
 

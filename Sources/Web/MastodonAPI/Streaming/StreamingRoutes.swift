@@ -5,29 +5,12 @@ import Microblog
 import StarlingCollections
 
 /// Sends news as it happens, by server-sent events or by WebSocket.
-final class StreamingRoutes: APIArea {
-    private let sessions: SessionService
-    private let relationships: RelationshipService
-    private let access: AccessService
-    private let streams: MastodonStreams
-    private let openRequests: OpenRequests
-    private let heartbeat: Duration
-
-    init(
-        sessions: SessionService, relationships: RelationshipService, access: AccessService, streams: MastodonStreams,
-        openRequests: OpenRequests, heartbeat: Duration
-    ) {
-        self.sessions = sessions
-        self.relationships = relationships
-        self.access = access
-        self.streams = streams
-        self.openRequests = openRequests
-        self.heartbeat = heartbeat
-    }
+struct StreamingRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
         routes.table.on(.get, "/api/v1/streaming/health", .discovery, by: .shared) { _ in .text("OK") }
-        routes.on(.get, "/api/v1/streaming", by: .shared) { [self] call in
+        routes.on(.get, "/api/v1/streaming", by: .shared) { call in
             guard call.context.asksForWebSocket else {
                 throw APIError(
                     .badRequest, "malformed", "Unknown channel requested: connect by WebSocket, or to streaming/user")
@@ -38,7 +21,7 @@ final class StreamingRoutes: APIArea {
             "user", "user/notification", "public", "public/local", "public/remote", "hashtag", "hashtag/local",
             "list", "direct",
         ] {
-            routes.on(.get, "/api/v1/streaming/\(path)", by: .shared) { [self] call in
+            routes.on(.get, "/api/v1/streaming/\(path)", by: .shared) { call in
                 let onlyMedia = path.hasPrefix("public") && call.parameters.flag("only_media")
                 let name = path.replacing("/", with: ":") + (onlyMedia ? ":media" : "")
                 if call.context.asksForWebSocket { return try await webSocket(call, name) }
@@ -55,7 +38,7 @@ final class StreamingRoutes: APIArea {
             status: .ok,
             headers: [.contentType: "text/event-stream", .cacheControl: "no-store", .proxyBuffering: "no"])
         guard call.context.request.method != .head else { return response }
-        response.body = ResponseBody { [self] writer in
+        response.body = ResponseBody { writer in
             let ticket = try openRequests.enter(.stream, for: call.context.caller.name)
             let outlet = StreamOutlet(connection: call.context.connection)
             // A line for a comment ends with one newline. Two would end an event, which some clients then fail to read.
@@ -85,7 +68,7 @@ final class StreamingRoutes: APIArea {
     /// - Parameter name: the first stream, or nil if the client names its streams later.
     private func webSocket(_ call: Call, _ name: String?) async throws -> Response {
         let ticket = try openRequests.enter(.stream, for: call.context.caller.name)
-        return try call.context.webSocket { [self] socket in
+        return try call.context.webSocket { socket in
             let session = StreamSession(
                 call: call, streams: streams, relationships: relationships, openRequests: openRequests, socket: socket)
             _ = try? await ticket.run(on: call.context.connection) {

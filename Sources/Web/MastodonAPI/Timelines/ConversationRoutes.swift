@@ -6,15 +6,11 @@ import TupleJSON
 import TupleSpace
 
 /// Threads of direct messages.
-final class ConversationRoutes: APIArea {
-    private let timelines: TimelineService
-
-    init(timelines: TimelineService) {
-        self.timelines = timelines
-    }
+struct ConversationRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v1/conversations", needs: "read:statuses") { [self] call, user in
+        routes.on(.get, "/api/v1/conversations", needs: "read:statuses") { call, user in
             let found = try await timelines.conversations(try call.parameters.page(), of: user)
             let oldest = found.last?.last.id
             let older =
@@ -25,12 +21,12 @@ final class ConversationRoutes: APIArea {
                 newest: found.first?.last.id,
                 hasOlder: !older.isEmpty)
         }
-        routes.on(.delete, "/api/v1/conversations/:id", needs: "write:conversations") { [self] call, user in
+        routes.on(.delete, "/api/v1/conversations/:id", needs: "write:conversations") { call, user in
             try await timelines.remove(conversation: try call.id().rawValue, as: user)
             return call.respond([:])
         }
         for (path, isRead) in [("read", true), ("unread", false)] {
-            routes.on(.post, "/api/v1/conversations/:id/\(path)", needs: "write:conversations") { [self] call, user in
+            routes.on(.post, "/api/v1/conversations/:id/\(path)", needs: "write:conversations") { call, user in
                 call.respond(
                     call.entities.conversation(
                         try await timelines.mark(

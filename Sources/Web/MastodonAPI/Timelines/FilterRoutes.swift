@@ -6,33 +6,27 @@ import TupleJSON
 import TupleSpace
 
 /// Filters that hide posts or warn of them, in both versions of the API.
-final class FilterRoutes: APIArea {
-    private let timelines: TimelineService
-    private let clock: BlogClock
-
-    init(timelines: TimelineService, clock: BlogClock) {
-        self.timelines = timelines
-        self.clock = clock
-    }
+struct FilterRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v2/filters", needs: "read:filters") { [self] call, user in
+        routes.on(.get, "/api/v2/filters", needs: "read:filters") { call, user in
             call.respond(.array(timelines.filters(of: user.name).map(call.entities.filter)))
         }
-        routes.on(.post, "/api/v2/filters", needs: "write:filters") { [self] call, user in
+        routes.on(.post, "/api/v2/filters", needs: "write:filters") { call, user in
             let filter = try PostFilter(title: "", places: []).changed(by: call.parameters, now: clock.now)
             return call.respond(call.entities.filter(try await timelines.add(filter, as: user)))
         }
-        routes.on(.get, "/api/v2/filters/:id", needs: "read:filters") { [self] call, user in
+        routes.on(.get, "/api/v2/filters/:id", needs: "read:filters") { call, user in
             call.respond(call.entities.filter(try timelines.filter(try call.id(), of: user.name)))
         }
-        routes.on(.put, "/api/v2/filters/:id", needs: "write:filters") { [self] call, user in
+        routes.on(.put, "/api/v2/filters/:id", needs: "write:filters") { call, user in
             let filter = try await timelines.changeFilter(try call.id(), as: user) { filter in
                 filter = try filter.changed(by: call.parameters, now: clock.now)
             }
             return call.respond(call.entities.filter(filter))
         }
-        routes.on(.delete, "/api/v2/filters/:id", needs: "write:filters") { [self] call, user in
+        routes.on(.delete, "/api/v2/filters/:id", needs: "write:filters") { call, user in
             try await timelines.deleteFilter(try call.id(), as: user)
             return call.respond([:])
         }
@@ -44,26 +38,26 @@ final class FilterRoutes: APIArea {
     // MARK: - Words
 
     private func addKeywords(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v2/filters/:id/keywords", needs: "read:filters") { [self] call, user in
+        routes.on(.get, "/api/v2/filters/:id/keywords", needs: "read:filters") { call, user in
             let filter = try timelines.filter(try call.id(), of: user.name)
             return call.respond(.array(filter.words.map(call.entities.keyword)))
         }
-        routes.on(.post, "/api/v2/filters/:id/keywords", needs: "write:filters") { [self] call, user in
+        routes.on(.post, "/api/v2/filters/:id/keywords", needs: "write:filters") { call, user in
             let word = PostFilter.Word(
                 call.parameters["keyword"] ?? "", isWhole: call.parameters["whole_word"].map(Parameters.isTrue) ?? true)
             _ = try await timelines.changeFilter(try call.id(), as: user) { $0.words.append(word) }
             return call.respond(call.entities.keyword(word))
         }
-        routes.on(.get, "/api/v2/filters/keywords/:id", needs: "read:filters") { [self] call, user in
+        routes.on(.get, "/api/v2/filters/keywords/:id", needs: "read:filters") { call, user in
             call.respond(call.entities.keyword(try word(call, user).word))
         }
-        routes.on(.put, "/api/v2/filters/keywords/:id", needs: "write:filters") { [self] call, user in
+        routes.on(.put, "/api/v2/filters/keywords/:id", needs: "write:filters") { call, user in
             let (filter, word) = try word(call, user)
             let new = word.changed(to: call.parameters["keyword"], isWhole: call.parameters["whole_word"])
             try await replace(word, of: filter, by: new, as: user)
             return call.respond(call.entities.keyword(new))
         }
-        routes.on(.delete, "/api/v2/filters/keywords/:id", needs: "write:filters") { [self] call, user in
+        routes.on(.delete, "/api/v2/filters/keywords/:id", needs: "write:filters") { call, user in
             let (filter, word) = try word(call, user)
             try await replace(word, of: filter, by: nil, as: user)
             return call.respond([:])
@@ -91,11 +85,11 @@ final class FilterRoutes: APIArea {
     // MARK: - Posts
 
     private func addFilteredPosts(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v2/filters/:id/statuses", needs: "read:filters") { [self] call, user in
+        routes.on(.get, "/api/v2/filters/:id/statuses", needs: "read:filters") { call, user in
             let filter = try timelines.filter(try call.id(), of: user.name)
             return call.respond(.array(filter.posts.map(call.entities.filteredPost)))
         }
-        routes.on(.post, "/api/v2/filters/:id/statuses", needs: "write:filters") { [self] call, user in
+        routes.on(.post, "/api/v2/filters/:id/statuses", needs: "write:filters") { call, user in
             guard let id = try call.parameters.id("status_id") else { throw APIError.invalid("'status_id' is missing") }
             let post = PostFilter.Post(try await timelines.status(id, for: user.reader).id)
             _ = try await timelines.changeFilter(try call.id(), as: user) { filter in
@@ -106,10 +100,10 @@ final class FilterRoutes: APIArea {
             }
             return call.respond(call.entities.filteredPost(post))
         }
-        routes.on(.get, "/api/v2/filters/statuses/:id", needs: "read:filters") { [self] call, user in
+        routes.on(.get, "/api/v2/filters/statuses/:id", needs: "read:filters") { call, user in
             call.respond(call.entities.filteredPost(try post(call, user).post))
         }
-        routes.on(.delete, "/api/v2/filters/statuses/:id", needs: "write:filters") { [self] call, user in
+        routes.on(.delete, "/api/v2/filters/statuses/:id", needs: "write:filters") { call, user in
             let (filter, post) = try post(call, user)
             _ = try await timelines.changeFilter(filter.id, as: user) {
                 $0.posts.removeAll { $0.id == post.id }
@@ -130,12 +124,12 @@ final class FilterRoutes: APIArea {
 
     /// Each word is a filter of its own in this version. Settings of the whole filter can change only if it has no other word.
     private func addFormerFilters(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v1/filters", needs: "read:filters") { [self] call, user in
+        routes.on(.get, "/api/v1/filters", needs: "read:filters") { call, user in
             let filters = timelines.filters(of: user.name)
             return call.respond(
                 .array(filters.flatMap { filter in filter.words.map { call.entities.filter(filter, $0) } }))
         }
-        routes.on(.post, "/api/v1/filters", needs: "write:filters") { [self] call, user in
+        routes.on(.post, "/api/v1/filters", needs: "write:filters") { call, user in
             let phrase = call.parameters["phrase"] ?? ""
             var filter = try changedAsBefore(PostFilter(title: phrase, places: []), call.parameters)
             filter.words = [
@@ -144,11 +138,11 @@ final class FilterRoutes: APIArea {
             filter = try await timelines.add(filter, as: user)
             return call.respond(call.entities.filter(filter, filter.words[0]))
         }
-        routes.on(.get, "/api/v1/filters/:id", needs: "read:filters") { [self] call, user in
+        routes.on(.get, "/api/v1/filters/:id", needs: "read:filters") { call, user in
             let (filter, word) = try word(call, user)
             return call.respond(call.entities.filter(filter, word))
         }
-        routes.on(.put, "/api/v1/filters/:id", needs: "write:filters") { [self] call, user in
+        routes.on(.put, "/api/v1/filters/:id", needs: "write:filters") { call, user in
             let (known, word) = try word(call, user)
             let new = word.changed(to: call.parameters["phrase"], isWhole: call.parameters["whole_word"])
             let filter = try await timelines.changeFilter(known.id, as: user) { filter in
@@ -165,7 +159,7 @@ final class FilterRoutes: APIArea {
             }
             return call.respond(call.entities.filter(filter, new))
         }
-        routes.on(.delete, "/api/v1/filters/:id", needs: "write:filters") { [self] call, user in
+        routes.on(.delete, "/api/v1/filters/:id", needs: "write:filters") { call, user in
             let (filter, word) = try word(call, user)
             if filter.words.count == 1, filter.posts.isEmpty {
                 // Without its last word, the filter would be empty.

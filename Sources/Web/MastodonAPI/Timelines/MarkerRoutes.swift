@@ -6,20 +6,16 @@ import TupleJSON
 import TupleSpace
 
 /// How far a user has read the home timeline and the notifications.
-final class MarkerRoutes: APIArea {
-    private let notifications: NotificationService
-
-    init(notifications: NotificationService) {
-        self.notifications = notifications
-    }
+struct MarkerRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v1/markers", needs: "read:statuses") { [self] call, user in
+        routes.on(.get, "/api/v1/markers", needs: "read:statuses") { call, user in
             let markers = notifications.markers(of: user)
             let wanted = call.parameters.all("timeline").compactMap(Marker.Timeline.init).compactMap { markers[$0] }
             return call.respond(await json(wanted, of: user, call))
         }
-        routes.on(.post, "/api/v1/markers", needs: "write:statuses") { [self] call, user in
+        routes.on(.post, "/api/v1/markers", needs: "write:statuses") { call, user in
             var markers: [Marker] = []
             for timeline in Marker.Timeline.allCases {
                 guard var last = try call.parameters.id("\(timeline.rawValue)[last_read_id]") else { continue }

@@ -6,45 +6,30 @@ import TupleJSON
 import TupleSpace
 
 /// Timelines, favourites, bookmarks and followed hashtags.
-final class TimelineRoutes: APIArea {
-    private let timelines: TimelineService
-    private let relationships: RelationshipService
-    private let previews: PreviewService
-    private let clock: BlogClock
-    private let pager: TimelinePager
-
-    init(
-        timelines: TimelineService, relationships: RelationshipService, previews: PreviewService, clock: BlogClock,
-        pager: TimelinePager
-    ) {
-        self.timelines = timelines
-        self.relationships = relationships
-        self.previews = previews
-        self.clock = clock
-        self.pager = pager
-    }
+struct TimelineRoutes: APIArea {
+    let parts: APIParts
 
     func add(to routes: inout APIRoutes) {
         // Apps ask for this list more often than for anything else. It is short, and each token has a rate limit, so the shared threads can make it.
-        routes.on(.get, "/api/v1/timelines/home", needs: "read:statuses", by: .shared) { [self] call, user in
+        routes.on(.get, "/api/v1/timelines/home", needs: "read:statuses", by: .shared) { call, user in
             try await pager.list(call, .homeInApps, of: user)
         }
-        routes.onCached("/api/v1/timelines/public") { [self] call in
+        routes.onCached("/api/v1/timelines/public") { call in
             try await pager.list(call, .some(try call.conditions))
         }
-        routes.onCached("/api/v1/timelines/tag/:tag") { [self] call in
+        routes.onCached("/api/v1/timelines/tag/:tag") { call in
             try await pager.list(call, .some(try call.conditions, topic: call.context.parameter("tag")))
         }
-        routes.on(.get, "/api/v1/timelines/link") { [self] call in
+        routes.on(.get, "/api/v1/timelines/link") { call in
             let posts = PostSelection.some(previews.posts(linkingTo: call.parameters["url"] ?? ""))
             // A page of which only hidden posts know must look like one that nobody knows.
             guard try timelines.hasPosts(in: posts, for: call.reader) else { throw APIError.noRecord }
             return try await pager.list(call, posts)
         }
-        routes.on(.get, "/api/v1/favourites", needs: "read:favourites") { [self] call, user in
+        routes.on(.get, "/api/v1/favourites", needs: "read:favourites") { call, user in
             try await pager.list(call, .favourites, of: user)
         }
-        routes.on(.get, "/api/v1/bookmarks", needs: "read:bookmarks") { [self] call, user in
+        routes.on(.get, "/api/v1/bookmarks", needs: "read:bookmarks") { call, user in
             try await pager.list(call, .bookmarks, of: user)
         }
         addTags(to: &routes)
@@ -53,20 +38,20 @@ final class TimelineRoutes: APIArea {
     // MARK: - Topics
 
     private func addTags(to routes: inout APIRoutes) {
-        routes.on(.get, "/api/v1/followed_tags", needs: "read:follows") { [self] call, user in
+        routes.on(.get, "/api/v1/followed_tags", needs: "read:follows") { call, user in
             call.respond(
                 .array(
                     timelines.topics(followedBy: user.name, now: clock.now).map {
                         call.entities.tag($0, isFollowed: true)
                     }))
         }
-        routes.on(.get, "/api/v1/tags/:name") { [self] call in
+        routes.on(.get, "/api/v1/tags/:name") { call in
             let (topic, isFollowed) = timelines.topic(
                 call.context.parameter("name"), for: call.reader, now: clock.now)
             return call.respond(call.entities.tag(topic, isFollowed: isFollowed))
         }
         for (path, isSet) in [("follow", true), ("unfollow", false)] {
-            routes.on(.post, "/api/v1/tags/:name/\(path)", needs: "write:follows") { [self] call, user in
+            routes.on(.post, "/api/v1/tags/:name/\(path)", needs: "write:follows") { call, user in
                 let name = call.context.parameter("name")
                 try await relationships.follow(topic: name, isSet, as: user)
                 return call.respond(

@@ -7,32 +7,15 @@ import WebBasics
 import WebPages
 
 /// The activity log: who did what, and to whom.
-final class ActivityLogPages: Sendable {
+struct ActivityLogPages: PageArea {
     private static let recordsPerPage = 50
     /// The maximum number of records that one page reads to find other records than sign-ins.
     private static let readRecords = 1_000
 
-    private let accounts: AccountService
-    private let auditLog: AuditLog
-    private let clock: BlogClock
-    private let viewers: Viewers
-    private let frames: Frames
-    private let adminTabs: AdminTabs
-
-    init(
-        accounts: AccountService, auditLog: AuditLog, clock: BlogClock, viewers: Viewers, frames: Frames,
-        adminTabs: AdminTabs
-    ) {
-        self.accounts = accounts
-        self.auditLog = auditLog
-        self.clock = clock
-        self.viewers = viewers
-        self.frames = frames
-        self.adminTabs = adminTabs
-    }
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, AdminPage.log.rawValue, needs: .admin) { [self] context, viewer, _ in
+        viewers.onPage(&routes, AdminPage.log.rawValue, needs: .admin) { context, viewer, _ in
             let query = try context.query(allowing: "person", "sign-ins", "before")
             let say = viewer.say
             let text = (query["person"] ?? "").drop { $0 == "@" || $0.isWhitespace }

@@ -10,35 +10,17 @@ import WebPages
 
 /// Changes that admins make to the cluster from its page. Each needs a confirmation: a page explains the effect and
 /// asks for the password again, so that neither a slip nor a borrowed browser costs a server.
-final class ClusterActionPages: Sendable {
-    private let sessions: SessionService
-    private let cluster: any ClusterView
-    private let webSessions: WebSessions
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let clusterPages: ClusterPages
-
-    init(
-        sessions: SessionService, cluster: any ClusterView, webSessions: WebSessions, viewers: Viewers, frames: Frames,
-        forms: Forms, clusterPages: ClusterPages
-    ) {
-        self.sessions = sessions
-        self.cluster = cluster
-        self.webSessions = webSessions
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.clusterPages = clusterPages
-    }
+struct ClusterActionPages: PageArea {
+    let parts: PageParts
+    private var clusterPages: ClusterPages { ClusterPages(parts: parts) }
 
     func addRoutes(to routes: inout Routes) {
         for kind in ClusterAction.Kind.allCases {
-            viewers.onPage(&routes, "/cluster/\(kind.rawValue)/:id", needs: .admin) { [self] context, viewer, _ in
+            viewers.onPage(&routes, "/cluster/\(kind.rawValue)/:id", needs: .admin) { context, viewer, _ in
                 let key = try context.query(allowing: "key")["key"] ?? ""
                 return .form(try await proposal(kind, context, key, viewer).form)
             }
-            routes.on(.post, "/cluster/\(kind.rawValue)/:id") { [self] context in
+            routes.on(.post, "/cluster/\(kind.rawValue)/:id") { context in
                 let (fields, viewer, user) = try await forms.submitted(context, needs: .admin)
                 var (form, target) = try await proposal(kind, context, fields["key"] ?? "", viewer)
                 guard form.problem == nil else { return .form(form, status: .conflict) }

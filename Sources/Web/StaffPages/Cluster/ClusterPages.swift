@@ -8,36 +8,15 @@ import Sodium
 import WebPages
 
 /// The cluster page.
-final class ClusterPages: Sendable {
-    private let blogView: BlogView
-    private let clock: BlogClock
-    private let notifications: NotificationService
-    private let site: SiteService
-    private let cluster: any ClusterView
-    private let webSessions: WebSessions
-    private let viewers: Viewers
-    private let frames: Frames
-
-    init(
-        blogView: BlogView, clock: BlogClock, notifications: NotificationService, site: SiteService,
-        cluster: any ClusterView, webSessions: WebSessions, viewers: Viewers, frames: Frames
-    ) {
-        self.blogView = blogView
-        self.clock = clock
-        self.notifications = notifications
-        self.site = site
-        self.cluster = cluster
-        self.webSessions = webSessions
-        self.viewers = viewers
-        self.frames = frames
-    }
+struct ClusterPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/cluster") { [self] context in
+        routes.on(.get, "/cluster") { context in
             let query = try context.query(allowing: "done", "server", "seal")
             return try await clusterPage(context, notice: try await done(query, context))
         }
-        routes.on(.get, "/cluster/figures") { [self] context in
+        routes.on(.get, "/cluster/figures") { context in
             _ = try context.query()
             let viewer = await viewers.anyViewer(context)
             let frame = await frames.frame(viewer.say("Servers"), at: "/cluster/figures", viewer)

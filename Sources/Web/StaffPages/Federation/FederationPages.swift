@@ -9,45 +9,25 @@ import TupleSpace
 import WebPages
 
 /// The page where admins turn federation on and off, block instances, and see which instances are unreachable.
-final class FederationPages: Sendable {
-    private let clock: BlogClock
-    private let federationAdmin: FederationAdmin
-    private let cluster: any ClusterView
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-    private let ruleImport: RuleImportPages
-
-    init(
-        clock: BlogClock, federationAdmin: FederationAdmin, cluster: any ClusterView, viewers: Viewers, frames: Frames,
-        forms: Forms, adminTabs: AdminTabs, ruleImport: RuleImportPages
-    ) {
-        self.clock = clock
-        self.federationAdmin = federationAdmin
-        self.cluster = cluster
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-        self.ruleImport = ruleImport
-    }
+struct FederationPages: PageArea {
+    let parts: PageParts
+    private var ruleImport: RuleImportPages { RuleImportPages(parts: parts) }
 
     func addRoutes(to routes: inout Routes) {
         let path = AdminPage.federation.rawValue
-        viewers.onPage(&routes, path, needs: .admin) { [self] context, viewer, _ in
+        viewers.onPage(&routes, path, needs: .admin) { context, viewer, _ in
             try await federationPage(try context.query(allowing: "q", "after", "rule"), viewer, .none)
         }
         func on(
             _ name: String, _ change: @escaping @Sendable (SignedInUser, Parameters, Language) async throws -> String
         ) {
-            routes.on(.post, "\(path)/\(name)") { [self] context in
+            routes.on(.post, "\(path)/\(name)") { context in
                 try await forms.answer(context, needs: .admin, showing: federationPage) { user, form in
                     try await change(user, form, context.language)
                 }
             }
         }
-        on("on") { [self] user, form, say in
+        on("on") { user, form, say in
             let members = await cluster.snapshot().members.map(\.name)
             // Only the first form has this choice.
             try await federationAdmin.turnOn(
@@ -55,11 +35,11 @@ final class FederationPages: Sendable {
                 accountDomain: form["domain"].flatMap { $0.trimmed.isEmpty ? nil : $0.trimmed })
             return say("Federation is on. Other instances can find local users within a minute.")
         }
-        on("off") { [self] user, _, say in
+        on("off") { user, _, say in
             try await federationAdmin.turnOff(by: user)
             return say("Federation is off. The instances of your followers are being notified.")
         }
-        on("settings") { [self] user, form, say in
+        on("settings") { user, form, say in
             try await federationAdmin.changeSetting(by: .user(user)) { setting in
                 setting.isOnlyForAllowed = form["allowed"] == "yes"
                 setting.needsSignatures = form["signatures"] == "yes"
@@ -67,11 +47,11 @@ final class FederationPages: Sendable {
             }
             return say("Saved")
         }
-        on("try") { [self] user, form, say in
+        on("try") { user, form, say in
             try await federationAdmin.tryNow(form["host"] ?? "", by: .user(user))
             return say("The instance is being tried again. It stays on this list until it responds.")
         }
-        routes.on(.post, "\(path)/block") { [self] context in
+        routes.on(.post, "\(path)/block") { context in
             try await forms.answer(context, needs: .admin, showing: federationPage) { user, form in
                 let viewer = try await viewers.viewer(context, sending: form)
                 let (host, say) = (form["host"] ?? "", viewer.say)
@@ -88,12 +68,12 @@ final class FederationPages: Sendable {
                     : say("The rule for \(rule.host) is saved.")
             }
         }
-        on("unblock") { [self] user, form, say in
+        on("unblock") { user, form, say in
             let host = form["host"] ?? ""
             try await federationAdmin.removeRule(for: host, by: user)
             return say("There is no rule for \(String(host.prefix(255))) any more.")
         }
-        on("import/apply") { [self] user, form, say in
+        on("import/apply") { user, form, say in
             try await federationAdmin.applyImport(form["id"] ?? "", by: .user(user))
             return say("The rules are in force.")
         }

@@ -7,32 +7,20 @@ import MicroblogHTTP
 import WebPages
 
 /// The page where admins subscribe to relays.
-final class RelayPages: Sendable {
-    private let federationAdmin: FederationAdmin
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-
-    init(federationAdmin: FederationAdmin, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs) {
-        self.federationAdmin = federationAdmin
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-    }
+struct RelayPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let path = AdminPage.relays.rawValue
-        viewers.onPage(&routes, path, needs: .admin) { [self] in await relaysPage($1, $2, .none) }
-        routes.on(.post, path) { [self] context in
+        viewers.onPage(&routes, path, needs: .admin) { await relaysPage($1, $2, .none) }
+        routes.on(.post, path) { context in
             try await forms.answer(context, needs: .admin, showing: relaysPage) { user, form in
                 try await federationAdmin.subscribe(toRelay: form["address"] ?? "", by: user)
                 let say = context.language
                 return say("Saved")
             }
         }
-        routes.on(.post, "\(path)/remove") { [self] context in
+        routes.on(.post, "\(path)/remove") { context in
             try await forms.answer(context, needs: .admin, showing: relaysPage) { user, form in
                 try await federationAdmin.unsubscribe(fromRelayAt: form["host"] ?? "", by: user)
                 let say = context.language

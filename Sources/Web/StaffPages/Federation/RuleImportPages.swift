@@ -9,22 +9,12 @@ import TupleSpace
 import WebPages
 
 /// Files with rules for other instances: import with a preview, and export.
-final class RuleImportPages: Sendable {
-    private let federationAdmin: FederationAdmin
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-
-    init(federationAdmin: FederationAdmin, viewers: Viewers, frames: Frames, forms: Forms) {
-        self.federationAdmin = federationAdmin
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-    }
+struct RuleImportPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let path = AdminPage.federation.rawValue
-        routes.on(.post, "\(path)/import") { [self] context in
+        routes.on(.post, "\(path)/import") { context in
             // Nobody else can make this server read so much.
             _ = try await viewers.signedIn(context, needs: .admin)
             let sent = try await Parameters.read(context, upTo: Blocklist.maximumBytes + GatewayLimits.formBytes)
@@ -33,7 +23,7 @@ final class RuleImportPages: Sendable {
                 return try .refused(await importForm(viewer), error)
             }
         }
-        viewers.onPage(&routes, "\(path)/rules.csv", needs: .admin) { [self] context, _, _ in
+        viewers.onPage(&routes, "\(path)/rules.csv", needs: .admin) { context, _, _ in
             let isForAllowed = try context.query(allowing: "allowed")["allowed"] == "yes"
             let rules = federationAdmin.rules(limit: .max).rules.map(\.rule)
             let name = isForAllowed ? "domain_allows.csv" : "domain_blocks.csv"

@@ -7,33 +7,14 @@ import MicroblogHTTP
 import WebPages
 
 /// Actions for which an admin enters their own password: deleting accounts, and downloading a person's data.
-final class AccountActionPages: Sendable {
+struct AccountActionPages: PageArea {
     private static let deletion = "/admin/accounts/delete"
 
-    private let accounts: AccountService
-    private let exports: ExportService
-    private let sessions: SessionService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let flash: FlashCookies
-
-    init(
-        accounts: AccountService, exports: ExportService, sessions: SessionService, viewers: Viewers, frames: Frames,
-        forms: Forms, flash: FlashCookies
-    ) {
-        self.accounts = accounts
-        self.exports = exports
-        self.sessions = sessions
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.flash = flash
-    }
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         // The forms on other pages send names, and get this one, which asks for the password.
-        routes.on(.post, Self.deletion) { [self] context in
+        routes.on(.post, Self.deletion) { context in
             let (form, viewer, user) = try await forms.submitted(context, needs: .admin)
             let (names, say) = (form.all("name").map { AccountName($0) }, viewer.say)
             let page = await deletionPage(names, viewer)
@@ -46,10 +27,10 @@ final class AccountActionPages: Sendable {
             let notice = FlashMessage(say("\(names.count) accounts deleted."))
             return try await flash.send(notice, with: .redirect(AdminPage.people.rawValue), to: user, context)
         }
-        viewers.onPage(&routes, "/admin/people/:name/data", needs: .admin) { [self] context, viewer, _ in
+        viewers.onPage(&routes, "/admin/people/:name/data", needs: .admin) { context, viewer, _ in
             Response.form(await dataPage(of: try accounts.moderatedAccount(context), viewer))
         }
-        routes.on(.post, "/admin/people/:name/data") { [self] context in
+        routes.on(.post, "/admin/people/:name/data") { context in
             let (form, viewer, user) = try await forms.submitted(context, needs: .admin)
             let account = try accounts.moderatedAccount(context)
             do {

@@ -8,40 +8,21 @@ import WebBasics
 import WebPages
 
 /// The list of all accounts, for moderators and admins.
-final class AccountListPages: Sendable {
+struct AccountListPages: PageArea {
     private static let peoplePerPage = 100
     private static let standings: [(path: String, standing: Account.Standing)] = [
         ("suspend", .suspended), ("restore", .active),
     ]
 
-    private let accounts: AccountService
-    private let clock: BlogClock
-    private let decisions: DecisionService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-
-    init(
-        accounts: AccountService, clock: BlogClock, decisions: DecisionService, viewers: Viewers, frames: Frames,
-        forms: Forms, adminTabs: AdminTabs
-    ) {
-        self.accounts = accounts
-        self.clock = clock
-        self.decisions = decisions
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-    }
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, AdminPage.people.rawValue, needs: .moderator) { [self] context, viewer, user in
+        viewers.onPage(&routes, AdminPage.people.rawValue, needs: .moderator) { context, viewer, user in
             let query = try context.query(allowing: "q", "before", "all")
             return await peoplePage(query, viewer, user, .none)
         }
         for (path, standing) in Self.standings {
-            routes.on(.post, "/admin/accounts/\(path)") { [self] context in
+            routes.on(.post, "/admin/accounts/\(path)") { context in
                 let form = try await Parameters.read(context)
                 let query = ["q": form["q"] ?? "", "before": form["before"] ?? ""]
                 return try await forms.reply(

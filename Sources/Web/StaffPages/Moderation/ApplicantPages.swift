@@ -8,27 +8,15 @@ import WebBasics
 import WebPages
 
 /// Sign-ups that wait for approval.
-final class ApplicantPages: Sendable {
-    private let accounts: AccountService
-    private let clock: BlogClock
-    private let viewers: Viewers
-    private let forms: Forms
-    private let moderationViews: ModerationViews
-
-    init(accounts: AccountService, clock: BlogClock, viewers: Viewers, forms: Forms, moderationViews: ModerationViews) {
-        self.accounts = accounts
-        self.clock = clock
-        self.viewers = viewers
-        self.forms = forms
-        self.moderationViews = moderationViews
-    }
+struct ApplicantPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, ModerationTab.applicants.rawValue, needs: .moderator) { [self] context, viewer, user in
+        viewers.onPage(&routes, ModerationTab.applicants.rawValue, needs: .moderator) { context, viewer, user in
             try await applicantsPage(viewer, user, .none, areChosen: context.query(allowing: "all")["all"] != nil)
         }
         for (path, isApproved) in [("approve", true), ("reject", false)] {
-            routes.on(.post, "\(ModerationTab.applicants.rawValue)/\(path)") { [self] context in
+            routes.on(.post, "\(ModerationTab.applicants.rawValue)/\(path)") { context in
                 try await forms.answer(context, needs: .moderator, showing: { try await applicantsPage($0, $1, $2) }) {
                     user, form in
                     let (ids, say) = (Set(form.all("id")), context.language)

@@ -21,7 +21,7 @@ struct MeasureForm: Encodable, Sendable {
 }
 
 /// Warns, limits and suspends people, and makes the forms for that. They are on a person's page and below reports.
-final class Measures: Sendable {
+struct Measures: PagePart {
     static let kinds: [(path: String, kind: Decision.Kind)] = [
         ("warn", .warning), ("limit", .limit), ("suspend", .suspension),
     ]
@@ -29,24 +29,7 @@ final class Measures: Sendable {
     /// The number of reported posts that a decision names.
     static let decidedPosts = 50
 
-    private let accounts: AccountService
-    private let auditLog: AuditLog
-    private let decisions: DecisionService
-    private let moderation: ModerationService
-    private let posts: PostService
-    private let site: SiteService
-
-    init(
-        accounts: AccountService, auditLog: AuditLog, decisions: DecisionService, moderation: ModerationService,
-        posts: PostService, site: SiteService
-    ) {
-        self.accounts = accounts
-        self.auditLog = auditLog
-        self.decisions = decisions
-        self.moderation = moderation
-        self.posts = posts
-        self.site = site
-    }
+    let parts: PageParts
 
     /// - Parameter isReported: whether the decision also resolves the reports about the person. Then Undo reopens them.
     func decide(
@@ -157,4 +140,8 @@ final class Measures: Sendable {
                 ) + (viewer.isFederated ? " " + Self.limitOfSuspension(say) : ""), hasSpans: true),
         ]
     }
+}
+
+extension PagePart {
+    var measures: Measures { Measures(parts: parts) }
 }

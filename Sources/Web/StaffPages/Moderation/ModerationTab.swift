@@ -20,16 +20,8 @@ enum ModerationTab: String, CaseIterable {
 }
 
 /// Makes the page that these lists share.
-final class ModerationViews: Sendable {
-    private let moderation: ModerationService
-    private let frames: Frames
-    private let adminTabs: AdminTabs
-
-    init(moderation: ModerationService, frames: Frames, adminTabs: AdminTabs) {
-        self.moderation = moderation
-        self.frames = frames
-        self.adminTabs = adminTabs
-    }
+struct ModerationViews: PagePart {
+    let parts: PageParts
 
     /// The page without the entries of its list.
     func view(
@@ -49,4 +41,8 @@ final class ModerationViews: Sendable {
             tabs: adminTabs.tabs(.reports, viewer), lists: lists, token: viewer.formToken,
             problem: outcome.problem)
     }
+}
+
+extension PagePart {
+    var moderationViews: ModerationViews { ModerationViews(parts: parts) }
 }

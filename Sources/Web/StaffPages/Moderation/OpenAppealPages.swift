@@ -6,32 +6,17 @@ import MicroblogHTTP
 import WebPages
 
 /// The page on which moderators answer appeals.
-final class OpenAppealPages: Sendable {
+struct OpenAppealPages: PageArea {
     private static let shownAppeals = 50
 
-    private let decisions: DecisionService
-    private let viewers: Viewers
-    private let forms: Forms
-    private let decisionViews: DecisionViews
-    private let moderationViews: ModerationViews
-
-    init(
-        decisions: DecisionService, viewers: Viewers, forms: Forms, decisionViews: DecisionViews,
-        moderationViews: ModerationViews
-    ) {
-        self.decisions = decisions
-        self.viewers = viewers
-        self.forms = forms
-        self.decisionViews = decisionViews
-        self.moderationViews = moderationViews
-    }
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, ModerationTab.appeals.rawValue, needs: .moderator) { [self] in
+        viewers.onPage(&routes, ModerationTab.appeals.rawValue, needs: .moderator) {
             try await appealsPage($1, $2, .none)
         }
         for (path, isApproved) in [("approve", true), ("reject", false)] {
-            routes.on(.post, "/moderation/appeals/:id/\(path)") { [self] context in
+            routes.on(.post, "/moderation/appeals/:id/\(path)") { context in
                 try await forms.answer(context, needs: .moderator, showing: { try await appealsPage($0, $1, $2) }) {
                     user, form in
                     let isReplaced = try await decisions.answer(

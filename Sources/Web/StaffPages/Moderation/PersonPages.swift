@@ -8,45 +8,15 @@ import WebBasics
 import WebPages
 
 /// The page about one person, with all actions that moderators and admins can take, and earlier ones.
-final class PersonPages: Sendable {
-    private let accounts: AccountService
-    private let auditLog: AuditLog
-    private let clock: BlogClock
-    private let decisions: DecisionService
-    private let moderation: ModerationService
-    private let pictures: PictureService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-    private let decisionViews: DecisionViews
-    private let measures: Measures
-
-    init(
-        accounts: AccountService, auditLog: AuditLog, clock: BlogClock, decisions: DecisionService,
-        moderation: ModerationService, pictures: PictureService, viewers: Viewers, frames: Frames, forms: Forms,
-        adminTabs: AdminTabs, decisionViews: DecisionViews, measures: Measures
-    ) {
-        self.accounts = accounts
-        self.auditLog = auditLog
-        self.clock = clock
-        self.decisions = decisions
-        self.moderation = moderation
-        self.pictures = pictures
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-        self.decisionViews = decisionViews
-        self.measures = measures
-    }
+struct PersonPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/admin/people/:name", needs: .moderator) { [self] context, viewer, user in
+        viewers.onPage(&routes, "/admin/people/:name", needs: .moderator) { context, viewer, user in
             try await personPage(AccountName(context.parameter("name")), viewer, user, .none)
         }
         addDecisions(to: &routes)
-        routes.on(.post, "/admin/people/:name/sign-out") { [self] context in
+        routes.on(.post, "/admin/people/:name/sign-out") { context in
             try await perform(context) { user, _ in
                 let (name, say) = (AccountName(context.parameter("name")), context.language)
                 _ = try await moderation.signOut(name, by: user)
@@ -61,7 +31,7 @@ final class PersonPages: Sendable {
     // MARK: - Actions that need a confirmation, because they cannot be undone
 
     private func addProfileClearing(to routes: inout Routes) {
-        viewers.onPage(&routes, "/admin/people/:name/clear-profile", needs: .moderator) { [self] context, viewer, _ in
+        viewers.onPage(&routes, "/admin/people/:name/clear-profile", needs: .moderator) { context, viewer, _ in
             let (say, account) = (viewer.say, try accounts.moderatedAccount(context))
             var what = FormPage.Field(name: "what", label: say("What should be removed?"))
             what.picture = account.shownProfile.avatar.map { _ in Avatar.url(of: account, isLarge: true) }
@@ -81,7 +51,7 @@ final class PersonPages: Sendable {
             page.links = [.init(text: say("Cancel"), url: "/admin/people/\(account.name)")]
             return .form(page)
         }
-        routes.on(.post, "/admin/people/:name/clear-profile") { [self] context in
+        routes.on(.post, "/admin/people/:name/clear-profile") { context in
             try await perform(context) { user, form in
                 let (name, say) = (AccountName(context.parameter("name")), context.language)
                 let part = form["what"].flatMap(ProfilePart.init)
@@ -93,7 +63,7 @@ final class PersonPages: Sendable {
     }
 
     private func addPostDeletion(to routes: inout Routes) {
-        viewers.onPage(&routes, "/admin/people/:name/delete-posts", needs: .moderator) { [self] context, viewer, _ in
+        viewers.onPage(&routes, "/admin/people/:name/delete-posts", needs: .moderator) { context, viewer, _ in
             let (say, account) = (viewer.say, try accounts.moderatedAccount(context))
             var page = await frames.form(
                 say("Delete all posts by \(account.name)?"), viewer,
@@ -106,7 +76,7 @@ final class PersonPages: Sendable {
             page.links = [.init(text: say("Cancel"), url: "/admin/people/\(account.name)")]
             return .form(page)
         }
-        routes.on(.post, "/admin/people/:name/delete-posts") { [self] context in
+        routes.on(.post, "/admin/people/:name/delete-posts") { context in
             try await perform(context) { user, _ in
                 let (name, say) = (AccountName(context.parameter("name")), context.language)
                 let (count, isAll) = try await moderation.deletePosts(of: name, by: user)
@@ -180,7 +150,7 @@ final class PersonPages: Sendable {
     }
 
     private func addPictureDeletion(to routes: inout Routes) {
-        viewers.onPage(&routes, "/admin/people/:name/delete-pictures", needs: .moderator) { [self] context, viewer, _ in
+        viewers.onPage(&routes, "/admin/people/:name/delete-pictures", needs: .moderator) { context, viewer, _ in
             let (say, account) = (viewer.say, try accounts.moderatedAccount(context))
             var page = await frames.form(
                 say("Delete all pictures by \(account.name)?"), viewer,
@@ -194,7 +164,7 @@ final class PersonPages: Sendable {
             page.links = [.init(text: say("Cancel"), url: "/admin/people/\(account.name)")]
             return .form(page)
         }
-        routes.on(.post, "/admin/people/:name/delete-pictures") { [self] context in
+        routes.on(.post, "/admin/people/:name/delete-pictures") { context in
             try await perform(context) { user, _ in
                 let (name, say) = (AccountName(context.parameter("name")), context.language)
                 let (count, isAll) = try await moderation.deletePictures(of: name, by: user)
@@ -210,16 +180,16 @@ final class PersonPages: Sendable {
 
     private func addDecisions(to routes: inout Routes) {
         for (path, kind) in Measures.kinds {
-            routes.on(.post, "/admin/users/:name/\(path)") { [self] context in
+            routes.on(.post, "/admin/users/:name/\(path)") { context in
                 try await perform(context) { try await measures.decide(kind, context, $0, $1) }
             }
         }
         for (path, kind) in Measures.lifts {
-            routes.on(.post, "/admin/users/:name/\(path)") { [self] context in
+            routes.on(.post, "/admin/users/:name/\(path)") { context in
                 try await perform(context) { user, _ in try await measures.lift(kind, context, user) }
             }
         }
-        routes.on(.post, "/admin/users/:name/warnings/:id/withdraw") { [self] context in
+        routes.on(.post, "/admin/users/:name/warnings/:id/withdraw") { context in
             try await perform(context) { user, _ in
                 try await decisions.withdraw(
                     warning: context.recordID(), of: accounts.moderatedAccount(context).name, by: .user(user))
@@ -227,7 +197,7 @@ final class PersonPages: Sendable {
                 return FlashMessage(say("The warning is withdrawn."))
             }
         }
-        routes.on(.post, "/admin/users/:name/notes") { [self] context in
+        routes.on(.post, "/admin/users/:name/notes") { context in
             try await perform(context) { user, form in
                 try await decisions.addNote(
                     form["note"] ?? "", about: accounts.moderatedAccount(context).name, by: .user(user))
@@ -235,7 +205,7 @@ final class PersonPages: Sendable {
                 return FlashMessage(say("The note is saved."))
             }
         }
-        routes.on(.post, "/admin/users/:name/notes/:id/delete") { [self] context in
+        routes.on(.post, "/admin/users/:name/notes/:id/delete") { context in
             try await perform(context) { user, _ in
                 try await decisions.deleteNote(
                     context.recordID(), about: accounts.moderatedAccount(context).name, by: user)

@@ -9,43 +9,15 @@ import WebBasics
 import WebPages
 
 /// The page with reports, and the actions that moderators take on them.
-final class ReportPages: Sendable {
-    private let accounts: AccountService
-    private let auditLog: AuditLog
-    private let clock: BlogClock
-    private let decisions: DecisionService
-    private let moderation: ModerationService
-    private let posts: PostService
-    private let site: SiteService
-    private let viewers: Viewers
-    private let forms: Forms
-    private let measures: Measures
-    private let moderationViews: ModerationViews
-
-    init(
-        accounts: AccountService, auditLog: AuditLog, clock: BlogClock, decisions: DecisionService,
-        moderation: ModerationService, posts: PostService, site: SiteService, viewers: Viewers, forms: Forms,
-        measures: Measures, moderationViews: ModerationViews
-    ) {
-        self.accounts = accounts
-        self.auditLog = auditLog
-        self.clock = clock
-        self.decisions = decisions
-        self.moderation = moderation
-        self.posts = posts
-        self.site = site
-        self.viewers = viewers
-        self.forms = forms
-        self.measures = measures
-        self.moderationViews = moderationViews
-    }
+struct ReportPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/moderation", needs: .moderator) { [self] context, viewer, user in
+        viewers.onPage(&routes, "/moderation", needs: .moderator) { context, viewer, user in
             let after = try context.query(allowing: "after")["after"].flatMap(TupleID.init)
             return try await moderationPage(viewer, user, .none, after: after)
         }
-        routes.on(.post, "/moderation/reports/:id/resolve") { [self] context in
+        routes.on(.post, "/moderation/reports/:id/resolve") { context in
             let id = try Self.reportID(context)
             return try await moderate(context) { user, _ in
                 try await moderation.resolve(report: id, by: user)
@@ -54,7 +26,7 @@ final class ReportPages: Sendable {
                     say("Report resolved."), undo: .init(action: "/moderation/reports/\(id)/reopen"))
             }
         }
-        routes.on(.post, "/moderation/reports/:id/reopen") { [self] context in
+        routes.on(.post, "/moderation/reports/:id/reopen") { context in
             let id = try Self.reportID(context)
             return try await moderate(context) { user, _ in
                 try await moderation.reopen(report: id, by: user)
@@ -63,7 +35,7 @@ final class ReportPages: Sendable {
             }
         }
         // The form carries the name, because some names cannot be part of an address.
-        routes.on(.post, "/moderation/resolve") { [self] context in
+        routes.on(.post, "/moderation/resolve") { context in
             try await moderate(context) { user, form in
                 let (name, say) = (AccountName(form["name"] ?? ""), context.language)
                 try await moderation.resolveReports(about: name, by: user)
@@ -72,15 +44,15 @@ final class ReportPages: Sendable {
                     undo: .init(action: "/moderation/reopen", fields: [.init(name: "name", value: name.text)]))
             }
         }
-        routes.on(.post, "/moderation/reopen") { [self] context in
+        routes.on(.post, "/moderation/reopen") { context in
             try await moderate(context) { user, form in
                 try await moderation.reopenReports(about: AccountName(form["name"] ?? ""), by: user)
                 let say = context.language
                 return FlashMessage(say("Reports reopened."))
             }
         }
-        routes.on(.post, "/moderation/posts/:id/delete") { [self] in try await deleteReported($0) }
-        viewers.onPage(&routes, ModerationTab.resolved.rawValue, needs: .moderator) { [self] in
+        routes.on(.post, "/moderation/posts/:id/delete") { try await deleteReported($0) }
+        viewers.onPage(&routes, ModerationTab.resolved.rawValue, needs: .moderator) {
             try await resolvedPage($0, $1, $2)
         }
         addDecisionsAboutReports(to: &routes)
@@ -99,12 +71,12 @@ final class ReportPages: Sendable {
     /// A decision about a reported person resolves the reports about them. Undo reopens the reports.
     private func addDecisionsAboutReports(to routes: inout Routes) {
         for (path, kind) in Measures.kinds {
-            routes.on(.post, "/moderation/users/:name/\(path)") { [self] context in
+            routes.on(.post, "/moderation/users/:name/\(path)") { context in
                 try await moderate(context) { try await measures.decide(kind, context, $0, $1, isReported: true) }
             }
         }
         for (path, kind) in Measures.lifts {
-            routes.on(.post, "/moderation/users/:name/\(path)") { [self] context in
+            routes.on(.post, "/moderation/users/:name/\(path)") { context in
                 try await moderate(context) { user, form in
                     let notice = try await measures.lift(kind, context, user)
                     guard form.flag("reopen") else { return notice }

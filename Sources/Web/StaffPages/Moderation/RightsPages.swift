@@ -8,25 +8,9 @@ import WebBasics
 import WebPages
 
 /// The actions that give somebody another person's account, or all rights. Each asks for the admin's password.
-final class RightsPages: Sendable {
-    private let accounts: AccountService
-    private let sessions: SessionService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let personPages: PersonPages
-
-    init(
-        accounts: AccountService, sessions: SessionService, viewers: Viewers, frames: Frames, forms: Forms,
-        personPages: PersonPages
-    ) {
-        self.accounts = accounts
-        self.sessions = sessions
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.personPages = personPages
-    }
+struct RightsPages: PageArea {
+    let parts: PageParts
+    private var personPages: PersonPages { PersonPages(parts: parts) }
 
     func addRoutes(to routes: inout Routes) {
         addRoles(to: &routes)
@@ -34,7 +18,7 @@ final class RightsPages: Sendable {
     }
 
     private func addRoles(to routes: inout Routes) {
-        routes.on(.post, "/admin/users/:name") { [self] context in
+        routes.on(.post, "/admin/users/:name") { context in
             let (form, viewer, _) = try await forms.submitted(context, needs: .admin)
             guard let role = form["role"].flatMap(Account.Role.init) else {
                 throw APIError(.unprocessableContent, "invalid", "'role' has a value that is not known.")
@@ -59,7 +43,7 @@ final class RightsPages: Sendable {
     }
 
     private func addPasswordLinks(to routes: inout Routes) {
-        viewers.onPage(&routes, "/admin/people/:name/password", needs: .admin) { [self] context, viewer, _ in
+        viewers.onPage(&routes, "/admin/people/:name/password", needs: .admin) { context, viewer, _ in
             let (say, name) = (viewer.say, try accounts.moderatedAccount(context).name)
             var page = await passwordForm(
                 say("Forgotten password"), about: name, viewer, action: context.path, button: say("Create a link"))
@@ -69,7 +53,7 @@ final class RightsPages: Sendable {
             ]
             return .form(page)
         }
-        routes.on(.post, "/admin/people/:name/password") { [self] context in
+        routes.on(.post, "/admin/people/:name/password") { context in
             try await personPages.perform(context, needs: .admin) { user, form in
                 let (name, say) = (AccountName(context.parameter("name")), context.language)
                 try await forms.confirm(user, password: form["password"], context)

@@ -10,49 +10,21 @@ import WebBasics
 import WebPages
 
 /// The page where admins make backups, plan them, download them, and see what a restore undid.
-final class BackupPages: Sendable {
+struct BackupPages: PageArea {
     private static let path = AdminPage.backups.rawValue
 
-    private let backups: BackupService
-    private let clock: BlogClock
-    private let posts: PostService
-    private let restoring: RestoreService
-    private let sessions: SessionService
-    private let site: SiteService
-    private let cluster: any ClusterView
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-
-    init(
-        backups: BackupService, clock: BlogClock, posts: PostService, restoring: RestoreService,
-        sessions: SessionService, site: SiteService, cluster: any ClusterView, viewers: Viewers, frames: Frames,
-        forms: Forms, adminTabs: AdminTabs
-    ) {
-        self.backups = backups
-        self.clock = clock
-        self.posts = posts
-        self.restoring = restoring
-        self.sessions = sessions
-        self.site = site
-        self.cluster = cluster
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-    }
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, Self.path, needs: .admin) { [self] in try await backupsPage($1, $2, .none) }
-        routes.on(.post, "\(Self.path)/make") { [self] context in
+        viewers.onPage(&routes, Self.path, needs: .admin) { try await backupsPage($1, $2, .none) }
+        routes.on(.post, "\(Self.path)/make") { context in
             try await forms.answer(context, needs: .admin, showing: backupsPage) { user, _ in
                 try await backups.begin(by: user)
                 let say = context.language
                 return say("A backup is being made.")
             }
         }
-        routes.on(.post, "\(Self.path)/plan") { [self] context in
+        routes.on(.post, "\(Self.path)/plan") { context in
             try await forms.answer(context, needs: .admin, showing: backupsPage) { user, form in
                 let plan = BackupPlan(isNightly: form["nightly"] == "yes", kept: Int(form["kept"] ?? "") ?? 0)
                 try await backups.set(plan, by: user)
@@ -122,10 +94,10 @@ final class BackupPages: Sendable {
 
     /// A backup has everything, private posts too. So a borrowed browser must not be enough to get one.
     private func addDownload(to routes: inout Routes) {
-        viewers.onPage(&routes, "\(Self.path)/download/:name", needs: .admin) { [self] context, viewer, _ in
+        viewers.onPage(&routes, "\(Self.path)/download/:name", needs: .admin) { context, viewer, _ in
             Response.form(await downloadForm(context, viewer))
         }
-        routes.on(.post, "\(Self.path)/download/:name") { [self] context in
+        routes.on(.post, "\(Self.path)/download/:name") { context in
             let (fields, viewer, user) = try await forms.submitted(context, needs: .admin)
             let name = context.parameter("name")
             do {
@@ -173,14 +145,14 @@ final class BackupPages: Sendable {
     private static let shownActions = 100
 
     private func addUndoneActions(to routes: inout Routes) {
-        routes.on(.post, "\(Self.path)/reopen") { [self] context in
+        routes.on(.post, "\(Self.path)/reopen") { context in
             try await forms.answer(context, needs: .admin, showing: backupsPage) { user, _ in
                 try await restoring.reopen(by: .user(user))
                 let say = context.language
                 return say("Done.")
             }
         }
-        routes.on(.post, "\(Self.path)/undone/:id") { [self] context in
+        routes.on(.post, "\(Self.path)/undone/:id") { context in
             try await forms.answer(context, needs: .admin, showing: backupsPage) { user, _ in
                 let say = context.language
                 switch context.parameter("id") {

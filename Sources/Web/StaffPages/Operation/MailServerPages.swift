@@ -8,37 +8,25 @@ import WebBasics
 import WebPages
 
 /// The page where admins set the mail server, test it, and see the mails that were not sent.
-final class MailServerPages: Sendable {
-    private let mail: MailService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-
-    init(mail: MailService, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs) {
-        self.mail = mail
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-    }
+struct MailServerPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let path = AdminPage.mail.rawValue
-        viewers.onPage(&routes, path, needs: .admin) { [self] in try await mailServerPage($1, $2, .none) }
-        onMailServerForm(&routes, path) { [self] admin, form, say in
+        viewers.onPage(&routes, path, needs: .admin) { try await mailServerPage($1, $2, .none) }
+        onMailServerForm(&routes, path) { admin, form, say in
             try await mail.set(Self.mailSettings(form), by: admin)
             return say("Saved. Now send a test mail.")
         }
-        onMailServerForm(&routes, "\(path)/test") { [self] admin, form, say in
+        onMailServerForm(&routes, "\(path)/test") { admin, form, say in
             try await mail.sendTest(to: form["address"] ?? "", in: say, by: admin)
             return say("The mail server has accepted the test mail.")
         }
-        onMailServerForm(&routes, "\(path)/clear") { [self] admin, _, say in
+        onMailServerForm(&routes, "\(path)/clear") { admin, _, say in
             try await mail.clearFailures(by: admin)
             return say("Saved")
         }
-        onMailServerForm(&routes, "\(path)/off") { [self] admin, _, say in
+        onMailServerForm(&routes, "\(path)/off") { admin, _, say in
             try await mail.turnOff(by: admin)
             return say("This site sends no e-mail.")
         }
@@ -48,7 +36,7 @@ final class MailServerPages: Sendable {
         _ routes: inout Routes, _ path: String,
         _ body: @escaping @Sendable (Administrator, Parameters, Language) async throws -> String
     ) {
-        routes.on(.post, path) { [self] context in
+        routes.on(.post, path) { context in
             try await forms.answer(context, needs: .admin, showing: mailServerPage) {
                 try await body(.user($0), $1, context.language)
             }

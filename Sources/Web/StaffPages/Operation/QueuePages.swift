@@ -9,39 +9,22 @@ import WebPages
 
 /// The work queues of programs: jobs that wait, run, come later or have failed. Admins see and change only what their
 /// own rights allow.
-final class QueuePages: Sendable {
+struct QueuePages: PageArea {
     private static let shownJobs = 50
 
-    private let clock: BlogClock
-    private let store: any SharedTupleStore
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-
-    init(
-        clock: BlogClock, store: any SharedTupleStore, viewers: Viewers, frames: Frames, forms: Forms,
-        adminTabs: AdminTabs
-    ) {
-        self.clock = clock
-        self.store = store
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-    }
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let path = AdminPage.queues.rawValue
-        viewers.onPage(&routes, path, needs: .admin) { [self] in try await queuesPage(nil, $1, $2, .none) }
-        viewers.onPage(&routes, "\(path)/:queue", needs: .admin) { [self] context, viewer, user in
+        viewers.onPage(&routes, path, needs: .admin) { try await queuesPage(nil, $1, $2, .none) }
+        viewers.onPage(&routes, "\(path)/:queue", needs: .admin) { context, viewer, user in
             try await queuesPage(context.parameter("queue"), viewer, user, .none)
         }
         func on(
             _ pattern: String,
             _ change: @escaping @Sendable (QueueActions, TupleID, Language) async throws -> String?
         ) {
-            routes.on(.post, "\(path)/:queue/\(pattern)") { [self] context in
+            routes.on(.post, "\(path)/:queue/\(pattern)") { context in
                 let queue = context.parameter("queue")
                 return try await forms.answer(
                     context, needs: .admin, showing: { try await queuesPage(queue, $0, $1, $2) }

@@ -7,30 +7,18 @@ import WebBasics
 import WebPages
 
 /// The pages that restore a backup on a new server.
-final class RestorePages: Sendable {
-    private let backups: BackupService
-    private let passwords: PasswordGuard
-    private let viewers: Viewers
-    private let frames: Frames
-    private let setupSecret: SetupSecret
-
-    init(backups: BackupService, passwords: PasswordGuard, viewers: Viewers, frames: Frames, setupSecret: SetupSecret) {
-        self.backups = backups
-        self.passwords = passwords
-        self.viewers = viewers
-        self.frames = frames
-        self.setupSecret = setupSecret
-    }
+struct RestorePages: PageArea {
+    let parts: PageParts
 
     /// Lets the admin of a new server restore a backup instead of making the first account.
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/setup/restore") { [self] context in
+        routes.on(.get, "/setup/restore") { context in
             let (query, viewer) = (try context.query(allowing: "secret"), try await viewers.viewer(context))
             if let waiting = await restoring(viewer) { return waiting }
             if viewer.hasAccounts { return .redirect("/login") }
             return try await restoreForm(context, viewer, secret: query["secret"] ?? "") {}
         }
-        routes.on(.post, "/setup/restore") { [self] context in
+        routes.on(.post, "/setup/restore") { context in
             let fields = try await Parameters.read(context)
             let viewer = try await viewers.viewer(context, sending: fields)
             return try await restoreForm(context, viewer, secret: fields["secret"] ?? "") {

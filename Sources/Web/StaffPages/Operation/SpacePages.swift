@@ -12,34 +12,17 @@ import WebPages
 
 /// Shows the tuplespace to admins: all spaces, and the tuples that an admin's own rights allow them to read. Passwords
 /// and sessions stay hidden.
-final class SpacePages: Sendable {
-    private let sessions: SessionService
-    private let store: any SharedTupleStore
-    private let cluster: any ClusterView
-    private let tuples: TupleRoutes
-    private let viewers: Viewers
-    private let frames: Frames
-
-    init(
-        sessions: SessionService, store: any SharedTupleStore, cluster: any ClusterView, tuples: TupleRoutes,
-        viewers: Viewers, frames: Frames
-    ) {
-        self.sessions = sessions
-        self.store = store
-        self.cluster = cluster
-        self.tuples = tuples
-        self.viewers = viewers
-        self.frames = frames
-    }
+struct SpacePages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/spaces", needs: .admin) { [self] in try await spaces(nil, "", $1, $2) }
-        viewers.onPage(&routes, "/spaces/:space", needs: .admin) { [self] context, viewer, user in
+        viewers.onPage(&routes, "/spaces", needs: .admin) { try await spaces(nil, "", $1, $2) }
+        viewers.onPage(&routes, "/spaces/:space", needs: .admin) { context, viewer, user in
             let template = try context.query(allowing: "template")["template"] ?? ""
             return try await spaces(context.parameter("space"), template, viewer, user)
         }
         // `/v1` accepts no cookies, so that pages of other sites cannot use it. This route accepts them, because it only reads.
-        viewers.onPage(&routes, "/spaces/:space/events", needs: .admin, by: .shared) { [self] context, _, user in
+        viewers.onPage(&routes, "/spaces/:space/events", needs: .admin, by: .shared) { context, _, user in
             var tuples = tuples
             tuples.store = store.acting(as: .user(user.name.text))
             return try await tuples.events(context, forPage: true) { await self.sessions.isSignedIn(user) }

@@ -5,31 +5,14 @@ import Microblog
 import WebPages
 
 /// The page that shows the free space, and the people who use the most.
-final class StoragePages: Sendable {
+struct StoragePages: PageArea {
     /// The page lists only the people who use the most.
     private static let shownPeople = 100
 
-    private let pictures: PictureService
-    private let site: SiteService
-    private let cluster: any ClusterView
-    private let viewers: Viewers
-    private let frames: Frames
-    private let adminTabs: AdminTabs
-
-    init(
-        pictures: PictureService, site: SiteService, cluster: any ClusterView, viewers: Viewers, frames: Frames,
-        adminTabs: AdminTabs
-    ) {
-        self.pictures = pictures
-        self.site = site
-        self.cluster = cluster
-        self.viewers = viewers
-        self.frames = frames
-        self.adminTabs = adminTabs
-    }
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, AdminPage.storage.rawValue, needs: .admin) { [self] _, viewer, _ in
+        viewers.onPage(&routes, AdminPage.storage.rawValue, needs: .admin) { _, viewer, _ in
             let say = viewer.say
             let room = StorageRoom(self.pictures.pictureRoom, await cluster.snapshot(), say)
             let pictures = self.pictures.pictureUsage()

@@ -7,62 +7,18 @@ import WebBasics
 import WebPages
 
 /// The first page for admins: the steps that a new site still needs, and the current state.
-final class OverviewPages: Sendable {
-    private let accounts: AccountService
-    private let backups: BackupService
-    private let blocklists: BlocklistService
-    private let clock: BlogClock
-    private let federation: FederationService
-    private let log: FailureLog
-    private let mail: MailService
-    private let moderation: ModerationService
-    private let pictures: PictureService
-    private let restoring: RestoreService
-    private let site: SiteService
-    private let spam: SpamService
-    private let cluster: any ClusterView
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-    private let guide: FirstStepsGuide
-
-    init(
-        accounts: AccountService, backups: BackupService, blocklists: BlocklistService, clock: BlogClock,
-        federation: FederationService, log: FailureLog, mail: MailService, moderation: ModerationService,
-        pictures: PictureService, restoring: RestoreService, site: SiteService, spam: SpamService,
-        cluster: any ClusterView, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs,
-        guide: FirstStepsGuide
-    ) {
-        self.accounts = accounts
-        self.backups = backups
-        self.blocklists = blocklists
-        self.clock = clock
-        self.federation = federation
-        self.log = log
-        self.mail = mail
-        self.moderation = moderation
-        self.pictures = pictures
-        self.restoring = restoring
-        self.site = site
-        self.spam = spam
-        self.cluster = cluster
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-        self.guide = guide
-    }
+struct OverviewPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/admin") { [self] context in
+        routes.on(.get, "/admin") { context in
             let query = try context.query(allowing: "q")
             // Earlier versions searched for people at this address.
             if let text = query["q"] { return .redirect("/admin/people?q=\(PercentCoding.encode(text))") }
             let (viewer, user) = try await viewers.signedIn(context, needs: .admin)
             return try await overviewPage(viewer, user, .none)
         }
-        routes.on(.post, "/admin/steps/:step/skip") { [self] context in
+        routes.on(.post, "/admin/steps/:step/skip") { context in
             try await forms.answer(context, needs: .admin, showing: overviewPage) { user, _ in
                 guard let step = FirstStep(rawValue: context.parameter("step")) else {
                     throw APIError(.notFound, "not-found", "there is no such step")

@@ -6,25 +6,13 @@ import MicroblogHTTP
 import WebPages
 
 /// The page where admins choose how much visitors see.
-final class AccessPages: Sendable {
-    private let access: AccessService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-
-    init(access: AccessService, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs) {
-        self.access = access
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-    }
+struct AccessPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let path = AdminPage.access.rawValue
-        viewers.onPage(&routes, path, needs: .admin) { [self] in await accessPage($1, $2, .none) }
-        routes.on(.post, path) { [self] context in
+        viewers.onPage(&routes, path, needs: .admin) { await accessPage($1, $2, .none) }
+        routes.on(.post, path) { context in
             try await forms.answer(context, needs: .admin, showing: accessPage) { user, form in
                 guard let access = SiteAccess(rawValue: form["access"] ?? "") else {
                     throw APIError.malformed("'access' is one of \(SiteAccess.allCases.map(\.rawValue))")

@@ -7,53 +7,34 @@ import TupleSpace
 import WebPages
 
 /// The page where admins publish, edit and delete announcements.
-final class AnnouncingPages: Sendable {
-    private let announcements: AnnouncementService
-    private let site: SiteService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-    private let announcementViews: AnnouncementViews
-
-    init(
-        announcements: AnnouncementService, site: SiteService, viewers: Viewers, frames: Frames, forms: Forms,
-        adminTabs: AdminTabs, announcementViews: AnnouncementViews
-    ) {
-        self.announcements = announcements
-        self.site = site
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-        self.announcementViews = announcementViews
-    }
+struct AnnouncingPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let path = AdminPage.announcements.rawValue
         func on(
             _ path: String, _ change: @escaping @Sendable (Parameters, SignedInUser, Language) async throws -> String
         ) {
-            routes.on(.post, path) { [self] context in
+            routes.on(.post, path) { context in
                 try await forms.answer(context, needs: .admin, showing: adminAnnouncementsPage) { user, form in
                     try await change(form, user, context.language)
                 }
             }
         }
-        viewers.onPage(&routes, path, needs: .admin) { [self] in await adminAnnouncementsPage($1, $2, .none) }
-        on(path) { [self] form, user, say in
+        viewers.onPage(&routes, path, needs: .admin) { await adminAnnouncementsPage($1, $2, .none) }
+        on(path) { form, user, say in
             let days = form["days"].flatMap { $0.isEmpty ? nil : Int($0) ?? 0 }
             try await announcements.publish(form["message"] ?? "", days: days, by: .user(user))
             // The guide must not ask for a welcome again when this announcement has ended.
             try await site.skip(.announcement, by: user)
             return say("Published. All members can see it now.")
         }
-        on("\(path)/edit") { [self] form, user, say in
+        on("\(path)/edit") { form, user, say in
             try await announcements.edit(
                 try form.id("id") ?? .zero, text: form["message"] ?? "", by: .user(user))
             return say("Saved")
         }
-        on("\(path)/delete") { [self] form, user, say in
+        on("\(path)/delete") { form, user, say in
             try await announcements.delete(try form.id("id") ?? .zero, by: .user(user))
             return say("The announcement is deleted.")
         }

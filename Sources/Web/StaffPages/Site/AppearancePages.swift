@@ -8,38 +8,17 @@ import TupleSpace
 import WebPages
 
 /// The page where admins choose the site's colour and pictures.
-final class AppearancePages: Sendable {
-    private let pictures: PictureService
-    private let site: SiteService
-    private let limits: RequestLimits
-    private let webSessions: WebSessions
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-
-    init(
-        pictures: PictureService, site: SiteService, limits: RequestLimits, webSessions: WebSessions, viewers: Viewers,
-        frames: Frames, forms: Forms, adminTabs: AdminTabs
-    ) {
-        self.pictures = pictures
-        self.site = site
-        self.limits = limits
-        self.webSessions = webSessions
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-    }
+struct AppearancePages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let path = AdminPage.appearance.rawValue
-        viewers.onPage(&routes, path, needs: .admin) { [self] context, viewer, _ in
+        viewers.onPage(&routes, path, needs: .admin) { context, viewer, _ in
             // The script asks for the samples of a colour that is not saved yet.
             let chosen = try Parameters(context.query)["accent"].map { try Colour(parsing: $0) }
             return await appearancePage(viewer, .none, trying: chosen)
         }
-        routes.on(.post, path) { [self] context in
+        routes.on(.post, path) { context in
             let (sender, say) = (try await webSessions.user(context), context.language)
             let form = try await Parameters.read(
                 context, upTo: GatewayLimits.sentPicturesBytes,

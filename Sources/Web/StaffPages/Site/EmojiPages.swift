@@ -7,32 +7,13 @@ import RichText
 import WebPages
 
 /// The page where admins add and delete custom emoji.
-final class EmojiPages: Sendable {
-    private let pictures: PictureService
-    private let limits: RequestLimits
-    private let webSessions: WebSessions
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-
-    init(
-        pictures: PictureService, limits: RequestLimits, webSessions: WebSessions, viewers: Viewers, frames: Frames,
-        forms: Forms, adminTabs: AdminTabs
-    ) {
-        self.pictures = pictures
-        self.limits = limits
-        self.webSessions = webSessions
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-    }
+struct EmojiPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let path = AdminPage.emoji.rawValue
-        viewers.onPage(&routes, path, needs: .admin) { [self] in await emojiPage($1, $2, .none) }
-        routes.on(.post, path) { [self] context in
+        viewers.onPage(&routes, path, needs: .admin) { await emojiPage($1, $2, .none) }
+        routes.on(.post, path) { context in
             let (sender, say) = (try await webSessions.user(context), context.language)
             let form = try await Parameters.read(
                 context, upTo: GatewayLimits.sentPicturesBytes,
@@ -44,7 +25,7 @@ final class EmojiPages: Sendable {
                 return FlashMessage(say("Saved"))
             }
         }
-        routes.on(.post, "\(path)/delete") { [self] context in
+        routes.on(.post, "\(path)/delete") { context in
             try await forms.answer(context, needs: .admin, showing: emojiPage) { user, form in
                 try await pictures.deleteEmoji(form["code"] ?? "", by: user)
                 let say = context.language

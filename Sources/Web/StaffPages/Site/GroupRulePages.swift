@@ -6,25 +6,13 @@ import MicroblogHTTP
 import WebPages
 
 /// The page where admins choose who can create groups.
-final class GroupRulePages: Sendable {
-    private let groups: GroupService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-
-    init(groups: GroupService, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs) {
-        self.groups = groups
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-    }
+struct GroupRulePages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let path = AdminPage.groups.rawValue
-        viewers.onPage(&routes, path, needs: .admin) { [self] in try await page($1, $2, .none) }
-        routes.on(.post, path) { [self] context in
+        viewers.onPage(&routes, path, needs: .admin) { try await page($1, $2, .none) }
+        routes.on(.post, path) { context in
             try await forms.answer(context, needs: .admin, showing: page) { user, form in
                 try await groups.setMembersMayCreate(form.flag("members"), by: .user(user))
                 let say = context.language

@@ -7,27 +7,15 @@ import TupleSpace
 import WebPages
 
 /// Invitation links, and the rule for signing up without one.
-final class InvitationPages: Sendable {
-    private let accounts: AccountService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-
-    init(accounts: AccountService, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs) {
-        self.accounts = accounts
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-    }
+struct InvitationPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/admin/invitations", needs: .moderator) { [self] in
+        viewers.onPage(&routes, "/admin/invitations", needs: .moderator) {
             try await invitationsPage($1, $2, .none, $0)
         }
         // By default, an invitation is for one person and lasts a week.
-        routes.on(.post, "/admin/invitations") { [self] context in
+        routes.on(.post, "/admin/invitations") { context in
             try await invite(context) { user, form in
                 guard let role = Account.Role(rawValue: form["role"] ?? "user") else { throw Self.unknown("role") }
                 guard let places = Int(form["places"] ?? "1") else { throw Self.unknown("places") }
@@ -45,7 +33,7 @@ final class InvitationPages: Sendable {
                     secret: "\(context.origin.baseURL)/signup?invitation=\(code)")
             }
         }
-        routes.on(.post, "/admin/invitations/:id/take-back") { [self] context in
+        routes.on(.post, "/admin/invitations/:id/take-back") { context in
             try await invite(context) { user, _ in
                 guard let id = TupleID(context.parameter("id")) else { throw Self.unknown("id") }
                 try await accounts.takeBack(invitation: id, by: user)
@@ -53,7 +41,7 @@ final class InvitationPages: Sendable {
                 return FlashMessage(say("Revoked. Nobody can sign up with that link any more."))
             }
         }
-        routes.on(.post, "/admin/sign-up") { [self] context in
+        routes.on(.post, "/admin/sign-up") { context in
             try await invite(context) { user, form in
                 guard let rule = form["rule"].flatMap(SignUpRule.init) else { throw Self.unknown("rule") }
                 try await accounts.setSignUp(rule, by: user)

@@ -6,32 +6,20 @@ import MicroblogHTTP
 import WebPages
 
 /// The page on which admins require a second factor of staff, and help people who are locked out.
-final class SecondFactorPages: Sendable {
-    private let sessions: SessionService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-
-    init(sessions: SessionService, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs) {
-        self.sessions = sessions
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-    }
+struct SecondFactorPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let path = AdminPage.secondFactors.rawValue
-        viewers.onPage(&routes, path, needs: .admin) { [self] in try await adminFactorsPage($1, $2, .none) }
-        routes.on(.post, path) { [self] context in
+        viewers.onPage(&routes, path, needs: .admin) { try await adminFactorsPage($1, $2, .none) }
+        routes.on(.post, path) { context in
             try await forms.answer(context, needs: .admin, showing: adminFactorsPage) { user, form in
                 try await sessions.secondFactors.requireOfStaff(form.flag("required"), by: .user(user))
                 let say = context.language
                 return say("Saved")
             }
         }
-        routes.on(.post, "\(path)/reset") { [self] context in
+        routes.on(.post, "\(path)/reset") { context in
             try await forms.answer(context, needs: .admin, showing: adminFactorsPage) { user, form in
                 let (say, name) = (
                     context.language,

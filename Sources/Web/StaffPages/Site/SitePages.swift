@@ -6,29 +6,12 @@ import Microblog
 import WebPages
 
 /// The page where admins describe the site.
-final class SitePages: Sendable {
-    private let previews: PreviewService
-    private let site: SiteService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-
-    init(
-        previews: PreviewService, site: SiteService, viewers: Viewers, frames: Frames, forms: Forms,
-        adminTabs: AdminTabs
-    ) {
-        self.previews = previews
-        self.site = site
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-    }
+struct SitePages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/admin/site", needs: .admin) { [self] in await sitePage($1, $2, .none) }
-        routes.on(.post, "/admin/site") { [self] context in
+        viewers.onPage(&routes, "/admin/site", needs: .admin) { await sitePage($1, $2, .none) }
+        routes.on(.post, "/admin/site") { context in
             // A character of the long texts can take nine bytes or more in a form.
             let form = try await Parameters.read(context, upTo: 4 * GatewayLimits.formBytes)
             return try await forms.answer(context, form, needs: .admin, showing: sitePage) { user, form in

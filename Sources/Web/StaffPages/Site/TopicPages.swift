@@ -6,28 +6,14 @@ import Microblog
 import WebPages
 
 /// Topics with limited access: who can read them, and who can post there.
-final class TopicPages: Sendable {
+struct TopicPages: PageArea {
     private static let shownTopics = 100
 
-    private let site: SiteService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let adminTabs: AdminTabs
-
-    init(site: SiteService, viewers: Viewers, frames: Frames, forms: Forms, adminTabs: AdminTabs) {
-        self.site = site
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.adminTabs = adminTabs
-    }
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, AdminPage.topics.rawValue, needs: .admin) { [self] in
-            try await topicsPage($1, $2, .none)
-        }
-        routes.on(.post, AdminPage.topics.rawValue) { [self] context in
+        viewers.onPage(&routes, AdminPage.topics.rawValue, needs: .admin) { try await topicsPage($1, $2, .none) }
+        routes.on(.post, AdminPage.topics.rawValue) { context in
             try await forms.answer(context, needs: .admin, showing: topicsPage) { user, form in
                 let topic = form["topic"] ?? ""
                 var rights = TopicRights()

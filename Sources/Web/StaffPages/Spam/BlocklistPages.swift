@@ -6,29 +6,17 @@ import MicroblogHTTP
 import WebPages
 
 /// The page where admins subscribe to shared blocklists, and accept their changes.
-final class BlocklistPages: Sendable {
-    private let blocklists: BlocklistService
-    private let clock: BlogClock
-    private let viewers: Viewers
-    private let forms: Forms
-    private let spamFrames: SpamFrames
-
-    init(blocklists: BlocklistService, clock: BlogClock, viewers: Viewers, forms: Forms, spamFrames: SpamFrames) {
-        self.blocklists = blocklists
-        self.clock = clock
-        self.viewers = viewers
-        self.forms = forms
-        self.spamFrames = spamFrames
-    }
+struct BlocklistPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let (path, service) = (SpamPage.blocklists.rawValue, blocklists)
-        viewers.onPage(&routes, path, needs: .admin) { [self] in try await blocklistsPage($1, $2, .none) }
+        viewers.onPage(&routes, path, needs: .admin) { try await blocklistsPage($1, $2, .none) }
         func on(
             _ action: String,
             _ body: @escaping @Sendable (String, Parameters, Administrator, Language) async throws -> String
         ) {
-            routes.on(.post, path + action) { [self] context in
+            routes.on(.post, path + action) { context in
                 try await forms.answer(context, needs: .admin, showing: blocklistsPage) { user, form in
                     try await body(form["address"] ?? "", form, .user(user), context.language)
                 }

@@ -27,16 +27,8 @@ struct SpamHead: Encodable, Sendable {
 }
 
 /// Makes the frame and the tabs of these pages.
-final class SpamFrames: Sendable {
-    private let spam: SpamService
-    private let frames: Frames
-    private let adminTabs: AdminTabs
-
-    init(spam: SpamService, frames: Frames, adminTabs: AdminTabs) {
-        self.spam = spam
-        self.frames = frames
-        self.adminTabs = adminTabs
-    }
+struct SpamFrames: PagePart {
+    let parts: PageParts
 
     func frame(of page: SpamPage, _ viewer: Viewer) async -> Frame {
         let say = viewer.say
@@ -52,4 +44,8 @@ final class SpamFrames: Sendable {
         }
         return SpamHead(tabs: adminTabs.tabs(.spam, viewer), parts: parts, problem: outcome.problem)
     }
+}
+
+extension PagePart {
+    var spamFrames: SpamFrames { SpamFrames(parts: parts) }
 }

@@ -7,26 +7,12 @@ import TupleSpace
 import WebPages
 
 /// The page where admins make rules against spam, and see the refused posts.
-final class SpamRulePages: Sendable {
-    private let clock: BlogClock
-    private let spam: SpamService
-    private let viewers: Viewers
-    private let forms: Forms
-    private let spamFrames: SpamFrames
-
-    init(clock: BlogClock, spam: SpamService, viewers: Viewers, forms: Forms, spamFrames: SpamFrames) {
-        self.clock = clock
-        self.spam = spam
-        self.viewers = viewers
-        self.forms = forms
-        self.spamFrames = spamFrames
-    }
+struct SpamRulePages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, SpamPage.rules.rawValue, needs: .admin) { [self] in
-            try await spamRulesPage($1, $2, .none)
-        }
-        routes.on(.post, SpamPage.rules.rawValue) { [self] context in
+        viewers.onPage(&routes, SpamPage.rules.rawValue, needs: .admin) { try await spamRulesPage($1, $2, .none) }
+        routes.on(.post, SpamPage.rules.rawValue) { context in
             // Only admins can make this server read so much. A form needs up to three bytes for each byte of a word.
             let words = try await viewers.viewer(context).user?.role == .admin ? BlogLimits.refusedWords : 0
             let sent = try await Parameters.read(

@@ -7,29 +7,8 @@ import TupleSpace
 import WebPages
 
 /// The pages where moderators find spam, review held accounts, and act on many of them at once.
-final class SpamWavePages: Sendable {
-    private let accounts: AccountService
-    private let clock: BlogClock
-    private let federationAdmin: FederationAdmin
-    private let spam: SpamService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let spamFrames: SpamFrames
-
-    init(
-        accounts: AccountService, clock: BlogClock, federationAdmin: FederationAdmin, spam: SpamService,
-        viewers: Viewers, frames: Frames, forms: Forms, spamFrames: SpamFrames
-    ) {
-        self.accounts = accounts
-        self.clock = clock
-        self.federationAdmin = federationAdmin
-        self.spam = spam
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.spamFrames = spamFrames
-    }
+struct SpamWavePages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         addSpamWaves(to: &routes)
@@ -38,14 +17,14 @@ final class SpamWavePages: Sendable {
 
     private func addSpamWaves(to routes: inout Routes) {
         for page in [SpamPage.find, .held] {
-            viewers.onPage(&routes, page.rawValue, needs: .moderator) { [self] context, viewer, user in
+            viewers.onPage(&routes, page.rawValue, needs: .moderator) { context, viewer, user in
                 var search = SpamSearch(Parameters(context.query))
                 if page == .held { search.query.state = .held }
                 return try await wavePage(search, viewer, user, .none)
             }
         }
         for action in SpamService.Action.allCases {
-            onWave(&routes, action.rawValue) { [self] form, viewer, user in
+            onWave(&routes, action.rawValue) { form, viewer, user in
                 // Undo sends several names of accounts in each field. Those have no spaces.
                 let listed = form.all("names").flatMap { $0.split(separator: " ").map(String.init) }
                 let (say, names) = (viewer.say, (form.all("name") + listed).map { AccountName($0) })
@@ -71,7 +50,7 @@ final class SpamWavePages: Sendable {
                 return message
             }
         }
-        onWave(&routes, "delete") { [self] form, viewer, user in
+        onWave(&routes, "delete") { form, viewer, user in
             let (say, ids) = (viewer.say, form.all("post").compactMap { TupleID($0) })
             if form["confirmed"] == nil, !ids.isEmpty {
                 throw await confirmation(
@@ -85,7 +64,7 @@ final class SpamWavePages: Sendable {
 
     /// Moderators cannot open the page about federation, so they block instances here.
     private func addInstanceBlocks(to routes: inout Routes) {
-        onWave(&routes, "block") { [self] form, viewer, user in
+        onWave(&routes, "block") { form, viewer, user in
             let (say, host) = (viewer.say, form["host"] ?? "")
             if form["confirmed"] == nil {
                 let people = try await federationAdmin.follows(endedByBlocking: host)
@@ -101,7 +80,7 @@ final class SpamWavePages: Sendable {
             try await federationAdmin.change(host, RuleChange(.block), by: .user(user))
             return FlashMessage(say("Blocked. Everything from there is hidden, and will be deleted in 30 days."))
         }
-        onWave(&routes, "unblock") { [self] form, viewer, user in
+        onWave(&routes, "unblock") { form, viewer, user in
             let (say, host) = (viewer.say, form["host"] ?? "")
             try await federationAdmin.lift(.block, for: host, by: .user(user))
             return FlashMessage(say("\(String(host.prefix(255))) is no longer blocked."))
@@ -132,7 +111,7 @@ final class SpamWavePages: Sendable {
         _ routes: inout Routes, _ action: String,
         _ body: @escaping @Sendable (Parameters, Viewer, SignedInUser) async throws -> FlashMessage
     ) {
-        routes.on(.post, "\(SpamPage.find.rawValue)/\(action)") { [self] context in
+        routes.on(.post, "\(SpamPage.find.rawValue)/\(action)") { context in
             let form = try await Parameters.read(context)
             let search = SpamSearch(form)
             return try await forms.reply(

@@ -3,20 +3,18 @@ import Microblog
 import WebPages
 
 /// Makes the tabs between the staff's pages, with the numbers of open reports and held accounts.
-final class AdminTabs: Sendable {
-    private let moderation: ModerationService
-    private let spam: SpamService
-
-    init(moderation: ModerationService, spam: SpamService) {
-        self.moderation = moderation
-        self.spam = spam
-    }
+struct AdminTabs: PagePart {
+    let parts: PageParts
 
     func tabs(_ page: AdminPage, _ viewer: Viewer) -> [PageTab] {
         AdminPage.tabs(
             page, viewer, reports: viewer.user.map(moderation.openReports) ?? 0,
             held: spam.heldCount)
     }
+}
+
+extension PagePart {
+    var adminTabs: AdminTabs { AdminTabs(parts: parts) }
 }
 
 extension AdminPage {

@@ -127,30 +127,13 @@ struct Feed: Sendable {
 }
 
 /// Serves the feeds of people and topics.
-final class FeedRoutes: Sendable {
-    private let accounts: AccountService
-    private let clock: BlogClock
-    private let site: SiteService
-    private let timelines: TimelineService
-    private let webSessions: WebSessions
-
-    init(
-        accounts: AccountService, clock: BlogClock, site: SiteService, timelines: TimelineService,
-        webSessions: WebSessions
-    ) {
-        self.accounts = accounts
-        self.clock = clock
-        self.site = site
-        self.timelines = timelines
-        self.webSessions = webSessions
-    }
+struct FeedRoutes: PageArea {
+    let parts: PageParts
 
     /// Adds the feeds' former addresses. The current ones are the pages' addresses with a suffix, and belong to the timelines.
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/topics/:topic/atom") { [self] in try await feed(.topic($0.parameter("topic")), .atom, $0) }
-        routes.on(.get, "/users/:user/atom") { [self] in
-            try await feed(.user(AccountName($0.parameter("user"))), .atom, $0)
-        }
+        routes.on(.get, "/topics/:topic/atom") { try await feed(.topic($0.parameter("topic")), .atom, $0) }
+        routes.on(.get, "/users/:user/atom") { try await feed(.user(AccountName($0.parameter("user"))), .atom, $0) }
     }
 
     /// Shows only posts that everybody can read, because feed readers are not signed in.

@@ -6,18 +6,10 @@ import RichText
 import TupleSpace
 
 /// Prepares announcements for the frame, and for the pages that list them.
-package final class AnnouncementViews: Sendable {
+package struct AnnouncementViews: PagePart {
     private static let suggestedReactions = ["👍", "❤️", "🎉"]
 
-    private let accounts: AccountService
-    private let announcements: AnnouncementService
-    private let clock: BlogClock
-
-    init(accounts: AccountService, announcements: AnnouncementService, clock: BlogClock) {
-        self.accounts = accounts
-        self.announcements = announcements
-        self.clock = clock
-    }
+    package let parts: PageParts
 
     func announcements(for viewer: Viewer, onTimeline: Bool) -> Frame.Announcements? {
         guard let name = viewer.user?.name else { return nil }
@@ -43,6 +35,10 @@ package final class AnnouncementViews: Sendable {
             end: announcement.end.map { say("Ends on \(say.date($0))") }, isRead: shown.isRead,
             reactions: used + unused.prefix(BlogLimits.announcementReactions - used.count).map { .init(name: $0) })
     }
+}
+
+extension PagePart {
+    package var announcementViews: AnnouncementViews { AnnouncementViews(parts: parts) }
 }
 
 package struct AnnouncementView: Encodable, Sendable {

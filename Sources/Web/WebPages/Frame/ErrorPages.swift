@@ -6,18 +6,8 @@ import Microblog
 import MicroblogHTTP
 
 /// The pages that show errors.
-package final class ErrorPages: Sendable {
-    private let blogView: BlogView
-    private let cluster: any ClusterView
-    private let viewers: Viewers
-    private let frames: Frames
-
-    init(blogView: BlogView, cluster: any ClusterView, viewers: Viewers, frames: Frames) {
-        self.blogView = blogView
-        self.cluster = cluster
-        self.viewers = viewers
-        self.frames = frames
-    }
+package struct ErrorPages: PagePart {
+    package let parts: PageParts
 
     package func errorPage(_ error: APIError, _ context: RequestContext) async -> Response {
         let request = context.request

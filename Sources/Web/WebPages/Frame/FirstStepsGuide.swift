@@ -5,7 +5,7 @@ import Localization
 import Microblog
 
 /// The guide through the first steps. The overview lists the open steps, and the page of a step leads to the next one.
-package final class FirstStepsGuide: Sendable {
+package struct FirstStepsGuide: PagePart {
     /// The pages that lead to the next step, each with the last step that it covers.
     private static let guidedPages: [String: FirstStep] = [
         AdminPage.site.rawValue: .previews, AdminPage.appearance.rawValue: .look, AdminPage.access.rawValue: .access,
@@ -13,33 +13,7 @@ package final class FirstStepsGuide: Sendable {
         AdminPage.mail.rawValue: .mail, AdminPage.invitations.rawValue: .people,
     ]
 
-    private let access: AccessService
-    private let announcements: AnnouncementService
-    private let backups: BackupService
-    private let clock: BlogClock
-    private let log: FailureLog
-    private let mail: MailService
-    private let previews: PreviewService
-    private let sessions: SessionService
-    private let site: SiteService
-    private let cluster: any ClusterView
-
-    init(
-        access: AccessService, announcements: AnnouncementService, backups: BackupService, clock: BlogClock,
-        log: FailureLog, mail: MailService, previews: PreviewService, sessions: SessionService, site: SiteService,
-        cluster: any ClusterView
-    ) {
-        self.access = access
-        self.announcements = announcements
-        self.backups = backups
-        self.clock = clock
-        self.log = log
-        self.mail = mail
-        self.previews = previews
-        self.sessions = sessions
-        self.site = site
-        self.cluster = cluster
-    }
+    package let parts: PageParts
 
     /// The guide for the frame of a page. The page works without it.
     package func view(at path: String, _ viewer: Viewer) async -> GuideView? {
@@ -85,6 +59,10 @@ package final class FirstStepsGuide: Sendable {
         case .backup: try await backups.last() == nil
         }
     }
+}
+
+extension PagePart {
+    package var guide: FirstStepsGuide { FirstStepsGuide(parts: parts) }
 }
 
 package struct GuideView: Encodable, Sendable {

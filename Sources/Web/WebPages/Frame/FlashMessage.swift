@@ -91,14 +91,10 @@ package struct FlashMessage: Encodable, Sendable {
 }
 
 /// Carries a notice across a redirect, in a sealed cookie.
-package final class FlashCookies: Sendable {
+package struct FlashCookies: PagePart {
     private static let noticeSeconds: UInt64 = 60
 
-    private let webSessions: WebSessions
-
-    init(webSessions: WebSessions) {
-        self.webSessions = webSessions
-    }
+    package let parts: PageParts
 
     /// - Parameter response: the redirect to the page that shows the notice.
     package func send(
@@ -126,4 +122,8 @@ package final class FlashCookies: Sendable {
         notice?.end = await webSessions.cookie("notice", "", for: 0, context)
         return notice
     }
+}
+
+extension PagePart {
+    package var flash: FlashCookies { FlashCookies(parts: parts) }
 }

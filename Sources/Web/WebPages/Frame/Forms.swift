@@ -10,25 +10,8 @@ import TupleSpace
 /// A form's action runs only if the form was made for the sender's session, and the sender has the role. A successful
 /// action redirects, so that reloading the page does not repeat it. If the user can correct a problem, they see the
 /// form again with everything that they typed.
-package final class Forms: Sendable {
-    private let sessions: SessionService
-    private let passwords: PasswordGuard
-    private let webSessions: WebSessions
-    private let viewers: Viewers
-    private let frames: Frames
-    private let flash: FlashCookies
-
-    init(
-        sessions: SessionService, passwords: PasswordGuard, webSessions: WebSessions, viewers: Viewers, frames: Frames,
-        flash: FlashCookies
-    ) {
-        self.sessions = sessions
-        self.passwords = passwords
-        self.webSessions = webSessions
-        self.viewers = viewers
-        self.frames = frames
-        self.flash = flash
-    }
+package struct Forms: PagePart {
+    package let parts: PageParts
 
     /// The message on the page of a refused form. Nil for errors about which the user can do nothing there.
     package static func problem(_ error: any Error, _ say: Language) -> (text: String, status: HTTPStatus)? {
@@ -167,6 +150,10 @@ package final class Forms: Sendable {
         notice.address = "\(page)#\(place ?? context.path)"
         return try await flash.send(notice, with: .redirect(page), to: user, context)
     }
+}
+
+extension PagePart {
+    package var forms: Forms { Forms(parts: parts) }
 }
 
 /// The result of a form, for a page that has several forms.

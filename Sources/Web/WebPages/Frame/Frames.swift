@@ -6,43 +6,10 @@ import MicroblogHTTP
 import WebBasics
 
 /// Makes the frame around a page: the tabs with their counts, the user's menu, warnings and the other servers.
-package final class Frames: Sendable {
+package struct Frames: PagePart {
     private static let settingsPaths = ["/account", "/admin", "/moderation", "/cluster", "/spaces"]
 
-    private let accounts: AccountService
-    private let autoDeletion: AutoDeletionService
-    private let blogView: BlogView
-    private let clock: BlogClock
-    private let moderation: ModerationService
-    private let notifications: NotificationService
-    private let posts: PostService
-    private let relationships: RelationshipService
-    private let site: SiteService
-    private let timelines: TimelineService
-    private let cluster: any ClusterView
-    private let announcementViews: AnnouncementViews
-    private let guide: FirstStepsGuide
-
-    init(
-        accounts: AccountService, autoDeletion: AutoDeletionService, blogView: BlogView, clock: BlogClock,
-        moderation: ModerationService, notifications: NotificationService, posts: PostService,
-        relationships: RelationshipService, site: SiteService, timelines: TimelineService, cluster: any ClusterView,
-        announcementViews: AnnouncementViews, guide: FirstStepsGuide
-    ) {
-        self.accounts = accounts
-        self.autoDeletion = autoDeletion
-        self.blogView = blogView
-        self.clock = clock
-        self.moderation = moderation
-        self.notifications = notifications
-        self.posts = posts
-        self.relationships = relationships
-        self.site = site
-        self.timelines = timelines
-        self.cluster = cluster
-        self.announcementViews = announcementViews
-        self.guide = guide
-    }
+    package let parts: PageParts
 
     /// - Parameter path: the page's own path, for the links to the same page of other servers.
     package func frame(
@@ -164,4 +131,8 @@ package final class Frames: Sendable {
         page.frame.path = action
         return page
     }
+}
+
+extension PagePart {
+    package var frames: Frames { Frames(parts: parts) }
 }

@@ -5,7 +5,9 @@ import Microblog
 import MicroblogHTTP
 
 /// Lets viewers choose the language of the pages. A cookie keeps their choice.
-final class LanguageRoutes: Sendable {
+struct LanguageRoutes: PageArea {
+    let parts: PageParts
+
     fileprivate static let cookie = "starling-language"
 
     func addRoutes(to routes: inout Routes) {

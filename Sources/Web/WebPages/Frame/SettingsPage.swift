@@ -46,14 +46,8 @@ struct SettingsHead: Encodable, Sendable {
 }
 
 /// Makes the frame and the tabs of the settings pages.
-final class SettingsFrames: Sendable {
-    private let mail: MailService
-    private let frames: Frames
-
-    init(mail: MailService, frames: Frames) {
-        self.mail = mail
-        self.frames = frames
-    }
+struct SettingsFrames: PagePart {
+    let parts: PageParts
 
     func frame(
         _ page: SettingsPage, _ viewer: Viewer, _ outcome: FormOutcome
@@ -75,4 +69,8 @@ final class SettingsFrames: Sendable {
         guard !mail.isOn, let user = viewer.user else { return true }
         return (try? await mail.addresses.confirmed(of: user.name)) != nil
     }
+}
+
+extension PagePart {
+    var settingsFrames: SettingsFrames { SettingsFrames(parts: parts) }
 }

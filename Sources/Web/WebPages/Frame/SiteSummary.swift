@@ -5,14 +5,8 @@ import Microblog
 import MicroblogHTTP
 
 /// Describes the site in a sentence, for visitors and for previews of links.
-final class SiteSummary: Sendable {
-    private let site: SiteService
-    private let cluster: any ClusterView
-
-    init(site: SiteService, cluster: any ClusterView) {
-        self.site = site
-        self.cluster = cluster
-    }
+struct SiteSummary: PagePart {
+    let parts: PageParts
 
     /// Whether the cluster has enough servers to go on without one of them.
     func survivesFailure() async -> Bool {
@@ -25,6 +19,10 @@ final class SiteSummary: Sendable {
         guard written.isEmpty else { return written }
         return await survivesFailure() ? say(About.sentence) : say("A microblog that runs on Starling.")
     }
+}
+
+extension PagePart {
+    var siteSummary: SiteSummary { SiteSummary(parts: parts) }
 }
 
 /// The site's contact, with a link if it is a user name, a web address or an email address.

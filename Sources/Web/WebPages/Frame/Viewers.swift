@@ -6,29 +6,8 @@ import MicroblogHTTP
 import WebBasics
 
 /// Finds out who sent a request, and keeps people from pages that their role does not allow.
-package final class Viewers: Sendable {
-    private let access: AccessService
-    private let accounts: AccountService
-    private let blogView: BlogView
-    private let federation: FederationService
-    private let uploads: UploadOptions
-    private let site: SiteService
-    private let webSessions: WebSessions
-    private let flash: FlashCookies
-
-    init(
-        access: AccessService, accounts: AccountService, blogView: BlogView, federation: FederationService,
-        pictures: PictureService, site: SiteService, webSessions: WebSessions, flash: FlashCookies
-    ) {
-        self.access = access
-        self.accounts = accounts
-        self.blogView = blogView
-        self.federation = federation
-        uploads = UploadOptions(pictures: pictures, site: site)
-        self.site = site
-        self.webSessions = webSessions
-        self.flash = flash
-    }
+package struct Viewers: PagePart {
+    package let parts: PageParts
 
     package func viewer(_ context: RequestContext) async throws -> Viewer {
         let say = context.language
@@ -37,14 +16,14 @@ package final class Viewers: Sendable {
         guard let user = try await webSessions.user(context) else {
             // If the session ended while the user wrote, the form is shown again, with its picture fields.
             return Viewer(
-                hasAccounts: hasAccounts, uploads: uploads, access: access.current,
+                hasAccounts: hasAccounts, uploads: parts.uploadOptions, access: access.current,
                 isFederated: isFederated, say: say)
         }
         context.refusal.isAbout(user.name.text)
         let preferences = accounts.preferences(of: user.name)
         return Viewer(
             user: user, hasAccounts: hasAccounts, formToken: try await webSessions.formToken(user),
-            uploads: uploads,
+            uploads: parts.uploadOptions,
             visibility: preferences.visibility, access: access.current,
             writtenLanguage: preferences.language ?? Self.browserLanguage(context),
             quotePolicy: preferences.quotePolicy, postLength: site.current.postLength,
@@ -62,7 +41,7 @@ package final class Viewers: Sendable {
         _ routes: inout Routes, _ pattern: String, needs role: Account.Role, by threads: Routes.Threads? = nil,
         _ answer: @escaping @Sendable (RequestContext, Viewer, SignedInUser) async throws -> Response
     ) {
-        routes.on(.get, pattern, by: threads) { [self] context in
+        routes.on(.get, pattern, by: threads) { context in
             let (viewer, user) = try await signedIn(context, needs: role)
             return try await answer(context, viewer, user)
         }
@@ -119,4 +98,8 @@ package final class Viewers: Sendable {
         // The list of languages has one entry for Norwegian.
         return code == "nb" ? "no" : code
     }
+}
+
+extension PagePart {
+    package var viewers: Viewers { Viewers(parts: parts) }
 }

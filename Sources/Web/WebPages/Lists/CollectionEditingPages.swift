@@ -7,37 +7,16 @@ import TupleSpace
 import WebBasics
 
 /// The page where the owner of a collection changes its settings and its people.
-final class CollectionEditingPages: Sendable {
+struct CollectionEditingPages: PageArea {
     private static let suggestedPeople = 20
 
-    private let accounts: AccountService
-    private let relationships: RelationshipService
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let flash: FlashCookies
-    private let peopleLists: PeopleLists
-
-    init(
-        accounts: AccountService, relationships: RelationshipService, timelines: TimelineService, viewers: Viewers,
-        frames: Frames, forms: Forms, flash: FlashCookies, peopleLists: PeopleLists
-    ) {
-        self.accounts = accounts
-        self.relationships = relationships
-        self.timelines = timelines
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.flash = flash
-        self.peopleLists = peopleLists
-    }
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/collections/:id/edit", needs: .user) { [self] in
+        viewers.onPage(&routes, "/collections/:id/edit", needs: .user) {
             try await editCollectionPage($0, $1, $2, .none)
         }
-        routes.on(.post, "/collections/:id/edit") { [self] context in
+        routes.on(.post, "/collections/:id/edit") { context in
             try await forms.reply(to: context, showing: { try await editCollectionPage(context, $0, $1, $2) }) {
                 user, form in
                 let id = try ownCollection(context, user).collection.id
@@ -46,14 +25,14 @@ final class CollectionEditingPages: Sendable {
                 return FlashMessage(say("Collection saved."))
             }
         }
-        routes.on(.post, "/collections/:id/delete") { [self] context in
+        routes.on(.post, "/collections/:id/delete") { context in
             let (_, viewer, user) = try await forms.submitted(context)
             try await relationships.deleteCollection(
                 try ownCollection(context, user).collection.id, as: user)
             let notice = FlashMessage(viewer.say("Collection deleted."))
             return try await flash.send(notice, with: .redirect("/collections"), to: user, context)
         }
-        routes.on(.post, "/collections/:id/people/:user") { [self] context in
+        routes.on(.post, "/collections/:id/people/:user") { context in
             try await forms.pressed(context) { user, form, say in
                 let (shown, account) = (try ownCollection(context, user), try accounts.addressedAccount(context))
                 let (name, title) = ("@\(account.handle)", shown.collection.name)

@@ -5,29 +5,12 @@ import Microblog
 import MicroblogHTTP
 
 /// Collections: people whom a user recommends to others.
-final class CollectionIndexPages: Sendable {
-    private let accounts: AccountService
-    private let clock: BlogClock
-    private let relationships: RelationshipService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-
-    init(
-        accounts: AccountService, clock: BlogClock, relationships: RelationshipService, viewers: Viewers,
-        frames: Frames, forms: Forms
-    ) {
-        self.accounts = accounts
-        self.clock = clock
-        self.relationships = relationships
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-    }
+struct CollectionIndexPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/collections", needs: .user) { [self] in await collectionsPage($1, $2, .none) }
-        routes.on(.post, "/collections") { [self] context in
+        viewers.onPage(&routes, "/collections", needs: .user) { await collectionsPage($1, $2, .none) }
+        routes.on(.post, "/collections") { context in
             try await forms.reply(to: context, showing: { await collectionsPage($0, $1, $2) }) { user, form in
                 var draft = PeopleCollection(name: "").changed(by: form)
                 draft.language = accounts.preferences(of: user.name).language
@@ -43,7 +26,7 @@ final class CollectionIndexPages: Sendable {
                     address: "\(PagePath.collection(id))/edit")
             }
         }
-        routes.on(.get, "/@:user/collections") { [self] in try await collectionsOfPerson($0) }
+        routes.on(.get, "/@:user/collections") { try await collectionsOfPerson($0) }
     }
 
     /// The two kinds of lists of people, as tabs.

@@ -8,32 +8,15 @@ import WebBasics
 
 /// The page of one collection, which everybody with its address can read. Readers follow its people there, and people
 /// who are in it can leave.
-final class CollectionPages: Sendable {
-    private let accounts: AccountService
-    private let relationships: RelationshipService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let peopleLists: PeopleLists
-
-    init(
-        accounts: AccountService, relationships: RelationshipService, viewers: Viewers, frames: Frames, forms: Forms,
-        peopleLists: PeopleLists
-    ) {
-        self.accounts = accounts
-        self.relationships = relationships
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.peopleLists = peopleLists
-    }
+struct CollectionPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/collections/:id") { [self] context in
+        routes.on(.get, "/collections/:id") { context in
             _ = try context.query()
             return try await collectionPage(context, try await viewers.viewer(context), .none)
         }
-        routes.on(.post, "/collections/:id/follow") { [self] context in
+        routes.on(.post, "/collections/:id/follow") { context in
             try await forms.reply(
                 to: context,
                 showing: { viewer, _, outcome in
@@ -50,7 +33,7 @@ final class CollectionPages: Sendable {
                 return FlashMessage(say("You no longer follow these people."))
             }
         }
-        routes.on(.post, "/collections/:id/leave") { [self] context in
+        routes.on(.post, "/collections/:id/leave") { context in
             try await forms.reply(
                 to: context,
                 showing: { viewer, _, outcome in

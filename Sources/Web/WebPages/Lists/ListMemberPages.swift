@@ -7,34 +7,15 @@ import TupleSpace
 import WebBasics
 
 /// The page of a list's settings and people, and the page of the lists that somebody is on.
-final class ListMemberPages: Sendable {
+struct ListMemberPages: PageArea {
     /// The number of people whom the page suggests for a list.
     private static let suggestedMembers = 20
 
-    private let accounts: AccountService
-    private let relationships: RelationshipService
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let peopleLists: PeopleLists
-
-    init(
-        accounts: AccountService, relationships: RelationshipService, timelines: TimelineService, viewers: Viewers,
-        frames: Frames, forms: Forms, peopleLists: PeopleLists
-    ) {
-        self.accounts = accounts
-        self.relationships = relationships
-        self.timelines = timelines
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.peopleLists = peopleLists
-    }
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/lists/:id/edit", needs: .user) { [self] in try await listPage($0, $1, $2, .none) }
-        routes.on(.post, "/lists/:id/edit") { [self] context in
+        viewers.onPage(&routes, "/lists/:id/edit", needs: .user) { try await listPage($0, $1, $2, .none) }
+        routes.on(.post, "/lists/:id/edit") { context in
             try await forms.reply(to: context, showing: { try await listPage(context, $0, $1, $2) }) { user, form in
                 _ = try await relationships.changeList(try ListPages.listID(context), as: user) { list in
                     list = try list.changed(by: form)
@@ -43,7 +24,7 @@ final class ListMemberPages: Sendable {
                 return FlashMessage(say("List saved."))
             }
         }
-        routes.on(.post, "/lists/:id/people/:user") { [self] context in
+        routes.on(.post, "/lists/:id/people/:user") { context in
             try await forms.pressed(context) { user, form, say in
                 let (id, account) = (try ListPages.listID(context), try accounts.addressedAccount(context))
                 let list = try relationships.list(id, of: user.name)
@@ -55,7 +36,7 @@ final class ListMemberPages: Sendable {
                         : say("\(name) is no longer on the list “\(title)”."))
             }
         }
-        viewers.onPage(&routes, "/users/:user/lists", needs: .user) { [self] in try await listsOfPerson($0, $1, $2) }
+        viewers.onPage(&routes, "/users/:user/lists", needs: .user) { try await listsOfPerson($0, $1, $2) }
     }
 
     /// A list shows only people whom its owner follows, so adding somebody also follows them.

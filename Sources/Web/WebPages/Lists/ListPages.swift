@@ -6,29 +6,12 @@ import Microblog
 import TupleSpace
 
 /// A user's lists of people, each with its own timeline.
-final class ListPages: Sendable {
-    private let clock: BlogClock
-    private let relationships: RelationshipService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let timelineViews: TimelineViews
-
-    init(
-        clock: BlogClock, relationships: RelationshipService, viewers: Viewers, frames: Frames, forms: Forms,
-        timelineViews: TimelineViews
-    ) {
-        self.clock = clock
-        self.relationships = relationships
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.timelineViews = timelineViews
-    }
+struct ListPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/lists", needs: .user) { [self] in await listsPage($1, $2, .none) }
-        routes.on(.post, "/lists") { [self] context in
+        viewers.onPage(&routes, "/lists", needs: .user) { await listsPage($1, $2, .none) }
+        routes.on(.post, "/lists") { context in
             let form = try await Parameters.read(context)
             return try await forms.reply(to: context, form, showing: { await listsPage($0, $1, $2, typed: form) }) {
                 user, form in
@@ -43,8 +26,8 @@ final class ListPages: Sendable {
                     say("The list is ready. Now add people to it."), address: "\(PagePath.list(list))/edit")
             }
         }
-        viewers.onPage(&routes, "/lists/:id", needs: .user) { [self] in try await listTimeline($0, $1, $2) }
-        routes.on(.post, "/lists/:id/delete") { [self] context in
+        viewers.onPage(&routes, "/lists/:id", needs: .user) { try await listTimeline($0, $1, $2) }
+        routes.on(.post, "/lists/:id/delete") { context in
             try await forms.reply(to: context, showing: { await listsPage($0, $1, $2) }) { user, _ in
                 try await relationships.deleteList(try Self.listID(context), as: user)
                 let say = context.language

@@ -10,37 +10,11 @@ import TupleSpace
 /// Tells an open page how many new posts, notifications and reports there are. Each event is the current state and not
 /// a change. So a browser that reconnects misses nothing and counts nothing twice, and notifications that were read on
 /// another device no longer count here.
-final class LiveRoutes: Sendable {
-    private let access: AccessService
-    private let accounts: AccountService
-    private let announcements: AnnouncementService
-    private let blogView: BlogView
-    private let moderation: ModerationService
-    private let sessions: SessionService
-    private let timelines: TimelineService
-    private let tuples: TupleRoutes
-    private let viewers: Viewers
-    private let frames: Frames
-
-    init(
-        access: AccessService, accounts: AccountService, announcements: AnnouncementService, blogView: BlogView,
-        moderation: ModerationService, sessions: SessionService, timelines: TimelineService, tuples: TupleRoutes,
-        viewers: Viewers, frames: Frames
-    ) {
-        self.access = access
-        self.accounts = accounts
-        self.announcements = announcements
-        self.blogView = blogView
-        self.moderation = moderation
-        self.sessions = sessions
-        self.timelines = timelines
-        self.tuples = tuples
-        self.viewers = viewers
-        self.frames = frames
-    }
+struct LiveRoutes: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/live", by: .shared) { [self] in try await live($0) }
+        routes.on(.get, "/live", by: .shared) { try await live($0) }
     }
 
     private func live(_ context: RequestContext) async throws -> Response {
@@ -60,7 +34,7 @@ final class LiveRoutes: Sendable {
         guard context.request.method != .head else { return response }
 
         let ticket = try tuples.openRequests.enter(.stream, for: user?.name.text ?? context.caller.name)
-        response.body = context.streamBody { [self] writer in
+        response.body = context.streamBody { writer in
             // Changes that arrive during a write lead to one further event, however many they are.
             let (signals, source) = AsyncStream.makeStream(of: Signal.self, bufferingPolicy: .bufferingNewest(1))
             let changes = blogView.changes()
@@ -119,7 +93,7 @@ final class LiveRoutes: Sendable {
                     signal(.change)
                 }
             }
-            group.addTask { [self, heartbeat = tuples.heartbeat] in
+            group.addTask { [heartbeat = tuples.heartbeat] in
                 while true {
                     for _ in 0..<GatewayLimits.pageBeats {
                         try await Task.sleep(for: heartbeat / GatewayLimits.pageBeats)

@@ -6,14 +6,8 @@ import Microblog
 
 /// The routes that help a browser when a server does not answer. The browser keeps the page `/offline`, which leads to
 /// the other servers.
-final class OfflinePages: Sendable {
-    private let accounts: AccountService
-    private let frames: Frames
-
-    init(accounts: AccountService, frames: Frames) {
-        self.accounts = accounts
-        self.frames = frames
-    }
+struct OfflinePages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         // A service worker controls only pages beside and below its own address, so this is at the top.
@@ -25,7 +19,7 @@ final class OfflinePages: Sendable {
             }
             return .text(context.isMissingRequest(id) ? "no" : "maybe")
         }
-        routes.on(.get, "/offline") { [self] context in
+        routes.on(.get, "/offline") { context in
             _ = try context.query()
             // Show the page as to visitors, because the next person at this browser may see it.
             let viewer = Viewer(hasAccounts: try await accounts.hasAccounts(), say: context.language)

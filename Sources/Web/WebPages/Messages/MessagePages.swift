@@ -6,56 +6,27 @@ import MicroblogHTTP
 import TupleSpace
 
 /// Private messages: direct posts, grouped into conversations as in the Mastodon API.
-final class MessagePages: Sendable {
-    private let accounts: AccountService
-    private let clock: BlogClock
-    private let relationships: RelationshipService
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let formReaders: FormReaders
-    private let frames: Frames
-    private let forms: Forms
-    private let flash: FlashCookies
-    private let messageRecipients: MessageRecipients
-    private let remoteUsers: RemoteUsers
-
-    init(
-        accounts: AccountService, clock: BlogClock, relationships: RelationshipService, timelines: TimelineService,
-        viewers: Viewers, formReaders: FormReaders, frames: Frames, forms: Forms, flash: FlashCookies,
-        messageRecipients: MessageRecipients,
-        remoteUsers: RemoteUsers
-    ) {
-        self.accounts = accounts
-        self.clock = clock
-        self.relationships = relationships
-        self.timelines = timelines
-        self.viewers = viewers
-        self.formReaders = formReaders
-        self.frames = frames
-        self.forms = forms
-        self.flash = flash
-        self.messageRecipients = messageRecipients
-        self.remoteUsers = remoteUsers
-    }
+struct MessagePages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/messages", needs: .user) { [self] in try await conversations($0, $1, $2) }
-        viewers.onPage(&routes, "/messages/new", needs: .user) { [self] context, viewer, user in
+        viewers.onPage(&routes, "/messages", needs: .user) { try await conversations($0, $1, $2) }
+        viewers.onPage(&routes, "/messages/new", needs: .user) { context, viewer, user in
             try await newMessage(context, viewer, user)
         }
         // Notifications lead here, because a post does not tell its conversation.
-        viewers.onPage(&routes, "/messages/post/:id", needs: .user) { [self] context, _, user in
+        viewers.onPage(&routes, "/messages/post/:id", needs: .user) { context, _, user in
             .redirect(messageRecipients.path(ofMessage: try context.postID(), for: user))
         }
-        viewers.onPage(&routes, "/messages/:id", needs: .user) { [self] in try await conversation($0, $1, $2) }
-        routes.on(.post, "/messages/read") { [self] context in
+        viewers.onPage(&routes, "/messages/:id", needs: .user) { try await conversation($0, $1, $2) }
+        routes.on(.post, "/messages/read") { context in
             let (_, viewer, user) = try await forms.submitted(context)
             try await timelines.markAllConversationsAsRead(as: user)
             let notice = FlashMessage(viewer.say("All conversations are marked as read."))
             return try await flash.send(notice, with: .redirect("/messages"), to: user, context)
         }
         for (path, isRead) in [("read", true), ("unread", false)] {
-            routes.on(.post, "/messages/:id/\(path)") { [self] context in
+            routes.on(.post, "/messages/:id/\(path)") { context in
                 let (_, viewer, user) = try await forms.submitted(context)
                 let id = try Self.conversationID(context)
                 _ = try await timelines.mark(conversation: id, asRead: isRead, as: user)
@@ -68,7 +39,7 @@ final class MessagePages: Sendable {
     }
 
     private func addRemovals(to routes: inout Routes) {
-        routes.on(.post, "/messages/:id/remove") { [self] context in
+        routes.on(.post, "/messages/:id/remove") { context in
             let (_, viewer, user) = try await forms.submitted(context)
             let id = try Self.conversationID(context)
             try await timelines.remove(conversation: id, as: user)
@@ -77,7 +48,7 @@ final class MessagePages: Sendable {
                 undo: .init(action: "/messages/\(id)/restore"))
             return try await flash.send(notice, with: .redirect("/messages"), to: user, context)
         }
-        routes.on(.post, "/messages/:id/leave") { [self] context in
+        routes.on(.post, "/messages/:id/leave") { context in
             let (_, viewer, user) = try await forms.submitted(context)
             let id = try Self.conversationID(context)
             let wasMuted = try await mute(id, true, as: user)
@@ -88,7 +59,7 @@ final class MessagePages: Sendable {
                     action: "/messages/\(id)/restore", fields: wasMuted ? [] : [.init(name: "left", value: "yes")]))
             return try await flash.send(notice, with: .redirect("/messages"), to: user, context)
         }
-        routes.on(.post, "/messages/:id/restore") { [self] context in
+        routes.on(.post, "/messages/:id/restore") { context in
             let (form, viewer, user) = try await forms.submitted(context)
             let id = try Self.conversationID(context)
             if form.flag("left") { try await mute(id, false, as: user) }

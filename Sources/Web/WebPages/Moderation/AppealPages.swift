@@ -6,52 +6,24 @@ import Microblog
 import MicroblogHTTP
 
 /// The pages on which people read and appeal the moderators' decisions about them.
-final class AppealPages: Sendable {
-    private let accounts: AccountService
-    private let decisions: DecisionService
-    private let site: SiteService
-    private let passwords: PasswordGuard
-    private let webSessions: WebSessions
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let decisionViews: DecisionViews
-    private let settingsFrames: SettingsFrames
-    private let signInForms: SignInForms
-
-    init(
-        accounts: AccountService, decisions: DecisionService, site: SiteService, passwords: PasswordGuard,
-        webSessions: WebSessions, viewers: Viewers, frames: Frames, forms: Forms, decisionViews: DecisionViews,
-        settingsFrames: SettingsFrames, signInForms: SignInForms
-    ) {
-        self.accounts = accounts
-        self.decisions = decisions
-        self.site = site
-        self.passwords = passwords
-        self.webSessions = webSessions
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.decisionViews = decisionViews
-        self.settingsFrames = settingsFrames
-        self.signInForms = signInForms
-    }
+struct AppealPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let own = SettingsPage.moderation.rawValue
-        viewers.onPage(&routes, own, needs: .user) { [self] in try await ownDecisionsPage($1, $2, .none) }
+        viewers.onPage(&routes, own, needs: .user) { try await ownDecisionsPage($1, $2, .none) }
         // Apps link to a warning by Mastodon's address.
         routes.on(.get, "/disputes/strikes/:id") { _ in .redirect(own) }
-        routes.on(.post, "\(own)/:id/appeal") { [self] context in
+        routes.on(.post, "\(own)/:id/appeal") { context in
             try await forms.answer(context, showing: { try await ownDecisionsPage($0, $1, $2) }) { user, form in
                 try await decisions.appeal(context.recordID(), text: form["comment"] ?? "", as: user)
                 let say = context.language
                 return say("Your appeal is waiting for the moderators.")
             }
         }
-        routes.on(.get, PagePath.appeal) { [self] in Response.form(await appealForm(try await viewers.viewer($0))) }
-        routes.on(.post, PagePath.appeal) { [self] in try await appealSuspension($0) }
-        routes.on(.get, "\(PagePath.appeal)/sent") { [self] context in
+        routes.on(.get, PagePath.appeal) { Response.form(await appealForm(try await viewers.viewer($0))) }
+        routes.on(.post, PagePath.appeal) { try await appealSuspension($0) }
+        routes.on(.get, "\(PagePath.appeal)/sent") { context in
             let viewer = try await viewers.viewer(context)
             return await signInForms.waitingPage(
                 viewer.say("Your appeal is waiting for the moderators."), context, viewer)

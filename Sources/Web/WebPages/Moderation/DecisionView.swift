@@ -89,14 +89,8 @@ package struct DecisionView: Encodable, Sendable {
 }
 
 /// Prepares decisions for the person concerned, or for the staff.
-package final class DecisionViews: Sendable {
-    private let clock: BlogClock
-    private let timelines: TimelineService
-
-    init(clock: BlogClock, timelines: TimelineService) {
-        self.clock = clock
-        self.timelines = timelines
-    }
+package struct DecisionViews: PagePart {
+    package let parts: PageParts
 
     package func views(of decisions: some Sequence<Decision>, _ viewer: Viewer) async throws -> [DecisionView] {
         var views: [DecisionView] = []
@@ -110,4 +104,8 @@ package final class DecisionViews: Sendable {
         }
         return views
     }
+}
+
+extension PagePart {
+    package var decisionViews: DecisionViews { DecisionViews(parts: parts) }
 }

@@ -6,29 +6,8 @@ import Microblog
 import TupleSpace
 
 /// The forms that report a post or a person to the moderators.
-final class ReportingPages: Sendable {
-    private let accounts: AccountService
-    private let moderation: ModerationService
-    private let site: SiteService
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let flash: FlashCookies
-
-    init(
-        accounts: AccountService, moderation: ModerationService, site: SiteService, timelines: TimelineService,
-        viewers: Viewers, frames: Frames, forms: Forms, flash: FlashCookies
-    ) {
-        self.accounts = accounts
-        self.moderation = moderation
-        self.site = site
-        self.timelines = timelines
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.flash = flash
-    }
+struct ReportingPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         addReportPerson(to: &routes)
@@ -36,10 +15,10 @@ final class ReportingPages: Sendable {
     }
 
     private func addReportPerson(to routes: inout Routes) {
-        viewers.onPage(&routes, "/users/:user/report", needs: .user) { [self] context, viewer, _ in
+        viewers.onPage(&routes, "/users/:user/report", needs: .user) { context, viewer, _ in
             Response.form(await reportForm(about: try accounts.addressedAccount(context), viewer))
         }
-        routes.on(.post, "/users/:user/report") { [self] context in
+        routes.on(.post, "/users/:user/report") { context in
             let (form, viewer, user) = try await forms.submitted(context)
             let account = try accounts.addressedAccount(context)
             do {
@@ -57,11 +36,11 @@ final class ReportingPages: Sendable {
     }
 
     private func addReportPost(to routes: inout Routes) {
-        viewers.onPage(&routes, "/posts/:id/report", needs: .user) { [self] context, viewer, user in
+        viewers.onPage(&routes, "/posts/:id/report", needs: .user) { context, viewer, user in
             Response.form(
                 await reportForm(try await reported(context, user), viewer, back: WayBack.formerPage(context)))
         }
-        routes.on(.post, "/posts/:id/report") { [self] context in
+        routes.on(.post, "/posts/:id/report") { context in
             let (form, viewer, user) = try await forms.submitted(context)
             let reported = try await reported(context, user)
             do {

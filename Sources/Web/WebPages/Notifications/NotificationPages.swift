@@ -8,41 +8,11 @@ import TupleSpace
 import WebBasics
 
 /// The page of notifications, grouped as in the Mastodon API.
-final class NotificationPages: Sendable {
+struct NotificationPages: PageArea {
     /// The number of people with held notifications on the page. Others follow when these are accepted or rejected.
     private static let shownStrangers = 20
 
-    private let clock: BlogClock
-    private let decisions: DecisionService
-    private let notifications: NotificationService
-    private let relationships: RelationshipService
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let flash: FlashCookies
-    private let peopleLists: PeopleLists
-    private let postForms: PostForms
-    private let postLists: PostLists
-
-    init(
-        clock: BlogClock, decisions: DecisionService, notifications: NotificationService,
-        relationships: RelationshipService, timelines: TimelineService, viewers: Viewers, frames: Frames, forms: Forms,
-        flash: FlashCookies, peopleLists: PeopleLists, postForms: PostForms, postLists: PostLists
-    ) {
-        self.clock = clock
-        self.decisions = decisions
-        self.notifications = notifications
-        self.relationships = relationships
-        self.timelines = timelines
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.flash = flash
-        self.peopleLists = peopleLists
-        self.postForms = postForms
-        self.postLists = postLists
-    }
+    let parts: PageParts
 
     private enum NotificationTab: String, CaseIterable {
         case all = "/notifications"
@@ -59,9 +29,9 @@ final class NotificationPages: Sendable {
 
     func addRoutes(to routes: inout Routes) {
         for tab in NotificationTab.allCases {
-            viewers.onPage(&routes, tab.rawValue, needs: .user) { [self] in try await notifications(tab, $0, $1, $2) }
+            viewers.onPage(&routes, tab.rawValue, needs: .user) { try await notifications(tab, $0, $1, $2) }
         }
-        routes.on(.post, "/notifications/clear") { [self] context in
+        routes.on(.post, "/notifications/clear") { context in
             let (form, viewer, user) = try await forms.submitted(context)
             if let former = form["former"].flatMap(TupleID.init) {
                 try await notifications.clearNotifications(of: user, upTo: NotificationID(former))
@@ -74,7 +44,7 @@ final class NotificationPages: Sendable {
             return try await flash.send(notice, with: .redirect("/notifications"), to: user, context)
         }
         // Servers of earlier versions lead here.
-        viewers.onPage(&routes, "/notifications/cleared", needs: .user) { [self] context, viewer, _ in
+        viewers.onPage(&routes, "/notifications/cleared", needs: .user) { context, viewer, _ in
             let former = try context.query(allowing: "former")["former"] ?? ""
             let say = viewer.say
             var page = await frames.form(

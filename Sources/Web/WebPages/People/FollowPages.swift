@@ -14,27 +14,12 @@ enum Follows: String, CaseIterable, Sendable {
 }
 
 /// The people whom a user follows, and the user's followers.
-final class FollowPages: Sendable {
-    private let accounts: AccountService
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let peopleLists: PeopleLists
-
-    init(
-        accounts: AccountService, timelines: TimelineService, viewers: Viewers, frames: Frames,
-        peopleLists: PeopleLists
-    ) {
-        self.accounts = accounts
-        self.timelines = timelines
-        self.viewers = viewers
-        self.frames = frames
-        self.peopleLists = peopleLists
-    }
+struct FollowPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         for kind in Follows.allCases {
-            routes.on(.get, "/@:user\(kind.rawValue)") { [self] in try await follows(kind, $0) }
+            routes.on(.get, "/@:user\(kind.rawValue)") { try await follows(kind, $0) }
         }
     }
 

@@ -23,34 +23,13 @@ struct FollowRequestView: Encodable, Sendable {
 }
 
 /// People who wait until the user accepts them as followers.
-final class FollowRequestPages: Sendable {
-    private let accounts: AccountService
-    private let notifications: NotificationService
-    private let relationships: RelationshipService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let flash: FlashCookies
-    private let peopleLists: PeopleLists
-
-    init(
-        accounts: AccountService, notifications: NotificationService, relationships: RelationshipService,
-        viewers: Viewers, frames: Frames, forms: Forms, flash: FlashCookies, peopleLists: PeopleLists
-    ) {
-        self.accounts = accounts
-        self.notifications = notifications
-        self.relationships = relationships
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.flash = flash
-        self.peopleLists = peopleLists
-    }
+struct FollowRequestPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, PagePath.followRequests, needs: .user) { [self] in try await requests($0, $1, $2) }
+        viewers.onPage(&routes, PagePath.followRequests, needs: .user) { try await requests($0, $1, $2) }
         for (verb, isAccepted) in [("accept", true), ("refuse", false)] {
-            routes.on(.post, "/users/:user/\(verb)") { [self] context in
+            routes.on(.post, "/users/:user/\(verb)") { context in
                 let (form, viewer, user) = try await forms.submitted(context)
                 let (name, say) = (try accounts.addressedAccount(context).name, viewer.say)
                 try await answer(requestBy: name, isAccepted: isAccepted, as: user)
@@ -58,7 +37,7 @@ final class FollowRequestPages: Sendable {
                     isAccepted ? say("\("@\(name)") follows you now.") : say("\("@\(name)") does not follow you."))
                 return try await flash.send(notice, with: .redirect(WayBack.own(form["back"])), to: user, context)
             }
-            routes.on(.post, "/notifications/people/:user/\(verb)") { [self] context in
+            routes.on(.post, "/notifications/people/:user/\(verb)") { context in
                 let (form, _, user) = try await forms.submitted(context)
                 let account = try accounts.addressedAccount(context)
                 try await notifications.answerRequests(of: [account.id], isHeard: isAccepted, as: user)

@@ -39,33 +39,14 @@ enum HiddenList: String, CaseIterable, Sendable {
 }
 
 /// The lists of muted people and conversations, and of blocked people and instances, where users take these back.
-final class HiddenPeoplePages: Sendable {
-    private let clock: BlogClock
-    private let relationships: RelationshipService
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let forms: Forms
-    private let peopleLists: PeopleLists
-    private let settingsFrames: SettingsFrames
-
-    init(
-        clock: BlogClock, relationships: RelationshipService, timelines: TimelineService, viewers: Viewers,
-        forms: Forms, peopleLists: PeopleLists, settingsFrames: SettingsFrames
-    ) {
-        self.clock = clock
-        self.relationships = relationships
-        self.timelines = timelines
-        self.viewers = viewers
-        self.forms = forms
-        self.peopleLists = peopleLists
-        self.settingsFrames = settingsFrames
-    }
+struct HiddenPeoplePages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         for list in HiddenList.allCases {
-            viewers.onPage(&routes, list.rawValue, needs: .user) { [self] in try await hiddenPage(list, $0, $1, $2) }
+            viewers.onPage(&routes, list.rawValue, needs: .user) { try await hiddenPage(list, $0, $1, $2) }
         }
-        routes.on(.post, "/servers/:host/block") { [self] context in
+        routes.on(.post, "/servers/:host/block") { context in
             try await forms.pressed(context) { user, form, say in
                 let (host, isSet) = (context.parameter("host"), form.flag("set"))
                 let former = relationships.hosts(blockedBy: user.name)

@@ -3,20 +3,12 @@ import Microblog
 import MicroblogHTTP
 
 /// Makes the entries of lists of people and topics, each with the viewer's button.
-final class PeopleLists: Sendable {
+struct PeopleLists: PagePart {
     static let accountsPerPage = 40
     private static let suggestedPeople = 5
     private static let suggestedTopics = 5
 
-    private let clock: BlogClock
-    private let relationships: RelationshipService
-    private let timelines: TimelineService
-
-    init(clock: BlogClock, relationships: RelationshipService, timelines: TimelineService) {
-        self.clock = clock
-        self.relationships = relationships
-        self.timelines = timelines
-    }
+    let parts: PageParts
 
     /// The tabs of all lists of people that belong to a user. Only the user sees those after the first two.
     func peopleTabs(of name: AccountName, on path: String, _ viewer: Viewer) -> [PageTab] {
@@ -88,6 +80,10 @@ final class PeopleLists: Sendable {
             )
         }
     }
+}
+
+extension PagePart {
+    var peopleLists: PeopleLists { PeopleLists(parts: parts) }
 }
 
 /// People and topics to follow.

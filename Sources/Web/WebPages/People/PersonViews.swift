@@ -95,21 +95,8 @@ struct RelationButton: Encodable, Sendable {
 }
 
 /// Makes the head of a person's page.
-final class PersonViews: Sendable {
-    private let accounts: AccountService
-    private let pictures: PictureService
-    private let relationships: RelationshipService
-    private let remoteUsers: RemoteUsers
-
-    init(
-        accounts: AccountService, pictures: PictureService, relationships: RelationshipService,
-        remoteUsers: RemoteUsers
-    ) {
-        self.accounts = accounts
-        self.pictures = pictures
-        self.relationships = relationships
-        self.remoteUsers = remoteUsers
-    }
+struct PersonViews: PagePart {
+    let parts: PageParts
 
     /// Returns nil if there is no such account.
     func person(_ name: AccountName, _ tab: PersonTab?, back: String, _ viewer: Viewer) -> PersonView? {

@@ -6,21 +6,11 @@ import MicroblogHTTP
 import TupleSpace
 
 /// Buttons that change what a user has to do with a person or a topic: follow, mute, block.
-final class RelationRoutes: Sendable {
-    private let accounts: AccountService
-    private let clock: BlogClock
-    private let relationships: RelationshipService
-    private let forms: Forms
-
-    init(accounts: AccountService, clock: BlogClock, relationships: RelationshipService, forms: Forms) {
-        self.accounts = accounts
-        self.clock = clock
-        self.relationships = relationships
-        self.forms = forms
-    }
+struct RelationRoutes: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.post, "/users/:user/follow") { [self] context in
+        routes.on(.post, "/users/:user/follow") { context in
             try await forms.pressed(context) { user, form, say in
                 let (account, isSet) = (try accounts.addressedAccount(context), form.flag("set"))
                 let name = "@\(account.handle)"
@@ -39,7 +29,7 @@ final class RelationRoutes: Sendable {
                         : wasFollowed ? say("You no longer follow \(name).") : say("You do not follow \(name)."))
             }
         }
-        routes.on(.post, "/users/:user/mute") { [self] context in
+        routes.on(.post, "/users/:user/mute") { context in
             try await hidden(context) { user, account, form, say in
                 if form.flag("set") { return try await mute(account, seconds: nil, as: user, say) }
                 if let (hearsThem, seconds) = FormerRelation.mute(in: form, at: clock.now) {
@@ -52,7 +42,7 @@ final class RelationRoutes: Sendable {
             }
         }
         for days: UInt64 in [1, 7] {
-            routes.on(.post, "/users/:user/mute/\(days)") { [self] context in
+            routes.on(.post, "/users/:user/mute/\(days)") { context in
                 try await hidden(context) { user, account, _, say in
                     try await mute(account, seconds: days * 86_400, as: user, say)
                 }
@@ -60,10 +50,10 @@ final class RelationRoutes: Sendable {
         }
         onFollowOption(&routes, "notify") { $0.wantsNotifications = $1 }
         onFollowOption(&routes, "hide-boosts") { $0.hidesBoosts = $1 }
-        routes.on(.post, "/users/:user/block") { [self] context in
+        routes.on(.post, "/users/:user/block") { context in
             try await hidden(context) { try await block(context, $0, $1, $2, $3) }
         }
-        routes.on(.post, "/topics/:topic/follow") { [self] context in
+        routes.on(.post, "/topics/:topic/follow") { context in
             try await forms.pressed(context) { user, form, say in
                 let (topic, isSet) = (context.parameter("topic"), form.flag("set"))
                 try await relationships.follow(topic: topic, isSet, as: user)
@@ -76,7 +66,7 @@ final class RelationRoutes: Sendable {
     private func onFollowOption(
         _ routes: inout Routes, _ path: String, _ change: @escaping @Sendable (inout FollowOptions, Bool) -> Void
     ) {
-        routes.on(.post, "/users/:user/\(path)") { [self] context in
+        routes.on(.post, "/users/:user/\(path)") { context in
             try await forms.pressed(context) { user, form, say in
                 let name = try accounts.addressedAccount(context).name
                 var options = relationships.followOptions(of: user.name, about: name)

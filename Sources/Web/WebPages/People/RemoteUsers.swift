@@ -7,23 +7,8 @@ import MicroblogHTTP
 import TupleSpace
 
 /// Remote users and conversations, as signed-in users see them.
-final class RemoteUsers: Sendable {
-    private let accounts: AccountService
-    private let clock: BlogClock
-    private let federation: FederationService
-    private let outbox: OutboxService
-    private let timelines: TimelineService
-
-    init(
-        accounts: AccountService, clock: BlogClock, federation: FederationService, outbox: OutboxService,
-        timelines: TimelineService
-    ) {
-        self.accounts = accounts
-        self.clock = clock
-        self.federation = federation
-        self.outbox = outbox
-        self.timelines = timelines
-    }
+struct RemoteUsers: PagePart {
+    let parts: PageParts
 
     /// The full name by which other instances know a local user, such as `@ada@blog.example`; nil if there is no public
     /// address.
@@ -149,6 +134,10 @@ final class RemoteUsers: Sendable {
         else { return nil }
         return .redirect(page)
     }
+}
+
+extension PagePart {
+    var remoteUsers: RemoteUsers { RemoteUsers(parts: parts) }
 }
 
 extension PersonView {

@@ -6,21 +6,11 @@ import MicroblogHTTP
 import TupleSpace
 
 /// A page with only the post form, for phones and for text that other apps share.
-final class ComposePages: Sendable {
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let postForms: PostForms
-
-    init(timelines: TimelineService, viewers: Viewers, frames: Frames, postForms: PostForms) {
-        self.timelines = timelines
-        self.viewers = viewers
-        self.frames = frames
-        self.postForms = postForms
-    }
+struct ComposePages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/compose") { [self] context in
+        routes.on(.get, "/compose") { context in
             // The parameters after `url` come from pages of earlier versions, whose server no longer responds.
             let query = try context.query(
                 allowing: "text", "title", "url", "topic", "answers", "warning", "visibility", "key", "option1",
@@ -74,7 +64,7 @@ final class ComposePages: Sendable {
             if let id = query["visibility"].flatMap(GroupOption.id) { form.offer([.init(chosen: id, viewer.say)]) }
             // With this key, the form makes only one post, even if both servers receive it.
             if let key = query["key"], FormKey.isValid(key) { form.key = key }
-            form = await postForms.readers.added(to: form, viewer)
+            form = await formReaders.added(to: form, viewer)
             let frame = await frames.frame(heading, at: "/compose", viewer, place: .compose)
             return .page(ComposeView(frame: frame, heading: heading, form: form), template: "compose")
         }

@@ -7,28 +7,11 @@ import TupleSpace
 
 /// Lets people delete a post and bring it back. They stay on the page where they were, which has a line with an Undo
 /// button in place of the post.
-final class DeletionPages: Sendable {
-    private let posts: PostService
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let flash: FlashCookies
-
-    init(
-        posts: PostService, timelines: TimelineService, viewers: Viewers, frames: Frames, forms: Forms,
-        flash: FlashCookies
-    ) {
-        self.posts = posts
-        self.timelines = timelines
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.flash = flash
-    }
+struct DeletionPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.post, "/posts/:id/delete") { [self] context in
+        routes.on(.post, "/posts/:id/delete") { context in
             let (form, viewer, user) = try await forms.submitted(context)
             let id = try context.postID()
             var answered: String?
@@ -44,7 +27,7 @@ final class DeletionPages: Sendable {
             let notice = try await posts.undoNotice(viewer.say("Deleted."), of: id, form, answering: answered, as: user)
             return try await flash.send(notice, with: .redirect("/home"), to: user, context)
         }
-        routes.on(.post, "/posts/:id/restore") { [self] context in
+        routes.on(.post, "/posts/:id/restore") { context in
             let (form, viewer, user) = try await forms.submitted(context)
             let id = try context.postID()
             do { try await posts.restore(id, as: user) } catch {
@@ -58,7 +41,7 @@ final class DeletionPages: Sendable {
             return .redirect(WayBack.target(form, at: id) ?? fallback)
         }
         // Servers of earlier versions lead here.
-        viewers.onPage(&routes, "/posts/:id/deleted", needs: .user) { [self] context, viewer, user in
+        viewers.onPage(&routes, "/posts/:id/deleted", needs: .user) { context, viewer, user in
             let id = try context.postID()
             // The user may come back to this page after Undo.
             if try await isPresent(id, for: user) { return .redirect("/posts/\(id)") }

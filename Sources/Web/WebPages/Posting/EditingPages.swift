@@ -9,45 +9,16 @@ import TupleSpace
 import WebBasics
 
 /// Lets authors edit their posts, and shows the earlier versions to everybody who can read a post.
-final class EditingPages: Sendable {
-    private let accounts: AccountService
-    private let clock: BlogClock
-    private let pictures: PictureService
-    private let posts: PostService
-    private let timelines: TimelineService
-    private let webSessions: WebSessions
-    private let viewers: Viewers
-    private let formReaders: FormReaders
-    private let frames: Frames
-    private let forms: Forms
-    private let attachments: FormAttachments
-
-    init(
-        accounts: AccountService, clock: BlogClock, pictures: PictureService, posts: PostService,
-        timelines: TimelineService, webSessions: WebSessions, viewers: Viewers, formReaders: FormReaders,
-        frames: Frames, forms: Forms,
-        attachments: FormAttachments
-    ) {
-        self.accounts = accounts
-        self.clock = clock
-        self.pictures = pictures
-        self.posts = posts
-        self.timelines = timelines
-        self.webSessions = webSessions
-        self.viewers = viewers
-        self.formReaders = formReaders
-        self.frames = frames
-        self.forms = forms
-        self.attachments = attachments
-    }
+struct EditingPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/posts/:id/edit", needs: .user) { [self] context, viewer, user in
+        viewers.onPage(&routes, "/posts/:id/edit", needs: .user) { context, viewer, user in
             let status = try await timelines.ownPost(context, user)
             return await editPage(editForm(status, viewer, back: WayBack.formerPage(context)), status, context, viewer)
         }
-        routes.on(.post, "/posts/:id/edit") { [self] in try await edit($0) }
-        routes.on(.get, "/posts/:id/history") { [self] context in
+        routes.on(.post, "/posts/:id/edit") { try await edit($0) }
+        routes.on(.get, "/posts/:id/history") { context in
             _ = try context.query()
             return try await history(of: try context.postID(), try await viewers.viewer(context))
         }

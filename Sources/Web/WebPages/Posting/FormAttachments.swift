@@ -28,18 +28,12 @@ extension ShownPicture {
 }
 
 /// Reads and stores the files that come with a post's form.
-final class FormAttachments: Sendable {
+struct FormAttachments: PagePart {
     /// How long a form waits for the conversion of its video.
     private static let conversionWait = Duration.seconds(8)
     private static let expiredAttachment = BlogError(.notFound, "An attachment has expired. Choose it again.")
 
-    private let pictures: PictureService
-    private let limits: RequestLimits
-
-    init(pictures: PictureService, limits: RequestLimits) {
-        self.pictures = pictures
-        self.limits = limits
-    }
+    let parts: PageParts
 
     /// Stores each file for a while, so that a form that is shown again still has it.
     /// - Parameter isConfirmed: false if another site may have sent the form. It then changes no stored description.
@@ -139,4 +133,8 @@ final class FormAttachments: Sendable {
             context, upTo: limit,
             uploadsTo: try user.map { try pictures.uploads.request(by: $0.name) })
     }
+}
+
+extension PagePart {
+    var attachments: FormAttachments { FormAttachments(parts: parts) }
 }

@@ -26,22 +26,11 @@ struct ReadersView: Encodable, Sendable {
 ///
 /// `PostService` decides both times. The form gets a line for each of its options, so it needs no script. If the text
 /// changes the readers, the script asks for new lines. Without the script, the form comes back once with them.
-final class FormReaders: Sendable {
+struct FormReaders: PagePart {
     private typealias Outcome = Result<Audience, BlogError>
     private static let editOption = "edit"
 
-    private let accounts: AccountService
-    private let groups: GroupService
-    private let posts: PostService
-    private let site: SiteService
-    private let knownOptions = KnownGroupOptions()
-
-    init(accounts: AccountService, groups: GroupService, posts: PostService, site: SiteService) {
-        self.accounts = accounts
-        self.groups = groups
-        self.posts = posts
-        self.site = site
-    }
+    let parts: PageParts
 
     // MARK: - Showing
 
@@ -93,7 +82,7 @@ final class FormReaders: Sendable {
             return form.groups
         }
         let labels = groups.labels(postableBy: user)
-        if form.chosenGroup == nil { return knownOptions.options(for: labels, of: user.name, viewer.say) }
+        if form.chosenGroup == nil { return parts.groupOptions.options(for: labels, of: user.name, viewer.say) }
         return GroupOption.all(labels, keeping: form.chosenGroup, viewer.say)
     }
 
@@ -179,4 +168,8 @@ final class FormReaders: Sendable {
     func confirm(_ audience: Audience, ofEditShowing shown: ShownReaders, by user: SignedInUser) throws(BlogError) {
         guard shown.include(named(audience, user), for: Self.editOption, isFirst: true) else { throw .otherReaders }
     }
+}
+
+extension PagePart {
+    var formReaders: FormReaders { FormReaders(parts: parts) }
 }

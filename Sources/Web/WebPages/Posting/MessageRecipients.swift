@@ -5,16 +5,8 @@ import MicroblogHTTP
 import TupleSpace
 
 /// Finds the people and the conversation to which a private message goes.
-package final class MessageRecipients: Sendable {
-    private let accounts: AccountService
-    private let federation: FederationService
-    private let timelines: TimelineService
-
-    init(accounts: AccountService, federation: FederationService, timelines: TimelineService) {
-        self.accounts = accounts
-        self.federation = federation
-        self.timelines = timelines
-    }
+package struct MessageRecipients: PagePart {
+    package let parts: PageParts
 
     /// The address of a direct post in its conversation, or of the post itself if the user sees no such conversation.
     func path(ofMessage post: TupleID, for user: SignedInUser) -> String {
@@ -72,4 +64,8 @@ package final class MessageRecipients: Sendable {
         }
         throw BlogError(.notFound, "There is no account \(String(text.prefix(64))).")
     }
+}
+
+extension PagePart {
+    var messageRecipients: MessageRecipients { MessageRecipients(parts: parts) }
 }

@@ -8,25 +8,15 @@ import TupleSpace
 
 /// Suggests names of people, topics and emoji while the user types one: `/names?begin=@al`. The page's script shows
 /// them below the text.
-final class NameSuggestionRoutes: Sendable {
+struct NameSuggestionRoutes: PageArea {
     private static let shownNames = 5
     /// The most custom emoji in the picker. People find the others by typing.
     private static let shownCustomEmoji = 200
 
-    private let clock: BlogClock
-    private let pictures: PictureService
-    private let timelines: TimelineService
-    private let viewers: Viewers
-
-    init(clock: BlogClock, pictures: PictureService, timelines: TimelineService, viewers: Viewers) {
-        self.clock = clock
-        self.pictures = pictures
-        self.timelines = timelines
-        self.viewers = viewers
-    }
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/names") { [self] context in
+        routes.on(.get, "/names") { context in
             let begin = try context.query(allowing: "begin")["begin"] ?? ""
             let reader = try await viewers.viewer(context).user?.reader
             guard begin.count <= PostRules.topicLength.upperBound + 1 else { return .json(.array([])) }

@@ -5,22 +5,8 @@ import MicroblogHTTP
 import TupleSpace
 
 /// The values with which the post form begins.
-package final class PostForms: Sendable {
-    let readers: FormReaders
-    private let accounts: AccountService
-    private let clock: BlogClock
-    private let groups: GroupService
-    private let posts: PostService
-    private let site: SiteService
-
-    init(accounts: AccountService, clock: BlogClock, groups: GroupService, posts: PostService, site: SiteService) {
-        self.accounts = accounts
-        self.clock = clock
-        self.groups = groups
-        self.posts = posts
-        self.site = site
-        readers = FormReaders(accounts: accounts, groups: groups, posts: posts, site: site)
-    }
+package struct PostForms: PagePart {
+    package let parts: PageParts
 
     /// The form on a group's page, which has no other audience.
     package func form(in group: BlogGroup, _ viewer: Viewer) async -> PostFormView {
@@ -28,7 +14,7 @@ package final class PostForms: Sendable {
         form.topic = group.id.topic
         form.question = viewer.say("Write to the group")
         form.audiences = PostAudience.wholeGroup(viewer).choices(viewer).filter(\.isChosen)
-        return await readers.added(to: form, viewer)
+        return await formReaders.added(to: form, viewer)
     }
 
     /// The form for a reply, or nil if the viewer is not signed in or may not reply.
@@ -49,7 +35,7 @@ package final class PostForms: Sendable {
             form.sendsDirectPosts = false
             form.notice = RemoteUsers.noticeOfOtherAdmins(for: [author] + post.mentioned, viewer.say)
         }
-        return await readers.added(to: form, viewer)
+        return await formReaders.added(to: form, viewer)
     }
 
     /// Turns a reply into a private message if the viewer cannot post in the parent's group.
@@ -91,6 +77,10 @@ package final class PostForms: Sendable {
             id: id.description,
             html: PostView.html(of: Quote(.accepted, id, by: account.name), source, viewer.say))
     }
+}
+
+extension PagePart {
+    package var postForms: PostForms { PostForms(parts: parts) }
 }
 
 /// The quoted post in the form for a new one.

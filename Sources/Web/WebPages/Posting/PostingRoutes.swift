@@ -7,44 +7,12 @@ import TupleSpace
 
 /// The post form. It leads back when the post is made. Otherwise, it is shown again with everything that the user
 /// typed.
-final class PostingRoutes: Sendable {
-    private let accounts: AccountService
-    private let clock: BlogClock
-    private let posts: PostService
-    private let store: any SharedTupleStore
-    private let timelines: TimelineService
-    private let positions: LatestPosition
-    private let webSessions: WebSessions
-    private let viewers: Viewers
-    private let flash: FlashCookies
-    private let attachments: FormAttachments
-    private let messageRecipients: MessageRecipients
-    private let postForms: PostForms
-    private let refusedPosts: RefusedPosts
-
-    init(
-        accounts: AccountService, clock: BlogClock, posts: PostService, store: any SharedTupleStore,
-        timelines: TimelineService, positions: LatestPosition, webSessions: WebSessions, viewers: Viewers,
-        flash: FlashCookies, attachments: FormAttachments, messageRecipients: MessageRecipients, postForms: PostForms,
-        refusedPosts: RefusedPosts
-    ) {
-        self.accounts = accounts
-        self.clock = clock
-        self.posts = posts
-        self.store = store
-        self.timelines = timelines
-        self.positions = positions
-        self.webSessions = webSessions
-        self.viewers = viewers
-        self.flash = flash
-        self.attachments = attachments
-        self.messageRecipients = messageRecipients
-        self.postForms = postForms
-        self.refusedPosts = refusedPosts
-    }
+struct PostingRoutes: PageArea {
+    let parts: PageParts
+    private var refusedPosts: RefusedPosts { RefusedPosts(parts: parts) }
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.post, "/posts") { [self] in try await post($0) }
+        routes.on(.post, "/posts") { try await post($0) }
     }
 
     private func post(_ context: RequestContext) async throws -> Response {
@@ -236,7 +204,7 @@ final class PostingRoutes: Sendable {
     /// The draft, which can now be posted only for the readers that the form showed.
     private func confirmedDraft(_ entered: EnteredPost, by user: SignedInUser) async throws -> Draft {
         var draft = try draft(entered, by: user)
-        draft.expected = try await postForms.readers.confirmedAudience(of: draft, entered, by: user)
+        draft.expected = try await formReaders.confirmedAudience(of: draft, entered, by: user)
         return await continuingConversation(draft, with: entered.recipients, by: user) ?? draft
     }
 

@@ -6,9 +6,8 @@ import TupleSpace
 
 /// Tells the page's script who would read the text that is being typed. The routes change nothing. They take a POST to
 /// keep the text out of logs.
-struct ReadersRoutes: Sendable {
-    let forms: Forms
-    let formReaders: FormReaders
+struct ReadersRoutes: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         routes.on(.post, "/posts/readers") { try await readers($0, edited: nil) }

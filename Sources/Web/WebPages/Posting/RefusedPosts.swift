@@ -7,16 +7,8 @@ import Microblog
 import TupleSpace
 
 /// Shows the post form again, with its problems and everything that is not posted yet.
-final class RefusedPosts: Sendable {
-    private let timelines: TimelineService
-    private let frames: Frames
-    private let postForms: PostForms
-
-    init(timelines: TimelineService, frames: Frames, postForms: PostForms) {
-        self.timelines = timelines
-        self.frames = frames
-        self.postForms = postForms
-    }
+struct RefusedPosts: PagePart {
+    let parts: PageParts
 
     /// - Parameter others: problems that only the microblog can find.
     func refused(
@@ -109,7 +101,7 @@ final class RefusedPosts: Sendable {
     private func page(
         _ form: PostFormView, _ entered: EnteredPost, status: HTTPStatus, _ viewer: Viewer
     ) async -> Response {
-        var form = await postForms.readers.added(to: form, viewer, sentTo: entered.origin)
+        var form = await formReaders.added(to: form, viewer, sentTo: entered.origin)
         form.explainOtherReaders(viewer.say)
         form.hasProblems = true
         form.isOpen = true

@@ -8,40 +8,19 @@ import TupleSpace
 import WebBasics
 
 /// The page of a user's scheduled posts. Somebody who lost the phone that scheduled them can cancel them here.
-final class ScheduledPostPages: Sendable {
-    private let accounts: AccountService
-    private let clock: BlogClock
-    private let pictures: PictureService
-    private let posts: PostService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let formReaders: FormReaders
-
-    init(
-        accounts: AccountService, clock: BlogClock, pictures: PictureService, posts: PostService, viewers: Viewers,
-        frames: Frames, forms: Forms, formReaders: FormReaders
-    ) {
-        self.accounts = accounts
-        self.clock = clock
-        self.pictures = pictures
-        self.posts = posts
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.formReaders = formReaders
-    }
+struct ScheduledPostPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/scheduled", needs: .user) { [self] in await scheduledPage($1, $2) }
-        routes.on(.post, "/scheduled/:id/cancel") { [self] context in
+        viewers.onPage(&routes, "/scheduled", needs: .user) { await scheduledPage($1, $2) }
+        routes.on(.post, "/scheduled/:id/cancel") { context in
             try await forms.answer(context, showing: scheduledPage) { user, _ in
                 try await posts.cancel(scheduled: try context.postID(), as: user)
                 let say = context.language
                 return say("Deleted. It will not be published.")
             }
         }
-        routes.on(.post, "/scheduled/:id/publish") { [self] context in
+        routes.on(.post, "/scheduled/:id/publish") { context in
             try await forms.reply(to: context, showing: scheduledPage) { user, _ in
                 let status = try await posts.publish(scheduled: try context.postID(), as: user)
                 let say = context.language

@@ -5,7 +5,9 @@ import Microblog
 import WebBasics
 
 /// Addresses that the buttons of other sites open, because other microblogs have them.
-final class SharingRoutes: Sendable {
+struct SharingRoutes: PageArea {
+    let parts: PageParts
+
     func addRoutes(to routes: inout Routes) {
         // Mastodon, X and Bluesky have these for a new post with a text.
         for path in ["/share", "/intent/post", "/intent/tweet", "/intent/compose"] {

@@ -7,21 +7,11 @@ import TupleSpace
 
 /// The routes by which the page's script uploads a file while the author writes, and waits for its conversion: see
 /// uploads.js.
-final class UploadRoutes: Sendable {
-    private let pictures: PictureService
-    private let limits: RequestLimits
-    private let webSessions: WebSessions
-    private let attachments: FormAttachments
-
-    init(pictures: PictureService, limits: RequestLimits, webSessions: WebSessions, attachments: FormAttachments) {
-        self.pictures = pictures
-        self.limits = limits
-        self.webSessions = webSessions
-        self.attachments = attachments
-    }
+struct UploadRoutes: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.post, "/compose/attachments") { [self] context in
+        routes.on(.post, "/compose/attachments") { context in
             try await attachment(context, waiting: .zero) { user in
                 let form = try await attachments.formWithFiles(context, by: user, upTo: GatewayLimits.uploadBytes)
                 try await webSessions.check(form, user)
@@ -29,7 +19,7 @@ final class UploadRoutes: Sendable {
                 return try await pictures.upload(file, as: user, limits).id
             }
         }
-        routes.on(.get, "/compose/attachments/:id") { [self] context in
+        routes.on(.get, "/compose/attachments/:id") { context in
             try await attachment(context, waiting: .seconds(2)) { _ in try context.postID() }
         }
     }

@@ -3,18 +3,8 @@ import Microblog
 import TupleSpace
 
 /// Renders posts, alone or as a list. All pages share one cache of rendered posts.
-final class PostLists: Sendable {
-    private let clock: BlogClock
-    private let relationships: RelationshipService
-    private let timelines: TimelineService
-    private let renderedPosts: RenderedPosts
-
-    init(clock: BlogClock, relationships: RelationshipService, timelines: TimelineService, cacheBytes: Int) {
-        self.clock = clock
-        self.relationships = relationships
-        self.timelines = timelines
-        renderedPosts = RenderedPosts(byteLimit: cacheBytes)
-    }
+struct PostLists: PagePart {
+    let parts: PageParts
 
     /// Renders posts for a list, each group as HTML.
     func html(
@@ -29,7 +19,8 @@ final class PostLists: Sendable {
                     boosters: entry.boosters.map(PostView.link), hidesParent: index > 0,
                     parent: index > 0 ? nil : entry.parent.flatMap { parents[$0] })
                 let next = groups.next(after: number, notBy: entry.author)
-                return renderedPosts.html(of: source, PostFormFields(token: viewer.formToken, back: back, next: next))
+                return parts.renderedPosts.html(
+                    of: source, PostFormFields(token: viewer.formToken, back: back, next: next))
             }.joined()
         }
     }
@@ -42,7 +33,7 @@ final class PostLists: Sendable {
     ) -> HTML {
         var source = PostSource(status, clock, viewer: viewer, in: filters, as: place)
         source.surroundings = surroundings
-        return renderedPosts.html(
+        return parts.renderedPosts.html(
             of: source, PostFormFields(of: status, as: place, back: back, viewer), highlight: highlight)
     }
 
@@ -67,4 +58,8 @@ final class PostLists: Sendable {
         }
         return quoted
     }
+}
+
+extension PagePart {
+    var postLists: PostLists { PostLists(parts: parts) }
 }

@@ -8,16 +8,8 @@ import TupleSpace
 import WebBasics
 
 /// Finds the person or post whose full name or URL somebody enters as a search.
-final class AddressSearch: Sendable {
-    private let accounts: AccountService
-    private let federation: FederationService
-    private let timelines: TimelineService
-
-    init(accounts: AccountService, federation: FederationService, timelines: TimelineService) {
-        self.accounts = accounts
-        self.federation = federation
-        self.timelines = timelines
-    }
+struct AddressSearch: PagePart {
+    let parts: PageParts
 
     enum Finding {
         /// The path of the page.

@@ -6,25 +6,8 @@ import Microblog
 import MicroblogHTTP
 
 /// Trends and the directory. They list the same as the Mastodon API, at the addresses of Mastodon's pages.
-final class ExplorePages: Sendable {
-    private let clock: BlogClock
-    private let previews: PreviewService
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let peopleLists: PeopleLists
-
-    init(
-        clock: BlogClock, previews: PreviewService, timelines: TimelineService, viewers: Viewers, frames: Frames,
-        peopleLists: PeopleLists
-    ) {
-        self.clock = clock
-        self.previews = previews
-        self.timelines = timelines
-        self.viewers = viewers
-        self.frames = frames
-        self.peopleLists = peopleLists
-    }
+struct ExplorePages: PageArea {
+    let parts: PageParts
 
     private enum ExploreTab: String, CaseIterable {
         case posts = "/explore"
@@ -43,7 +26,7 @@ final class ExplorePages: Sendable {
     }
 
     func addRoutes(to routes: inout Routes) {
-        for tab in ExploreTab.allCases { routes.on(.get, tab.rawValue) { [self] in try await explore(tab, $0) } }
+        for tab in ExploreTab.allCases { routes.on(.get, tab.rawValue) { try await explore(tab, $0) } }
     }
 
     private func explore(_ tab: ExploreTab, _ context: RequestContext) async throws -> Response {

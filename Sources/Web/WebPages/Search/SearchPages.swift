@@ -7,37 +7,17 @@ import MicroblogHTTP
 import TupleSpace
 
 /// The search page: people, topics and posts.
-final class SearchPages: Sendable {
+struct SearchPages: PageArea {
     private static let searchLength = 500
     /// The numbers of people and of topics above the posts, and on the pages that show only people or topics.
     private static let fewResults = 3
     private static let manyResults = 40
 
-    private let clock: BlogClock
-    private let timelines: TimelineService
-    private let limits: RequestLimits
-    private let viewers: Viewers
-    private let frames: Frames
-    private let addressSearch: AddressSearch
-    private let peopleLists: PeopleLists
-    private let postLists: PostLists
-
-    init(
-        clock: BlogClock, timelines: TimelineService, limits: RequestLimits, viewers: Viewers, frames: Frames,
-        addressSearch: AddressSearch, peopleLists: PeopleLists, postLists: PostLists
-    ) {
-        self.clock = clock
-        self.timelines = timelines
-        self.limits = limits
-        self.viewers = viewers
-        self.frames = frames
-        self.addressSearch = addressSearch
-        self.peopleLists = peopleLists
-        self.postLists = postLists
-    }
+    let parts: PageParts
+    private var addressSearch: AddressSearch { AddressSearch(parts: parts) }
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/search") { [self] in try await search($0) }
+        routes.on(.get, "/search") { try await search($0) }
     }
 
     private func search(_ context: RequestContext) async throws -> Response {

@@ -5,31 +5,12 @@ import Localization
 import Microblog
 
 /// The account page: the password, invitations and deletion.
-final class AccountPages: Sendable {
-    private let accounts: AccountService
-    private let sessions: SessionService
-    private let webSessions: WebSessions
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let settingsFrames: SettingsFrames
-
-    init(
-        accounts: AccountService, sessions: SessionService, webSessions: WebSessions, viewers: Viewers, frames: Frames,
-        forms: Forms, settingsFrames: SettingsFrames
-    ) {
-        self.accounts = accounts
-        self.sessions = sessions
-        self.webSessions = webSessions
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.settingsFrames = settingsFrames
-    }
+struct AccountPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, SettingsPage.account.rawValue, needs: .user) { [self] in await accountPage($1, $2) }
-        routes.on(.post, SettingsPage.account.rawValue) { [self] context in
+        viewers.onPage(&routes, SettingsPage.account.rawValue, needs: .user) { await accountPage($1, $2) }
+        routes.on(.post, SettingsPage.account.rawValue) { context in
             try await change(context) { user, form in
                 try await forms.checkingPassword(user, context) {
                     try await sessions.changePassword(
@@ -39,7 +20,7 @@ final class AccountPages: Sendable {
                 return say("Your password has been changed, and you are signed out everywhere else.")
             }
         }
-        routes.on(.post, "/account/invite") { [self] context in
+        routes.on(.post, "/account/invite") { context in
             try await change(context) { user, _ in
                 let code = try await accounts.invite(as: .user, by: user)
                 return invitation(code, context)
@@ -49,7 +30,7 @@ final class AccountPages: Sendable {
     }
 
     private func addLeaving(to routes: inout Routes) {
-        routes.on(.post, "/account/delete") { [self] context in
+        routes.on(.post, "/account/delete") { context in
             let (form, viewer, user) = try await forms.submitted(context)
             do {
                 try await forms.checkingPassword(user, context) {
@@ -62,7 +43,7 @@ final class AccountPages: Sendable {
             }
             return await webSessions.signedOut(context, to: "/account/deleted")
         }
-        routes.on(.get, "/account/deleted") { [self] context in
+        routes.on(.get, "/account/deleted") { context in
             _ = try context.query()
             let viewer = try await viewers.viewer(context)
             let say = viewer.say

@@ -7,31 +7,12 @@ import TupleSpace
 import WebBasics
 
 /// The list of devices on which a user is signed in. A lost phone can be signed out here.
-final class DevicePages: Sendable {
-    private let clock: BlogClock
-    private let notifications: NotificationService
-    private let sessions: SessionService
-    private let webSessions: WebSessions
-    private let viewers: Viewers
-    private let forms: Forms
-    private let settingsFrames: SettingsFrames
-
-    init(
-        clock: BlogClock, notifications: NotificationService, sessions: SessionService, webSessions: WebSessions,
-        viewers: Viewers, forms: Forms, settingsFrames: SettingsFrames
-    ) {
-        self.clock = clock
-        self.notifications = notifications
-        self.sessions = sessions
-        self.webSessions = webSessions
-        self.viewers = viewers
-        self.forms = forms
-        self.settingsFrames = settingsFrames
-    }
+struct DevicePages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, SettingsPage.devices.rawValue, needs: .user) { [self] in try await devicesPage($1, $2) }
-        routes.on(.post, "/account/sessions/:id/end") { [self] context in
+        viewers.onPage(&routes, SettingsPage.devices.rawValue, needs: .user) { try await devicesPage($1, $2) }
+        routes.on(.post, "/account/sessions/:id/end") { context in
             try await forms.answer(context, showing: devicesPage) { user, _ in
                 let say = context.language
                 guard let id = TupleID(context.parameter("id")),
@@ -40,7 +21,7 @@ final class DevicePages: Sendable {
                 return say("That device is signed out.")
             }
         }
-        routes.on(.post, "/account/push") { [self] context in
+        routes.on(.post, "/account/push") { context in
             try await forms.answer(context, showing: devicesPage) { user, form in
                 let say = context.language
                 var subscription = try await webSessions.push.subscription(
@@ -51,14 +32,14 @@ final class DevicePages: Sendable {
                 return say("This device now gets notifications.")
             }
         }
-        routes.on(.post, "/account/push/end") { [self] context in
+        routes.on(.post, "/account/push/end") { context in
             try await forms.answer(context, showing: devicesPage) { user, _ in
                 try await notifications.push(nil, of: user)
                 let say = context.language
                 return say("This device no longer gets notifications.")
             }
         }
-        routes.on(.post, SettingsPage.devices.rawValue) { [self] context in
+        routes.on(.post, SettingsPage.devices.rawValue) { context in
             try await forms.answer(context, showing: devicesPage) { user, _ in
                 try await sessions.endSessions(of: user.name, but: user.session)
                 let say = context.language

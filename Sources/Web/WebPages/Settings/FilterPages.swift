@@ -6,32 +6,14 @@ import Microblog
 import TupleSpace
 
 /// The pages where users make, edit and delete their filters of posts.
-final class FilterPages: Sendable {
-    private let clock: BlogClock
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let forms: Forms
-    private let flash: FlashCookies
-    private let settingsFrames: SettingsFrames
-
-    init(
-        clock: BlogClock, timelines: TimelineService, viewers: Viewers, forms: Forms, flash: FlashCookies,
-        settingsFrames: SettingsFrames
-    ) {
-        self.clock = clock
-        self.timelines = timelines
-        self.viewers = viewers
-        self.forms = forms
-        self.flash = flash
-        self.settingsFrames = settingsFrames
-    }
+struct FilterPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let path = SettingsPage.filters.rawValue
-        viewers.onPage(&routes, path, needs: .user) { [self] in await filtersPage($1, $2, .none) }
-        viewers.onPage(&routes, "\(path)/new", needs: .user) { [self] in await filterForm(Self.newFilter, $1, $2, .none)
-        }
-        routes.on(.post, path) { [self] context in
+        viewers.onPage(&routes, path, needs: .user) { await filtersPage($1, $2, .none) }
+        viewers.onPage(&routes, "\(path)/new", needs: .user) { await filterForm(Self.newFilter, $1, $2, .none) }
+        routes.on(.post, path) { context in
             try await save(context, Self.newFilter) { filter, form, user in
                 let new = try changed(filter, form)
                 let twin = timelines.filters(of: user.name).last
@@ -39,15 +21,15 @@ final class FilterPages: Sendable {
                 _ = try await timelines.add(new, as: user)
             }
         }
-        viewers.onPage(&routes, "\(path)/:id", needs: .user) { [self] context, viewer, user in
+        viewers.onPage(&routes, "\(path)/:id", needs: .user) { context, viewer, user in
             await filterForm(try filter(context, user), viewer, user, .none)
         }
-        routes.on(.post, "\(path)/:id") { [self] context in
+        routes.on(.post, "\(path)/:id") { context in
             try await save(context, nil) { known, form, user in
                 _ = try await timelines.changeFilter(known.id, as: user) { $0 = try changed($0, form) }
             }
         }
-        routes.on(.post, "\(path)/:id/delete") { [self] context in
+        routes.on(.post, "\(path)/:id/delete") { context in
             try await forms.reply(to: context, showing: { await filtersPage($0, $1, $2) }) { user, _ in
                 try await timelines.deleteFilter(try filter(context, user).id, as: user)
                 let say = context.language

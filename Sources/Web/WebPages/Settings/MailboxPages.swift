@@ -5,25 +5,13 @@ import Microblog
 import MicroblogHTTP
 
 /// The settings page for a person's e-mail address.
-final class MailboxPages: Sendable {
-    private let mail: MailService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let settingsFrames: SettingsFrames
-
-    init(mail: MailService, viewers: Viewers, frames: Frames, forms: Forms, settingsFrames: SettingsFrames) {
-        self.mail = mail
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.settingsFrames = settingsFrames
-    }
+struct MailboxPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let (path, addresses) = (SettingsPage.email.rawValue, mail.addresses)
-        viewers.onPage(&routes, path, needs: .user) { [self] in try await mailboxPage($1, $2, .none) }
-        onMailboxForm(&routes, path) { [self] user, form, context in
+        viewers.onPage(&routes, path, needs: .user) { try await mailboxPage($1, $2, .none) }
+        onMailboxForm(&routes, path) { user, form, context in
             try await forms.checkingPassword(user, context) {
                 try await addresses.add(
                     form["address"] ?? "", language: context.language, password: form["password"] ?? "",
@@ -33,7 +21,7 @@ final class MailboxPages: Sendable {
             return Phrase("A link is on its way. Open it to confirm the address.")
         }
         // Opening the link changes nothing, because mail scanners open links, too.
-        viewers.onPage(&routes, "\(path)/confirm", needs: .user) { [self] context, viewer, user in
+        viewers.onPage(&routes, "\(path)/confirm", needs: .user) { context, viewer, user in
             let (code, say) = (try context.query(allowing: "code")["code"] ?? "", viewer.say)
             var page = await frames.form(
                 say("Confirm your e-mail address"), viewer, action: "\(path)/confirm", button: say("Confirm"),
@@ -55,7 +43,7 @@ final class MailboxPages: Sendable {
                 getsMissedMail: form["missed"].map { $0 == "yes" }, for: user)
             return Phrase("Saved")
         }
-        onMailboxForm(&routes, "\(path)/remove") { [self] user, form, context in
+        onMailboxForm(&routes, "\(path)/remove") { user, form, context in
             try await forms.checkingPassword(user, context) {
                 try await addresses.remove(password: form["password"] ?? "", for: user)
             }
@@ -67,7 +55,7 @@ final class MailboxPages: Sendable {
         _ routes: inout Routes, _ path: String,
         _ body: @escaping @Sendable (SignedInUser, Parameters, RequestContext) async throws -> Phrase
     ) {
-        routes.on(.post, path) { [self] context in
+        routes.on(.post, path) { context in
             try await forms.answer(context, showing: mailboxPage) {
                 context.language(try await body($0, $1, context))
             }

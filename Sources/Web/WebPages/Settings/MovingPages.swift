@@ -5,56 +5,35 @@ import Microblog
 import MicroblogHTTP
 
 /// Guides people who bring their followers from another instance, or take them along to one.
-final class MovingPages: Sendable {
-    private let federation: FederationService
-    private let sessions: SessionService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let flash: FlashCookies
-    private let remoteUsers: RemoteUsers
-    private let settingsFrames: SettingsFrames
-
-    init(
-        federation: FederationService, sessions: SessionService, viewers: Viewers, frames: Frames, forms: Forms,
-        flash: FlashCookies, remoteUsers: RemoteUsers, settingsFrames: SettingsFrames
-    ) {
-        self.federation = federation
-        self.sessions = sessions
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.flash = flash
-        self.remoteUsers = remoteUsers
-        self.settingsFrames = settingsFrames
-    }
+struct MovingPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let path = SettingsPage.moving.rawValue
-        viewers.onPage(&routes, path, needs: .user) { [self] in await movingPage($1, $2, .none) }
+        viewers.onPage(&routes, path, needs: .user) { await movingPage($1, $2, .none) }
         func on(
             _ name: String, _ change: @escaping @Sendable (SignedInUser, Parameters, Language) async throws -> String
         ) {
-            routes.on(.post, "\(path)/\(name)") { [self] context in
+            routes.on(.post, "\(path)/\(name)") { context in
                 try await forms.answer(context, showing: movingPage) { user, form in
                     try await change(user, form, context.language)
                 }
             }
         }
-        on("aliases") { [self] user, form, say in
+        on("aliases") { user, form, say in
             try await federation.addAlias(form["alias"] ?? "", as: user)
             return say("Saved. Now go to your old account.")
         }
-        on("aliases/remove") { [self] user, form, say in
+        on("aliases/remove") { user, form, say in
             let name = AccountName(form["alias"] ?? "")
             try await federation.removeAlias(name, as: user)
             return say("\("@\(name)") can no longer move here.")
         }
-        on("cancel") { [self] user, _, say in
+        on("cancel") { user, _, say in
             try await federation.cancelMove(as: user)
             return say("Your profile no longer leads to another account.")
         }
-        routes.on(.post, "\(path)/away") { [self] context in
+        routes.on(.post, "\(path)/away") { context in
             let (form, viewer, user) = try await forms.submitted(context)
             let address = (form["to"] ?? "").trimmed
             guard !address.isEmpty else { return .redirect(path) }

@@ -6,32 +6,15 @@ import MicroblogHTTP
 
 /// The page where people have their old posts deleted. A rule is saved only after its owner has seen how many posts
 /// will go.
-final class OldPostPages: Sendable {
+struct OldPostPages: PageArea {
     private static let ages = [7, 14, 30, 60, 90, 180, 365, 730]
 
-    private let autoDeletion: AutoDeletionService
-    private let clock: BlogClock
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let settingsFrames: SettingsFrames
-
-    init(
-        autoDeletion: AutoDeletionService, clock: BlogClock, viewers: Viewers, frames: Frames, forms: Forms,
-        settingsFrames: SettingsFrames
-    ) {
-        self.autoDeletion = autoDeletion
-        self.clock = clock
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.settingsFrames = settingsFrames
-    }
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let path = SettingsPage.oldPosts.rawValue
-        viewers.onPage(&routes, path, needs: .user) { [self] in await oldPostsPage($1, $2, .none) }
-        routes.on(.post, path) { [self] context in
+        viewers.onPage(&routes, path, needs: .user) { await oldPostsPage($1, $2, .none) }
+        routes.on(.post, path) { context in
             try await forms.answer(context, showing: oldPostsPage) { user, form in
                 var rule = AutoDeletionRule(days: form["days"].flatMap { Int($0) } ?? 0)
                 rule.keepsPinned = form.flag("pinned")
@@ -47,7 +30,7 @@ final class OldPostPages: Sendable {
                 return say("Saved. Nothing is deleted in the first \(BlogLimits.autoDeletionDelayMinutes) minutes.")
             }
         }
-        routes.on(.post, "\(path)/off") { [self] context in
+        routes.on(.post, "\(path)/off") { context in
             try await forms.answer(context, showing: oldPostsPage) { user, _ in
                 try await autoDeletion.set(nil, as: user)
                 let say = context.language

@@ -8,40 +8,19 @@ import TupleAPI
 import TupleJSON
 
 /// Export and import of a user's own data, on the settings page and for `starling account`.
-final class OwnDataPages: Sendable {
-    private let clock: BlogClock
-    private let exports: ExportService
-    private let imports: ImportService
-    private let sessions: SessionService
-    private let tuples: TupleRoutes
-    private let viewers: Viewers
-    private let forms: Forms
-    private let settingsFrames: SettingsFrames
-
-    init(
-        clock: BlogClock, exports: ExportService, imports: ImportService, sessions: SessionService,
-        tuples: TupleRoutes, viewers: Viewers, forms: Forms, settingsFrames: SettingsFrames
-    ) {
-        self.clock = clock
-        self.exports = exports
-        self.imports = imports
-        self.sessions = sessions
-        self.tuples = tuples
-        self.viewers = viewers
-        self.forms = forms
-        self.settingsFrames = settingsFrames
-    }
+struct OwnDataPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         ImportProgressPages(queue: imports.queue, viewers: viewers, forms: forms, settingsFrames: settingsFrames)
             .addRoutes(to: &routes)
-        viewers.onPage(&routes, SettingsPage.data.rawValue, needs: .user) { [self] _, viewer, _ in
+        viewers.onPage(&routes, SettingsPage.data.rawValue, needs: .user) { _, viewer, _ in
             await dataPage(viewer)
         }
-        viewers.onPage(&routes, "/account/data", needs: .user) { [self] context, _, user in
+        viewers.onPage(&routes, "/account/data", needs: .user) { context, _, user in
             try await ownData(of: user, pictures: try context.query(allowing: "pictures")["pictures"], context)
         }
-        routes.on(.post, "/account/data") { [self] context in
+        routes.on(.post, "/account/data") { context in
             // Read large files only from users with an account.
             let sender = try await viewers.signedIn(context).1.name
             let file = try await IncomingAccountFile.read(form: context, for: imports, by: sender)
@@ -54,7 +33,7 @@ final class OwnDataPages: Sendable {
                 return await dataPage(viewer, .problem(viewer.say(problem)))
             }
         }
-        routes.on(.get, "/api/starling/data", .app) { [self] context in
+        routes.on(.get, "/api/starling/data", .app) { context in
             let pictures = context.query.first { $0.name == "pictures" }?.value
             // An operator downloads somebody else's data by a ticket: see `starling admin user export`.
             if context.user == nil,
@@ -65,7 +44,7 @@ final class OwnDataPages: Sendable {
             }
             return try await ownData(of: try Self.owner(context, "read"), pictures: pictures, context)
         }
-        routes.on(.post, "/api/starling/data", .app) { [self] context in
+        routes.on(.post, "/api/starling/data", .app) { context in
             let user = try Self.owner(context, "write")
             var upload = try await IncomingAccountFile.read(context, for: imports, by: user.name).get()
             if let visibility = context.query.first(where: { $0.name == "visibility" }) {

@@ -5,24 +5,12 @@ import Microblog
 import MicroblogHTTP
 
 /// A user's preferences for posting, for reading, for who can find them, and for the language of the pages.
-final class PreferencePages: Sendable {
-    private let accounts: AccountService
-    private let viewers: Viewers
-    private let forms: Forms
-    private let settingsFrames: SettingsFrames
-
-    init(accounts: AccountService, viewers: Viewers, forms: Forms, settingsFrames: SettingsFrames) {
-        self.accounts = accounts
-        self.viewers = viewers
-        self.forms = forms
-        self.settingsFrames = settingsFrames
-    }
+struct PreferencePages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, SettingsPage.preferences.rawValue, needs: .user) { [self] in
-            await preferencesPage($1, $2)
-        }
-        routes.on(.post, SettingsPage.preferences.rawValue) { [self] context in
+        viewers.onPage(&routes, SettingsPage.preferences.rawValue, needs: .user) { await preferencesPage($1, $2) }
+        routes.on(.post, SettingsPage.preferences.rawValue) { context in
             try await forms.answer(context, showing: { await preferencesPage($0, $1, $2) }) { user, form in
                 try await accounts.set(
                     try accounts.preferences(of: user.name).changed(by: form), as: user)

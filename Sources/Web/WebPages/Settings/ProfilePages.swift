@@ -6,34 +6,13 @@ import Microblog
 import Pictures
 
 /// The page where users edit their profile.
-final class ProfilePages: Sendable {
-    private let accounts: AccountService
-    private let pictures: PictureService
-    private let limits: RequestLimits
-    private let webSessions: WebSessions
-    private let viewers: Viewers
-    private let forms: Forms
-    private let settingsFrames: SettingsFrames
-
-    init(
-        accounts: AccountService, pictures: PictureService, limits: RequestLimits, webSessions: WebSessions,
-        viewers: Viewers, forms: Forms, settingsFrames: SettingsFrames
-    ) {
-        self.accounts = accounts
-        self.pictures = pictures
-        self.limits = limits
-        self.webSessions = webSessions
-        self.viewers = viewers
-        self.forms = forms
-        self.settingsFrames = settingsFrames
-    }
+struct ProfilePages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, SettingsPage.profile.rawValue, needs: .user) { [self] in
-            await profilePage($1, $2, .none)
-        }
+        viewers.onPage(&routes, SettingsPage.profile.rawValue, needs: .user) { await profilePage($1, $2, .none) }
         routes.on(.get, "/account/profile") { _ in .redirect(SettingsPage.profile.rawValue) }
-        routes.on(.post, "/account/profile") { [self] context in
+        routes.on(.post, "/account/profile") { context in
             let sender = try await webSessions.user(context)
             let form = try await Parameters.read(
                 context, upTo: GatewayLimits.sentPicturesBytes,

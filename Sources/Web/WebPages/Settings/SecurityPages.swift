@@ -7,31 +7,10 @@ import TupleSpace
 import WebBasics
 
 /// The settings page on which users add and remove their second factors.
-final class SecurityPages: Sendable {
+struct SecurityPages: PageArea {
     private static let security = SettingsPage.security.rawValue
 
-    private let clock: BlogClock
-    private let sessions: SessionService
-    private let site: SiteService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let flash: FlashCookies
-    private let settingsFrames: SettingsFrames
-
-    init(
-        clock: BlogClock, sessions: SessionService, site: SiteService, viewers: Viewers, frames: Frames, forms: Forms,
-        flash: FlashCookies, settingsFrames: SettingsFrames
-    ) {
-        self.clock = clock
-        self.sessions = sessions
-        self.site = site
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.flash = flash
-        self.settingsFrames = settingsFrames
-    }
+    let parts: PageParts
 
     private var enrolment: FactorEnrolment { sessions.enrolment }
 
@@ -47,32 +26,32 @@ final class SecurityPages: Sendable {
     }
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, Self.security, needs: .user) { [self] in try await securityPage($0, $1, $2) }
-        afterPassword(&routes, "passkey", heading: { say in say("Add a passkey") }) { [self] change in
+        viewers.onPage(&routes, Self.security, needs: .user) { try await securityPage($0, $1, $2) }
+        afterPassword(&routes, "passkey", heading: { say in say("Add a passkey") }) { change in
             Response.form(
                 try await passkeyPage(
                     change, ticket: try await enrolment.begin(for: change.user, password: change.password)))
         }
-        afterPassword(&routes, "app", heading: { say in say("Add an authenticator app") }) { [self] change in
+        afterPassword(&routes, "app", heading: { say in say("Add an authenticator app") }) { change in
             try await appPage(change, ticket: try await enrolment.begin(for: change.user, password: change.password))
         }
-        afterPassword(&routes, "codes", heading: { say in say("Replace your recovery codes") }) { [self] change in
+        afterPassword(&routes, "codes", heading: { say in say("Replace your recovery codes") }) { change in
             try await saved(
                 change, codes: try await enrolment.renewRecoveryCodes(of: change.user, password: change.password))
         }
-        afterPassword(&routes, "remove", heading: { say in say("Remove a second factor") }) { [self] change in
+        afterPassword(&routes, "remove", heading: { say in say("Remove a second factor") }) { change in
             try await enrolment.remove(
                 change.form["id"].map { .passkey(id: $0) } ?? .app, of: change.user, password: change.password)
             return try await saved(change)
         }
-        onChange(&routes, "passkey/add") { [self] change in
+        onChange(&routes, "passkey/add") { change in
             let response = try PasskeyResponse(
                 change.form["passkey"] ?? "", to: .registration, at: RelyingParty(change.context))
             let codes = try await enrolment.addPasskey(
                 response, label: change.form["label"] ?? "", for: change.user, ticket: change.ticket)
             return try await saved(change, codes: codes)
         }
-        onChange(&routes, "app/add") { [self] change in
+        onChange(&routes, "app/add") { change in
             do {
                 let codes = try await enrolment.addApp(
                     for: change.user, ticket: change.ticket, code: change.form["code"] ?? "")
@@ -87,7 +66,7 @@ final class SecurityPages: Sendable {
     private func onChange(
         _ routes: inout Routes, _ name: String, _ body: @escaping @Sendable (Change) async throws -> Response
     ) {
-        routes.on(.post, "\(Self.security)/\(name)") { [self] context in
+        routes.on(.post, "\(Self.security)/\(name)") { context in
             let (form, viewer, user) = try await forms.submitted(context)
             var change = Change(context: context, form: form, viewer: viewer, user: user)
             // A refused code must not be filled in again.
@@ -105,7 +84,7 @@ final class SecurityPages: Sendable {
         _ routes: inout Routes, _ name: String, heading: @escaping @Sendable (Language) -> String,
         _ body: @escaping @Sendable (Change) async throws -> Response
     ) {
-        onChange(&routes, name) { [self] change in
+        onChange(&routes, name) { change in
             let say = change.viewer.say
             var page = await frames.form(
                 heading(say), change.viewer, action: change.context.path, button: say("Continue"),

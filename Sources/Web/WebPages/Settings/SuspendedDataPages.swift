@@ -6,31 +6,14 @@ import Microblog
 import MicroblogHTTP
 
 /// Lets a suspended member, who cannot sign in, download their data.
-final class SuspendedDataPages: Sendable {
-    private let exports: ExportService
-    private let sessions: SessionService
-    private let passwords: PasswordGuard
-    private let webSessions: WebSessions
-    private let viewers: Viewers
-    private let frames: Frames
-
-    init(
-        exports: ExportService, sessions: SessionService, passwords: PasswordGuard, webSessions: WebSessions,
-        viewers: Viewers, frames: Frames
-    ) {
-        self.exports = exports
-        self.sessions = sessions
-        self.passwords = passwords
-        self.webSessions = webSessions
-        self.viewers = viewers
-        self.frames = frames
-    }
+struct SuspendedDataPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, PagePath.suspendedData) { [self] in
+        routes.on(.get, PagePath.suspendedData) {
             Response.form(await suspendedDataForm(try await viewers.viewer($0)))
         }
-        routes.on(.post, PagePath.suspendedData) { [self] context in
+        routes.on(.post, PagePath.suspendedData) { context in
             let entered = try await Parameters.read(context)
             let (name, password, code) = (
                 AccountName(entered["name"] ?? ""), entered["password"] ?? "", entered["code"]

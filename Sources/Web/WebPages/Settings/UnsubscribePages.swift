@@ -6,21 +6,13 @@ import MicroblogHTTP
 import WebBasics
 
 /// The page that stops mails about missed mentions. Opening it changes nothing, because mail scanners open links, too.
-final class UnsubscribePages: Sendable {
-    private let mail: MailService
-    private let viewers: Viewers
-    private let frames: Frames
-
-    init(mail: MailService, viewers: Viewers, frames: Frames) {
-        self.mail = mail
-        self.viewers = viewers
-        self.frames = frames
-    }
+struct UnsubscribePages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, MissedMails.stopPath) { [self] in Response.form(try await stoppingPage($0)) }
+        routes.on(.get, MissedMails.stopPath) { Response.form(try await stoppingPage($0)) }
         // Mail programs send this request themselves.
-        routes.on(.post, MissedMails.stopPath) { [self] context in
+        routes.on(.post, MissedMails.stopPath) { context in
             var page = try await stoppingPage(context)
             let (query, say) = (try context.query(allowing: "user", "code"), context.language)
             do {

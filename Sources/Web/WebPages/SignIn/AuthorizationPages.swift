@@ -7,23 +7,11 @@ import TupleSpace
 import WebBasics
 
 /// The page where a user authorizes an application to act for them.
-final class AuthorizationPages: Sendable {
-    private let secrets: SecretService
-    private let sessions: SessionService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-
-    init(secrets: SecretService, sessions: SessionService, viewers: Viewers, frames: Frames, forms: Forms) {
-        self.secrets = secrets
-        self.sessions = sessions
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-    }
+struct AuthorizationPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/oauth/authorize") { [self] context in
+        routes.on(.get, "/oauth/authorize") { context in
             let parameters = try await Parameters.read(context)
             let request = try await authorizationRequest(from: parameters)
             if parameters.flag("force_login") { return .redirect(request.signInPath) }
@@ -44,7 +32,7 @@ final class AuthorizationPages: Sendable {
             form.frame.path = WayBack.address(context)
             return allowing(request.redirect, Response.form(form))
         }
-        routes.on(.post, "/oauth/authorize") { [self] context in
+        routes.on(.post, "/oauth/authorize") { context in
             let (entered, viewer, user) = try await forms.submitted(context)
             let request = try await authorizationRequest(from: entered)
             let code = try await sessions.grant(

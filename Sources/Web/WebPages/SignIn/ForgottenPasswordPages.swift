@@ -5,21 +5,11 @@ import Microblog
 import MicroblogHTTP
 
 /// The page where people ask for a password link by mail.
-final class ForgottenPasswordPages: Sendable {
-    private let mail: MailService
-    private let limits: RequestLimits
-    private let viewers: Viewers
-    private let frames: Frames
-
-    init(mail: MailService, limits: RequestLimits, viewers: Viewers, frames: Frames) {
-        self.mail = mail
-        self.limits = limits
-        self.viewers = viewers
-        self.frames = frames
-    }
+struct ForgottenPasswordPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/forgot-password") { [self] context in
+        routes.on(.get, "/forgot-password") { context in
             guard mail.isOn else { return .redirect("/login") }
             let viewer = try await viewers.viewer(context)
             var page = await forgottenPasswordForm(viewer)
@@ -37,7 +27,7 @@ final class ForgottenPasswordPages: Sendable {
             }
             return .form(page)
         }
-        routes.on(.post, "/forgot-password") { [self] context in
+        routes.on(.post, "/forgot-password") { context in
             guard mail.isOn else { return .redirect("/login") }
             let entered = try await Parameters.read(context)
             do {

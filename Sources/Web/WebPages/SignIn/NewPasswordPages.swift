@@ -6,26 +6,11 @@ import Microblog
 import WebBasics
 
 /// The page where a user chooses a new password. An admin makes the link to it.
-final class NewPasswordPages: Sendable {
-    private let sessions: SessionService
-    private let passwords: PasswordGuard
-    private let viewers: Viewers
-    private let frames: Frames
-    private let secondStep: SecondStepPages
-
-    init(
-        sessions: SessionService, passwords: PasswordGuard, viewers: Viewers, frames: Frames,
-        secondStep: SecondStepPages
-    ) {
-        self.sessions = sessions
-        self.passwords = passwords
-        self.viewers = viewers
-        self.frames = frames
-        self.secondStep = secondStep
-    }
+struct NewPasswordPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/new-password") { [self] context in
+        routes.on(.get, "/new-password") { context in
             let code = try context.query(allowing: "code")["code"] ?? ""
             let viewer = try await viewers.viewer(context)
             var page = await newPasswordForm(viewer, code: code)
@@ -39,7 +24,7 @@ final class NewPasswordPages: Sendable {
             }
             return .form(page)
         }
-        routes.on(.post, "/new-password") { [self] context in
+        routes.on(.post, "/new-password") { context in
             let entered = try await Parameters.read(context)
             let (code, password, viewer) = (
                 entered["code"] ?? "", entered["password"] ?? "", try await viewers.viewer(context)

@@ -8,35 +8,18 @@ import TupleJSON
 import WebBasics
 
 /// The second step of a sign-in, and signing in with a passkey alone.
-final class SecondStepPages: Sendable {
+struct SecondStepPages: PageArea {
     private static let secondStepPath = "/login/second-step"
 
-    private let sessions: SessionService
-    private let passwords: PasswordGuard
-    private let webSessions: WebSessions
-    private let viewers: Viewers
-    private let frames: Frames
-    private let signInForms: SignInForms
-
-    init(
-        sessions: SessionService, passwords: PasswordGuard, webSessions: WebSessions, viewers: Viewers, frames: Frames,
-        signInForms: SignInForms
-    ) {
-        self.sessions = sessions
-        self.passwords = passwords
-        self.webSessions = webSessions
-        self.viewers = viewers
-        self.frames = frames
-        self.signInForms = signInForms
-    }
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/login/challenge") { [self] context in
+        routes.on(.get, "/login/challenge") { context in
             _ = try context.query()
             let json: JSON = ["challenge": .string(try await sessions.secondFactors.challenge())]
             return .json(json)
         }
-        routes.on(.post, "/login/passkey") { [self] context in
+        routes.on(.post, "/login/passkey") { context in
             let entered = try await Parameters.read(context)
             let (viewer, back) = (try await viewers.viewer(context), WayBack.own(entered["back"]))
             do {
@@ -48,7 +31,7 @@ final class SecondStepPages: Sendable {
                 return try await proceed(.done(session), viewer, context, to: back)
             } catch { return try .refused(await signInForms.form(viewer, context, back: back), error) }
         }
-        routes.on(.post, Self.secondStepPath) { [self] in try await secondStep($0) }
+        routes.on(.post, Self.secondStepPath) { try await secondStep($0) }
     }
 
     /// Starts the session in the browser, or asks for the second factor.
@@ -121,4 +104,8 @@ final class SecondStepPages: Sendable {
     static func droppedFactors(_ say: Language) -> String {
         say("This site was restored from a backup, so your earlier passkeys and recovery codes no longer work.")
     }
+}
+
+extension PagePart {
+    var secondStep: SecondStepPages { SecondStepPages(parts: parts) }
 }

@@ -6,25 +6,8 @@ import Microblog
 import WebBasics
 
 /// Makes the sign-in form, and the texts for people who cannot sign in.
-final class SignInForms: Sendable {
-    private let access: AccessService
-    private let accounts: AccountService
-    private let mail: MailService
-    private let sessions: SessionService
-    private let site: SiteService
-    private let frames: Frames
-
-    init(
-        access: AccessService, accounts: AccountService, mail: MailService, sessions: SessionService,
-        site: SiteService, frames: Frames
-    ) {
-        self.access = access
-        self.accounts = accounts
-        self.mail = mail
-        self.sessions = sessions
-        self.site = site
-        self.frames = frames
-    }
+struct SignInForms: PagePart {
+    let parts: PageParts
 
     func form(_ viewer: Viewer, _ context: RequestContext, back: String) async -> FormPage {
         let say = viewer.say
@@ -99,4 +82,8 @@ final class SignInForms: Sendable {
         page.links = [.init(text: say("Sign in"), url: "/login")]
         return .form(page)
     }
+}
+
+extension PagePart {
+    var signInForms: SignInForms { SignInForms(parts: parts) }
 }

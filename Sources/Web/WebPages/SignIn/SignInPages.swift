@@ -6,61 +6,26 @@ import MicroblogHTTP
 import WebBasics
 
 /// Signing up, in and out.
-final class SignInPages: Sendable {
-    private let accounts: AccountService
-    private let backups: BackupService
-    private let mail: MailService
-    private let restoreChoice: RestoreChoice
-    private let sessions: SessionService
-    private let site: SiteService
-    private let passwords: PasswordGuard
-    private let webSessions: WebSessions
-    private let viewers: Viewers
-    private let frames: Frames
-    private let secondStep: SecondStepPages
-    private let setupSecret: SetupSecret
-    private let signInForms: SignInForms
-    private let siteSummary: SiteSummary
-
-    init(
-        accounts: AccountService, backups: BackupService, mail: MailService, restoreChoice: RestoreChoice,
-        sessions: SessionService, site: SiteService, passwords: PasswordGuard, webSessions: WebSessions,
-        viewers: Viewers, frames: Frames, secondStep: SecondStepPages, setupSecret: SetupSecret,
-        signInForms: SignInForms, siteSummary: SiteSummary
-    ) {
-        self.accounts = accounts
-        self.backups = backups
-        self.mail = mail
-        self.restoreChoice = restoreChoice
-        self.sessions = sessions
-        self.site = site
-        self.passwords = passwords
-        self.webSessions = webSessions
-        self.viewers = viewers
-        self.frames = frames
-        self.secondStep = secondStep
-        self.setupSecret = setupSecret
-        self.signInForms = signInForms
-        self.siteSummary = siteSummary
-    }
+struct SignInPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/login") { [self] context in
+        routes.on(.get, "/login") { context in
             let viewer = try await viewers.viewer(context)
             let query = try context.query(allowing: "back", "other")
             let back = WayBack.own(query["back"])
             if viewer.user != nil, query["other"] == nil { return .redirect(back) }
             return .form(await signInForms.form(viewer, context, back: back))
         }
-        routes.on(.post, "/login") { [self] in try await signIn($0) }
-        routes.on(.post, "/logout") { [self] context in
+        routes.on(.post, "/login") { try await signIn($0) }
+        routes.on(.post, "/logout") { context in
             let form = try await Parameters.read(context)
             let user = try await webSessions.user(context)
             try await webSessions.check(form, user)
             if let user { try await sessions.signOut(user) }
             return await webSessions.signedOut(context)
         }
-        routes.on(.get, "/signup") { [self] context in
+        routes.on(.get, "/signup") { context in
             let query = try context.query(allowing: "invitation", "back")
             let viewer = try await viewers.viewer(context)
             var form = try await signUpForm(
@@ -72,16 +37,16 @@ final class SignInPages: Sendable {
             form.frame.isUnlisted = query["invitation"] != nil
             return .form(form)
         }
-        routes.on(.post, "/signup") { [self] in try await signUp($0) }
-        routes.on(.get, "/signup/sent") { [self] context in
+        routes.on(.post, "/signup") { try await signUp($0) }
+        routes.on(.get, "/signup/sent") { context in
             let viewer = try await viewers.viewer(context)
             return await signInForms.waitingPage(viewer.say("Your sign-up is waiting for approval."), context, viewer)
         }
-        routes.on(.get, "/setup") { [self] context in
+        routes.on(.get, "/setup") { context in
             let query = try context.query(allowing: "secret")
             return .form(await setUpForm(try await viewers.viewer(context), secret: query["secret"] ?? ""))
         }
-        routes.on(.post, "/setup") { [self] in try await setUp($0) }
+        routes.on(.post, "/setup") { try await setUp($0) }
     }
 
     private static func nameField(_ say: Language) -> FormPage.Field {

@@ -8,31 +8,19 @@ import RichText
 import TupleJSON
 
 /// The about page, the web app manifest and `robots.txt`.
-final class AboutPages: Sendable {
-    private let accounts: AccountService
-    private let site: SiteService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let siteSummary: SiteSummary
-
-    init(accounts: AccountService, site: SiteService, viewers: Viewers, frames: Frames, siteSummary: SiteSummary) {
-        self.accounts = accounts
-        self.site = site
-        self.viewers = viewers
-        self.frames = frames
-        self.siteSummary = siteSummary
-    }
+struct AboutPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         // Other pages that search engines must leave out carry a `noindex` tag.
         routes.on(.get, "/robots.txt") { _ in
             .text("User-agent: *\nDisallow: /search\nDisallow: /live\nDisallow: /login\nDisallow: /compose\n")
         }
-        routes.on(.get, "/about") { [self] context in
+        routes.on(.get, "/about") { context in
             _ = try context.query()
             return try await aboutPage(context)
         }
-        routes.on(.get, "/manifest.webmanifest") { [self] context in
+        routes.on(.get, "/manifest.webmanifest") { context in
             _ = try context.query()
             return try manifest(context)
         }

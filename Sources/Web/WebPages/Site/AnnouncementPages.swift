@@ -5,27 +5,12 @@ import Microblog
 import MicroblogHTTP
 
 /// The page with all announcements, and the buttons by which members react to them or dismiss them.
-final class AnnouncementPages: Sendable {
-    private let announcements: AnnouncementService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let announcementViews: AnnouncementViews
-
-    init(
-        announcements: AnnouncementService, viewers: Viewers, frames: Frames, forms: Forms,
-        announcementViews: AnnouncementViews
-    ) {
-        self.announcements = announcements
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.announcementViews = announcementViews
-    }
+struct AnnouncementPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/announcements", needs: .user) { [self] in await announcementsPage($1, $2, .none) }
-        routes.on(.post, "/announcements") { [self] context in
+        viewers.onPage(&routes, "/announcements", needs: .user) { await announcementsPage($1, $2, .none) }
+        routes.on(.post, "/announcements") { context in
             let (form, viewer, user) = try await forms.submitted(context)
             let id = try form.id("id") ?? .zero
             do {

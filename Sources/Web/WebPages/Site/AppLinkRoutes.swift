@@ -4,12 +4,8 @@ import Microblog
 import MicroblogHTTP
 
 /// Redirects from other addresses to the pages' own.
-final class AppLinkRoutes: Sendable {
-    private let viewers: Viewers
-
-    init(viewers: Viewers) {
-        self.viewers = viewers
-    }
+struct AppLinkRoutes: PageArea {
+    let parts: PageParts
 
     /// Redirects for addresses that Mastodon apps and password managers open for settings that they do not show themselves.
     func addRoutes(to routes: inout Routes) {

@@ -6,14 +6,8 @@ import MicroblogHTTP
 import TupleSpace
 
 /// Sends the pages' styles and scripts, and the site's logo, icon and cover.
-final class AssetRoutes: Sendable {
-    private let pictures: PictureService
-    private let site: SiteService
-
-    init(pictures: PictureService, site: SiteService) {
-        self.pictures = pictures
-        self.site = site
-    }
+struct AssetRoutes: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         var asset = RouteOptions.page
@@ -25,14 +19,14 @@ final class AssetRoutes: Sendable {
             return try asset.response(to: context)
         }
         for (path, isSmall) in [("/site/:picture", false), ("/site/:picture/small", true)] {
-            routes.on(.get, path) { [self] context in
+            routes.on(.get, path) { context in
                 guard let kind = SitePicture.Kind(rawValue: context.parameter("picture")),
                     let picture = site.look.pictures[kind]
                 else { throw APIError(.notFound, "not-found", "there is no such image") }
                 return try await send(picture, isSmall: isSmall, context)
             }
         }
-        routes.on(.get, "/favicon.ico") { [self] context in
+        routes.on(.get, "/favicon.ico") { context in
             guard let icon = site.look.pictures[.icon] else { return try Asset.bird.response(to: context) }
             return try await send(icon, isSmall: true, context)
         }

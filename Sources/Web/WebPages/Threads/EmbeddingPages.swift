@@ -7,25 +7,13 @@ import Microblog
 import TupleSpace
 
 /// Posts in frames on other sites. These are the only pages that other sites may frame, and nobody is signed in there.
-final class EmbeddingPages: Sendable {
-    private let clock: BlogClock
-    private let site: SiteService
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let frames: Frames
-
-    init(clock: BlogClock, site: SiteService, timelines: TimelineService, viewers: Viewers, frames: Frames) {
-        self.clock = clock
-        self.site = site
-        self.timelines = timelines
-        self.viewers = viewers
-        self.frames = frames
-    }
+struct EmbeddingPages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/@:user/:id/embed") { [self] in try await embedded($0) }
-        routes.on(.get, "/posts/:id/embed") { [self] in try await embedded($0) }
-        viewers.onPage(&routes, "/posts/:id/embedding", needs: .user) { [self] context, viewer, _ in
+        routes.on(.get, "/@:user/:id/embed") { try await embedded($0) }
+        routes.on(.get, "/posts/:id/embed") { try await embedded($0) }
+        viewers.onPage(&routes, "/posts/:id/embedding", needs: .user) { context, viewer, _ in
             let status = try await timelines.status(try context.postID(), for: nil)
             let heading = viewer.say("Embed this post")
             let view = EmbeddingView(

@@ -6,22 +6,12 @@ import MicroblogHTTP
 
 /// Buttons that people press on posts: like, boost, bookmark, pin, mute the conversation. Each sends the new state, so
 /// that pressing it twice changes nothing more.
-final class MarkRoutes: Sendable {
-    private let accounts: AccountService
-    private let posts: PostService
-    private let relationships: RelationshipService
-    private let forms: Forms
-
-    init(accounts: AccountService, posts: PostService, relationships: RelationshipService, forms: Forms) {
-        self.accounts = accounts
-        self.posts = posts
-        self.relationships = relationships
-        self.forms = forms
-    }
+struct MarkRoutes: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         for (name, mark) in [("favourite", Mark.favourite), ("boost", .boost), ("bookmark", .bookmark)] {
-            routes.on(.post, "/posts/:id/\(name)") { [self] context in
+            routes.on(.post, "/posts/:id/\(name)") { context in
                 try await forms.pressed(context) { user, form, say in
                     let isSet = form.flag("set")
                     try await posts.mark(try context.postID(), mark, isSet, as: user)
@@ -32,7 +22,7 @@ final class MarkRoutes: Sendable {
                 }
             }
         }
-        routes.on(.post, "/posts/:id/pin") { [self] context in
+        routes.on(.post, "/posts/:id/pin") { context in
             try await forms.pressed(context, at: context.postAnchor) { user, form, say in
                 try await accounts.pin(try context.postID(), form.flag("set"), as: user)
                 return FlashMessage(
@@ -40,7 +30,7 @@ final class MarkRoutes: Sendable {
                         ? say("The post is pinned to your profile.") : say("The post is no longer pinned."))
             }
         }
-        routes.on(.post, "/posts/:id/mute") { [self] context in
+        routes.on(.post, "/posts/:id/mute") { context in
             try await forms.pressed(context, at: context.postAnchor) { user, form, say in
                 let id = try context.postID()
                 try await relationships.muteConversation(of: id, form.flag("set"), as: user)

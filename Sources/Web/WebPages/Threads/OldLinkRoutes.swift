@@ -5,21 +5,13 @@ import Microblog
 import TupleSpace
 
 /// Redirects from the addresses that imported posts had at an earlier site on this domain.
-final class OldLinkRoutes: Sendable {
-    private let oldLinks: OldLinks
-    private let timelines: TimelineService
-    private let viewers: Viewers
-
-    init(oldLinks: OldLinks, timelines: TimelineService, viewers: Viewers) {
-        self.oldLinks = oldLinks
-        self.timelines = timelines
-        self.viewers = viewers
-    }
+struct OldLinkRoutes: PageArea {
+    let parts: PageParts
 
     /// Adds Mastodon's ids of posts. The other old addresses have the form of a post's page, which looks for them itself.
     func addRoutes(to routes: inout Routes) {
         for path in ["/users/:user/statuses/:id", "/ap/users/:number/statuses/:id"] {
-            routes.on(.get, path) { [self] context in
+            routes.on(.get, path) { context in
                 guard let response = try await redirect(fromOldLink: context, viewers.viewer(context)) else {
                     throw BlogError.noPost
                 }

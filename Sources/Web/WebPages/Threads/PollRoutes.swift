@@ -5,17 +5,11 @@ import Localization
 import Microblog
 
 /// The form by which people vote in a poll.
-final class PollRoutes: Sendable {
-    private let posts: PostService
-    private let forms: Forms
-
-    init(posts: PostService, forms: Forms) {
-        self.posts = posts
-        self.forms = forms
-    }
+struct PollRoutes: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.post, "/posts/:id/vote") { [self] context in
+        routes.on(.post, "/posts/:id/vote") { context in
             try await forms.pressed(context, at: context.postAnchor) { user, form, say in
                 let id = try context.postID()
                 let choices = form.all("choice").compactMap { Int($0) }

@@ -6,20 +6,8 @@ import Microblog
 import TupleSpace
 
 /// The people who liked or boosted a post, and the post's address for others.
-final class PostPeoplePages: Sendable {
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let forms: Forms
-    private let peopleLists: PeopleLists
-
-    init(timelines: TimelineService, viewers: Viewers, frames: Frames, forms: Forms, peopleLists: PeopleLists) {
-        self.timelines = timelines
-        self.viewers = viewers
-        self.frames = frames
-        self.forms = forms
-        self.peopleLists = peopleLists
-    }
+struct PostPeoplePages: PageArea {
+    let parts: PageParts
 
     /// The two lists. The raw value is the end of the list's address, as in Mastodon.
     private enum PostPeople: String, CaseIterable {
@@ -32,11 +20,11 @@ final class PostPeoplePages: Sendable {
     func addRoutes(to routes: inout Routes) {
         for kind in PostPeople.allCases {
             for path in ["/@:user/:id", "/posts/:id"] {
-                routes.on(.get, path + kind.rawValue) { [self] in try await people(kind, $0) }
+                routes.on(.get, path + kind.rawValue) { try await people(kind, $0) }
             }
         }
         // The page's script copies the address itself.
-        routes.on(.post, "/posts/:id/link") { [self] context in
+        routes.on(.post, "/posts/:id/link") { context in
             try await forms.pressed(context, at: context.postAnchor) { user, _, say in
                 let status = try await timelines.status(try context.postID(), for: user.reader)
                 return FlashMessage(

@@ -5,23 +5,11 @@ import Microblog
 import MicroblogHTTP
 
 /// The page with the quotes of a post, and the button by which an author withdraws a post from a quote.
-final class QuotePages: Sendable {
-    private let posts: PostService
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let forms: Forms
-    private let timelineViews: TimelineViews
-
-    init(posts: PostService, timelines: TimelineService, viewers: Viewers, forms: Forms, timelineViews: TimelineViews) {
-        self.posts = posts
-        self.timelines = timelines
-        self.viewers = viewers
-        self.forms = forms
-        self.timelineViews = timelineViews
-    }
+struct QuotePages: PageArea {
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/posts/:id/quotes") { [self] context in
+        routes.on(.get, "/posts/:id/quotes") { context in
             let viewer = try await viewers.viewer(context)
             let status = try await timelines.status(try context.postID(), for: viewer.user?.reader)
             let (id, say) = (status.original.id, viewer.say)
@@ -32,7 +20,7 @@ final class QuotePages: Sendable {
             view.emptyText = say("Nobody has quoted this post.")
             return .page(view, template: "timeline")
         }
-        routes.on(.post, "/posts/:id/withdraw") { [self] context in
+        routes.on(.post, "/posts/:id/withdraw") { context in
             try await forms.pressed(context, at: context.postAnchor) { user, form, say in
                 let isWithdrawn = form.flag("set")
                 try await posts.withdraw(from: try context.postID(), isWithdrawn, as: user)

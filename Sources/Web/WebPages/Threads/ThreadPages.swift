@@ -8,36 +8,14 @@ import TupleSpace
 import WebBasics
 
 /// The page of a post with its conversation.
-final class ThreadPages: Sendable {
-    private let accounts: AccountService
-    private let timelines: TimelineService
-    private let unread: UnreadNotifications
-    private let viewers: Viewers
-    private let frames: Frames
-    private let oldLinkRoutes: OldLinkRoutes
-    private let postForms: PostForms
-    private let postLists: PostLists
-    private let remoteUsers: RemoteUsers
-
-    init(
-        accounts: AccountService, timelines: TimelineService, unread: UnreadNotifications,
-        viewers: Viewers, frames: Frames,
-        oldLinkRoutes: OldLinkRoutes, postForms: PostForms, postLists: PostLists, remoteUsers: RemoteUsers
-    ) {
-        self.accounts = accounts
-        self.timelines = timelines
-        self.unread = unread
-        self.viewers = viewers
-        self.frames = frames
-        self.oldLinkRoutes = oldLinkRoutes
-        self.postForms = postForms
-        self.postLists = postLists
-        self.remoteUsers = remoteUsers
-    }
+struct ThreadPages: PageArea {
+    let parts: PageParts
+    private var unread: UnreadNotifications { notifications.unread }
+    private var oldLinkRoutes: OldLinkRoutes { OldLinkRoutes(parts: parts) }
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/@:user/:id") { [self] in try await thread($0) }
-        routes.on(.get, "/posts/:id") { [self] in try await thread($0) }
+        routes.on(.get, "/@:user/:id") { try await thread($0) }
+        routes.on(.get, "/posts/:id") { try await thread($0) }
     }
 
     private func thread(_ context: RequestContext) async throws -> Response {

@@ -4,23 +4,13 @@ import Localization
 import Microblog
 
 /// The federated timeline: the public posts of this site and of all others that it knows. Visitors do not get it.
-final class FederatedTimelinePages: Sendable {
+struct FederatedTimelinePages: PageArea {
     private static let path = "/federated"
 
-    private let timelines: TimelineService
-    private let viewers: Viewers
-    private let frames: Frames
-    private let postLists: PostLists
-
-    init(timelines: TimelineService, viewers: Viewers, frames: Frames, postLists: PostLists) {
-        self.timelines = timelines
-        self.viewers = viewers
-        self.frames = frames
-        self.postLists = postLists
-    }
+    let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, Self.path, needs: .user) { [self] context, viewer, user in
+        viewers.onPage(&routes, Self.path, needs: .user) { context, viewer, user in
             let (path, say) = (Self.path, viewer.say)
             let found = try await TimelinePage(
                 .some(PostConditions(from: .any)), try context.statusPage(), timelines, user.reader)

@@ -6,52 +6,28 @@ import MicroblogHTTP
 import TupleSpace
 
 /// The home page, bookmarks and likes.
-final class HomePages: Sendable {
-    private let accounts: AccountService
-    private let clock: BlogClock
-    private let notifications: NotificationService
-    private let webSessions: WebSessions
-    private let viewers: Viewers
-    private let formReaders: FormReaders
-    private let forms: Forms
-    private let newcomerSteps: NewcomerSteps
-    private let timelineViews: TimelineViews
-
-    init(
-        accounts: AccountService, clock: BlogClock, notifications: NotificationService,
-        webSessions: WebSessions, viewers: Viewers, formReaders: FormReaders, forms: Forms,
-        newcomerSteps: NewcomerSteps,
-        timelineViews: TimelineViews
-    ) {
-        self.accounts = accounts
-        self.clock = clock
-        self.notifications = notifications
-        self.webSessions = webSessions
-        self.viewers = viewers
-        self.formReaders = formReaders
-        self.forms = forms
-        self.newcomerSteps = newcomerSteps
-        self.timelineViews = timelineViews
-    }
+struct HomePages: PageArea {
+    let parts: PageParts
+    private var newcomerSteps: NewcomerSteps { NewcomerSteps(parts: parts) }
 
     func addRoutes(to routes: inout Routes) {
-        routes.on(.get, "/home") { [self] context in
+        routes.on(.get, "/home") { context in
             // The installed page opens here.
             let hasUsers = try await accounts.hasAccounts() || webSessions.isDemo
             guard hasUsers else { return .redirect("/") }
             let (viewer, user) = try await viewers.signedIn(context)
             return .page(try await homeView(context, viewer, user), template: "timeline")
         }
-        routes.on(.post, "/home/marker") { [self] context in
+        routes.on(.post, "/home/marker") { context in
             let (form, _, user) = try await forms.submitted(context)
             guard let post = try form.id("post") else { throw APIError.malformed("'post' is a post's id") }
             _ = try await notifications.setMarker(.home, to: post, as: user)
             return Response(status: .noContent)
         }
-        viewers.onPage(&routes, "/bookmarks", needs: .user) { [self] context, viewer, _ in
+        viewers.onPage(&routes, "/bookmarks", needs: .user) { context, viewer, _ in
             try await bookmarks(context, viewer)
         }
-        viewers.onPage(&routes, "/favourites", needs: .user) { [self] context, viewer, _ in
+        viewers.onPage(&routes, "/favourites", needs: .user) { context, viewer, _ in
             try await likes(context, viewer)
         }
     }

@@ -34,38 +34,15 @@ struct NewcomerView: Encodable, Sendable {
 }
 
 /// The steps that the home page offers to new users, and the buttons that take or skip them.
-final class NewcomerSteps: Sendable {
+struct NewcomerSteps: PageArea {
     /// Users who follow this many people find others by themselves.
     private static let enoughFollowed = 3
     private static let smallSite = 50
     /// The age up to which an account is offered the later steps.
     private static let newcomerPeriod = TimeSpan.days(30)
 
-    private let accounts: AccountService
-    private let clock: BlogClock
-    private let mail: MailService
-    private let relationships: RelationshipService
-    private let secondFactors: SecondFactorService
-    private let timelines: TimelineService
-    private let forms: Forms
-    private let flash: FlashCookies
-    private let peopleLists: PeopleLists
-
-    init(
-        accounts: AccountService, clock: BlogClock, mail: MailService, relationships: RelationshipService,
-        secondFactors: SecondFactorService, timelines: TimelineService, forms: Forms, flash: FlashCookies,
-        peopleLists: PeopleLists
-    ) {
-        self.accounts = accounts
-        self.clock = clock
-        self.mail = mail
-        self.relationships = relationships
-        self.secondFactors = secondFactors
-        self.timelines = timelines
-        self.forms = forms
-        self.flash = flash
-        self.peopleLists = peopleLists
-    }
+    let parts: PageParts
+    private var secondFactors: SecondFactorService { sessions.secondFactors }
 
     /// The members who are in the directory and approve no followers; empty if there are too many.
     private func everybody(for user: SignedInUser) -> [Account] {
@@ -80,7 +57,7 @@ final class NewcomerSteps: Sendable {
 
     func addRoutes(to routes: inout Routes) {
         // Pages of earlier releases have a button for this.
-        routes.on(.post, "/account/steps/follows/all") { [self] context in
+        routes.on(.post, "/account/steps/follows/all") { context in
             let (_, viewer, user) = try await forms.submitted(context)
             let (people, say) = (everybody(for: user), viewer.say)
             for account in people { try await relationships.relate(account.name, .follow, true, as: user) }
@@ -91,7 +68,7 @@ final class NewcomerSteps: Sendable {
                 FlashMessage(say("People whom you now follow, too: \(people.count)")), with: .redirect("/home#main"),
                 to: user, context)
         }
-        routes.on(.post, "/account/steps/:step/skip") { [self] context in
+        routes.on(.post, "/account/steps/:step/skip") { context in
             let (_, _, user) = try await forms.submitted(context)
             guard let step = NewcomerStep(rawValue: context.parameter("step")) else {
                 throw APIError(.notFound, "not-found", "there is no such step")

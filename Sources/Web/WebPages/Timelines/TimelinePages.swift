@@ -6,50 +6,10 @@ import MicroblogHTTP
 import TupleSpace
 
 /// The timelines of everybody, of a person and of a topic.
-final class TimelinePages: Sendable {
-    private let accounts: AccountService
-    private let blogView: BlogView
-    private let site: SiteService
-    private let timelines: TimelineService
-    private let cluster: any ClusterView
-    private let positions: LatestPosition
-    private let viewers: Viewers
-    private let formReaders: FormReaders
-    private let frames: Frames
-    private let feeds: FeedRoutes
-    private let peopleLists: PeopleLists
-    private let personViews: PersonViews
-    private let postLists: PostLists
-    private let remoteUsers: RemoteUsers
-    private let siteSummary: SiteSummary
-    private let timelineViews: TimelineViews
-    private let pageCache: ResponseCache<CachedPage>
-
-    init(
-        accounts: AccountService, blogView: BlogView, site: SiteService, timelines: TimelineService,
-        cluster: any ClusterView, positions: LatestPosition, viewers: Viewers, formReaders: FormReaders, frames: Frames,
-        feeds: FeedRoutes,
-        peopleLists: PeopleLists, personViews: PersonViews, postLists: PostLists, remoteUsers: RemoteUsers,
-        siteSummary: SiteSummary, timelineViews: TimelineViews, cacheBytes: Int
-    ) {
-        self.accounts = accounts
-        self.blogView = blogView
-        self.site = site
-        self.timelines = timelines
-        self.cluster = cluster
-        self.positions = positions
-        self.viewers = viewers
-        self.formReaders = formReaders
-        self.frames = frames
-        self.feeds = feeds
-        self.peopleLists = peopleLists
-        self.personViews = personViews
-        self.postLists = postLists
-        self.remoteUsers = remoteUsers
-        self.siteSummary = siteSummary
-        self.timelineViews = timelineViews
-        pageCache = ResponseCache(byteLimit: cacheBytes)
-    }
+struct TimelinePages: PageArea {
+    let parts: PageParts
+    private var feeds: FeedRoutes { FeedRoutes(parts: parts) }
+    private var personViews: PersonViews { PersonViews(parts: parts) }
 
     func addRoutes(to routes: inout Routes) {
         addTimelines(to: &routes)
@@ -58,36 +18,33 @@ final class TimelinePages: Sendable {
 
     /// The routes are `.shared`, because a cached page costs almost nothing. Other pages are rendered on the readers' threads.
     private func addTimelines(to routes: inout Routes) {
-        routes.on(.get, "/", by: .shared) { [self] in try await timeline(.everyone, $0) }
+        routes.on(.get, "/", by: .shared) { try await timeline(.everyone, $0) }
         for path in ["/@:user", "/users/:user"] {
-            routes.on(.get, path, by: .shared) { [self] context in
+            routes.on(.get, path, by: .shared) { context in
                 if let feed = FeedKind.split(context.parameter("user")) {
                     return try await feeds.feed(.user(AccountName(feed.name)), feed.kind, context)
                 }
                 return try await timeline(.user(Self.user(context)), context, .posts)
             }
         }
-        routes.on(.get, "/tags/:topic", by: .shared) { [self] context in
+        routes.on(.get, "/tags/:topic", by: .shared) { context in
             let name = context.parameter("topic")
             if let feed = FeedKind.split(name) { return try await feeds.feed(.topic(feed.name), feed.kind, context) }
             return try await timeline(.topic(name), context)
         }
-        routes.on(.get, "/topics/:topic", by: .shared) { [self] in try await timeline(.topic($0.parameter("topic")), $0)
-        }
+        routes.on(.get, "/topics/:topic", by: .shared) { try await timeline(.topic($0.parameter("topic")), $0) }
     }
 
     private func addPeople(to routes: inout Routes) {
         for tab in PersonTab.usual where tab != .posts {
-            routes.on(.get, "/@:user\(tab.rawValue)", by: .shared) { [self] in
-                try await timeline(.user(Self.user($0)), $0, tab)
-            }
+            routes.on(.get, "/@:user\(tab.rawValue)", by: .shared) { try await timeline(.user(Self.user($0)), $0, tab) }
             for kind in FeedKind.allCases {
-                routes.on(.get, "/@:user\(tab.rawValue)\(kind.suffix)", by: .shared) { [self] in
+                routes.on(.get, "/@:user\(tab.rawValue)\(kind.suffix)", by: .shared) {
                     try await feeds.feed(.user(Self.user($0)), kind, $0, tab)
                 }
             }
         }
-        routes.on(.get, "/@:user/tagged/:topic", by: .shared) { [self] context in
+        routes.on(.get, "/@:user/tagged/:topic", by: .shared) { context in
             let topic = context.parameter("topic")
             if let (name, kind) = FeedKind.split(topic) {
                 return try await feeds.feed(.user(Self.user(context)), kind, context, .tagged(name))
@@ -120,12 +77,12 @@ final class TimelinePages: Sendable {
         // Every request needs the steps above. The rest is the same for all viewers who are not signed in, so it is cached.
         let address = AnswerAddress(context, language: say.code)
         let revision = viewer.user == nil && !isStale ? blogView.revision : nil
-        if let revision, let page = pageCache.answer(at: address, revision: revision) {
+        if let revision, let page = parts.pageCache.answer(at: address, revision: revision) {
             return page.response(to: context)
         }
         return try await context.respondAmongReaders { context in
             // After a change, many requests arrive at once. The first one makes the page for all.
-            if let revision, let page = pageCache.answer(at: address, revision: revision) {
+            if let revision, let page = parts.pageCache.answer(at: address, revision: revision) {
                 return page.response(to: context)
             }
             let banner = isStale ? Frame.staleBanner(say) : nil
@@ -137,7 +94,7 @@ final class TimelinePages: Sendable {
             let made = CachedPage(
                 Templates.piece(shared, template: "timeline", in: say),
                 of: Response.page([], in: say, status: status, colours: shared.frame.colours))
-            pageCache.keep(made, bytes: made.byteCount, at: address, revision: revision)
+            parts.pageCache.keep(made, bytes: made.byteCount, at: address, revision: revision)
             return made.response(to: context)
         }
     }

@@ -5,18 +5,8 @@ import MicroblogHTTP
 import TupleSpace
 
 /// Makes the parts that pages with a timeline share.
-package final class TimelineViews: Sendable {
-    private let relationships: RelationshipService
-    private let timelines: TimelineService
-    private let frames: Frames
-    private let postLists: PostLists
-
-    init(relationships: RelationshipService, timelines: TimelineService, frames: Frames, postLists: PostLists) {
-        self.relationships = relationships
-        self.timelines = timelines
-        self.frames = frames
-        self.postLists = postLists
-    }
+package struct TimelineViews: PagePart {
+    package let parts: PageParts
 
     /// The page of the selected posts that the address asks for.
     func view(
@@ -74,4 +64,8 @@ package final class TimelineViews: Sendable {
         }
         (view.hasTopics, view.hasUsers) = (!view.topics.isEmpty, !view.users.isEmpty)
     }
+}
+
+extension PagePart {
+    package var timelineViews: TimelineViews { TimelineViews(parts: parts) }
 }

@@ -1,0 +1,29 @@
+import HTTPServer
+import Microblog
+import MicroblogHTTP
+
+/// The services and caches that all areas of a gateway's API share.
+package final class APIParts: Sendable {
+    let microblog: Microblog
+    let limits: RequestLimits
+    let passwords: PasswordGuard
+    let openRequests: OpenRequests
+    let streams: MastodonStreams
+    let heartbeat: Duration
+    let cache: CallCache
+    let avatars: AvatarCache
+
+    package init(
+        microblog: Microblog, limits: RequestLimits, passwords: PasswordGuard, openRequests: OpenRequests,
+        streams: MastodonStreams, heartbeat: Duration, caches: CacheSizes
+    ) {
+        self.microblog = microblog
+        self.limits = limits
+        self.passwords = passwords
+        self.openRequests = openRequests
+        self.streams = streams
+        self.heartbeat = heartbeat
+        cache = CallCache(view: microblog.view, bytes: caches.responses)
+        avatars = AvatarCache(bytes: caches.avatars)
+    }
+}
