@@ -124,6 +124,17 @@ struct ConnectionRuleTests {
         #expect(connection.writes == [false])
     }
 
+    @Test("a write that the socket has dropped fails, although the socket reports its error only later")
+    func droppedWrite() {
+        let connection = connection(asked: "GET / HTTP/1.1\r\n\r\n")
+        connection.respond(Self.stream)
+        connection.feed(.writePart([1]))
+        connection.dropsWrites = true
+        connection.feed(.writePart([2]))
+        connection.feed(.failed)
+        #expect(connection.writes == [true, false])
+    }
+
     @Test("a connection stops reading after a request that waits, and still notices a hang-up")
     func pausedReading() {
         let connection = connection(asked: "GET / HTTP/1.1\r\n\r\n")

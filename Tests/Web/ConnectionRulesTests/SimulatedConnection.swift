@@ -19,6 +19,8 @@ final class SimulatedConnection {
     var acknowledges = true
     var isEstablished = true
     var isReset = false
+    /// Whether the socket has failed, but not yet said so.
+    var dropsWrites = false
     /// The bytes that the socket has taken.
     var bytes: [UInt8] = []
     var output: String {
@@ -116,6 +118,7 @@ final class SimulatedConnection {
     private func performEffects() {
         while let effect = state.nextEffect() {
             switch effect {
+            case .write where dropsWrites: state.apply(.wrote(unsent: 0, written: .max), at: now)
             case .write(let head, let body, let tail):
                 socketWrites += 1
                 queued += head + body + tail

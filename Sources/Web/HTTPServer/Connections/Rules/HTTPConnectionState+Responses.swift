@@ -63,7 +63,8 @@ extension HTTPConnectionState {
 
     mutating func wakeWriter() {
         guard isWriterWaiting else { return }
-        let isOpen = stage == .open && exchange != nil && webSocket?.isClosing != true
+        // A socket that has dropped a write has an empty queue, and reports its error only later.
+        let isOpen = stage == .open && exchange != nil && webSocket?.isClosing != true && written != .max
         guard !isOpen || unsent == 0 else { return }
         isWriterWaiting = false
         emit(.partWritten(isOpen ? .success(()) : .failure(.closed)))

@@ -128,7 +128,7 @@ struct HTTPConnectionState {
     var bodyBytes: UInt64 = 0
     /// Bytes that wait for the socket to take them.
     private(set) var unsent = 0
-    /// All bytes that were written since the connection began.
+    /// All bytes that were written since the connection began, or `max` once the socket has dropped a write.
     private(set) var written: UInt64 = 0
     private(set) var isReading = true
     private var hasKeepAlive = true
