@@ -3,6 +3,11 @@ protocol ParameterProperty {
     var field: any Field { get }
 }
 
+/// `OptionTable`, without its generic parameter.
+protocol TableProperty {
+    var fields: [any Field] { get }
+}
+
 /// `OptionGroup`, without its generic parameter.
 protocol GroupProperty {
     var title: String? { get }
@@ -26,15 +31,21 @@ struct Form {
             // The compiler stores a property's wrapper under the property's name, with an underscore in front.
             guard let name = child.label, name.hasPrefix("_") else { continue }
             if let property = child.value as? any ParameterProperty {
-                var parameter = property.field.declaration
-                parameter.attach(toProperty: name.dropFirst(), section: section)
-                parameters.append(parameter)
-                fields.append(property.field)
+                add(property.field, ofProperty: name.dropFirst(), section: section)
+            } else if let table = child.value as? any TableProperty {
+                for field in table.fields { add(field, ofProperty: name.dropFirst(), section: section) }
             } else if let group = child.value as? any GroupProperty {
                 collect(from: group.arguments, section: group.title ?? section)
             }
         }
         structs.append(arguments)
+    }
+
+    private mutating func add(_ field: any Field, ofProperty name: Substring, section: String?) {
+        var parameter = field.declaration
+        parameter.attach(toProperty: name, section: section)
+        parameters.append(parameter)
+        fields.append(field)
     }
 
     /// Sets and validates the properties.

@@ -35,106 +35,8 @@ struct ServeCommand: AsyncParsableCommand {
             kill -9 it continues from its data directory. Once it has started, SIGUSR1 makes it take a snapshot.
             """)
 
-    @Option(help: Setting.data.help)
-    var data: String?
-    @Option(help: Setting.name.help)
-    var name: String?
-    @Option(help: Setting.plan.help)
-    var plan: String?
-    @Option(help: Setting.join.help)
-    var join: String?
-    @Option(help: Setting.clusterServers.help)
-    var clusterServers: String?
-    @Option(help: Setting.clusterSecretFile.help)
-    var clusterSecretFile: String?
-    @Option(help: Setting.announce.help)
-    var announce: String?
-    @Option(name: .customLong("announce-http"), help: Setting.announceHTTP.help)
-    var announceHTTP: String?
-    @Option(help: Setting.clientFile.help)
-    var clientFile: String?
-    @Option(help: Setting.members.help)
-    var members: String?
-    @Option(help: Setting.peer.help)
-    var peer: String?
-    @Option(help: Setting.client.help)
-    var client: String?
-    @Option(help: Setting.http.help)
-    var http: String?
-    @Option(help: Setting.httpRedirect.help)
-    var httpRedirect: String?
-    @Flag(
-        help: """
-            Let clients and browsers on other machines connect. Until the first account exists, anyone who reaches the two \
-            ports can read and write everything. (STARLING_OPEN=yes)
-            """)
-    var open = false
-    @Option(help: Setting.webCertificate.help)
-    var webCertificate: String?
-    @Option(help: Setting.webCertificateKey.help)
-    var webCertificateKey: String?
-    @Option(help: Setting.acmeServer.help)
-    var acmeServer: String?
-    @Option(help: Setting.acmeEmail.help)
-    var acmeEmail: String?
-    @Option(help: Setting.publicAddress.help)
-    var publicAddress: String?
-    @Option(help: Setting.trustedProxies.help)
-    var trustedProxies: String?
-    @Option(help: Setting.outgoingHost.help)
-    var outgoingHost: [String] = []
-    @Option(help: Setting.outgoingProxy.help)
-    var outgoingProxy: String?
-    @Option(help: Setting.objectStore.help)
-    var objectStore: String?
-    @Option(help: Setting.objectStoreRegion.help)
-    var objectStoreRegion: String?
-    @Option(help: Setting.objectStoreKeyFile.help)
-    var objectStoreKeyFile: String?
-    @Option(help: Setting.backups.help)
-    var backups: String?
-    @Option(help: Setting.backupStore.help)
-    var backupStore: String?
-    @Flag(
-        name: .customLong("no-request-limits"),
-        help: "Do not limit how often a client may send HTTP requests: for benchmarks. (STARLING_REQUEST_LIMITS=no)")
-    var noRequestLimits = false
-    @Option(help: Setting.transport.help)
-    var transport: String?
-    @Option(help: Setting.certificate.help)
-    var certificate: String?
-    @Option(help: Setting.certificateKey.help)
-    var certificateKey: String?
-    @Option(help: Setting.authority.help)
-    var authority: String?
-    @Flag(
-        name: .customLong("no-curve"),
-        help: "Do not encrypt connections, on any server: for tests and benchmarks. (STARLING_CURVE=no)")
-    var noCurve = false
-    @Option(help: Setting.snapshotEntries.help)
-    var snapshotEntries: String?
-    @Option(help: Setting.trailingEntries.help)
-    var trailingEntries: String?
-    @Option(help: Setting.memoryMebibytes.help)
-    var memoryMebibytes: String?
-    @Option(help: Setting.diskMebibytes.help)
-    var diskMebibytes: String?
-    @Option(help: Setting.trailingMebibytes.help)
-    var trailingMebibytes: String?
-    @Option(help: Setting.segmentMebibytes.help)
-    var segmentMebibytes: String?
-    @Flag(
-        name: .customLong("lease-reads"),
-        help: """
-            While this server leads, answer linearizable reads without asking the others. This is safe only if, over a \
-            tenth of a second, no server's clock runs faster than another's by half; a virtual machine that is paused \
-            and resumed with its clock set back breaks that. (STARLING_LEASE_READS=yes)
-            """)
-    var leaseReads = false
-    @Option(help: Setting.logFormat.help)
-    var logFormat: String?
-    @Option(help: Setting.logLevel.help)
-    var logLevel: String?
+    @OptionTable(Setting.flagsOfServer)
+    var flags: [Setting: [String]]
     @Option(help: Settings.configHelp)
     var config: String?
     @Flag(
@@ -170,27 +72,7 @@ struct ServeCommand: AsyncParsableCommand {
         ServerMemory.tuneAllocator()
         ServerMemory.spareAddresses()
         let settings = try Settings(
-            flags: [
-                .data: data, .name: name, .plan: plan, .join: join, .clientFile: clientFile,
-                .clusterServers: clusterServers, .clusterSecretFile: clusterSecretFile, .announce: announce,
-                .announceHTTP: announceHTTP,
-                .members: members, .open: open ? "yes" : nil, .peer: peer, .client: client, .http: http,
-                .httpRedirect: httpRedirect,
-                .transport: transport, .certificate: certificate, .certificateKey: certificateKey,
-                .authority: authority, .webCertificate: webCertificate, .webCertificateKey: webCertificateKey,
-                .acmeServer: acmeServer, .acmeEmail: acmeEmail,
-                .publicAddress: publicAddress, .trustedProxies: trustedProxies,
-                .outgoingHost: outgoingHost.isEmpty ? nil : outgoingHost.joined(separator: ","),
-                .outgoingProxy: outgoingProxy,
-                .objectStore: objectStore, .objectStoreRegion: objectStoreRegion,
-                .objectStoreKeyFile: objectStoreKeyFile, .backups: backups, .backupStore: backupStore,
-                .requestLimits: noRequestLimits ? "no" : nil,
-                .curve: noCurve ? "no" : nil, .leaseReads: leaseReads ? "yes" : nil,
-                .snapshotEntries: snapshotEntries, .trailingEntries: trailingEntries,
-                .trailingMebibytes: trailingMebibytes, .segmentMebibytes: segmentMebibytes,
-                .memoryMebibytes: memoryMebibytes, .diskMebibytes: diskMebibytes, .logFormat: logFormat,
-                .logLevel: logLevel,
-            ], config: config)
+            flags: flags.mapValues { $0.isEmpty ? nil : $0.joined(separator: ",") }, config: config)
         let listed = try await ListedStart.begin(settings)
         var plan = try await ServePlan(settings)
         listed?.complete(&plan)

@@ -65,6 +65,15 @@ enum Setting: String, CaseIterable {
         "STARLING_" + String(key.uppercased().map { $0 == "-" ? "_" : $0 })
     }
 
+    /// How the command line of `serve` gives a setting.
+    private enum ServeFlag {
+        case value, repeatedValue
+        /// `--key` means yes, and `--no-key` means no. The flag has its own help text.
+        case yes(String), no(String)
+        /// Other users of the machine can read a command line.
+        case absent
+    }
+
     /// Everything about a setting but its name.
     private struct Record {
         var meaning: String
@@ -74,10 +83,11 @@ enum Setting: String, CaseIterable {
         var isList = false
         var isSecret = false
         var isOfServer = true
+        var flag: ServeFlag
 
         init(
             _ meaning: String, _ valueName: String, standard: String? = nil, isList: Bool = false,
-            isSecret: Bool = false, isOfServer: Bool = true
+            isSecret: Bool = false, isOfServer: Bool = true, flag: ServeFlag? = nil
         ) {
             self.meaning = meaning
             self.valueName = valueName
@@ -85,6 +95,7 @@ enum Setting: String, CaseIterable {
             self.isList = isList
             self.isSecret = isSecret
             self.isOfServer = isOfServer
+            self.flag = flag ?? (isSecret ? .absent : .value)
         }
     }
 
@@ -111,6 +122,22 @@ enum Setting: String, CaseIterable {
         return ArgumentHelp("\(meaning)\(byDefault) (\(environmentName))", valueName: record.valueName)
     }
 
+    /// The flags of `serve`. Those that clients have, too, come last.
+    static var flagsOfServer: [OptionTable<Setting>.Row] {
+        let ordered = allCases.drop { $0 != .data } + allCases.prefix { $0 != .data }
+        return ordered.filter(\.isOfServer).compactMap(\.flag)
+    }
+
+    private var flag: OptionTable<Setting>.Row? {
+        switch record.flag {
+        case .value: (self, key, .option, help)
+        case .repeatedValue: (self, key, .repeatedOption, help)
+        case .yes(let text): (self, key, .flag("yes"), ArgumentHelp("\(text) (\(environmentName)=yes)"))
+        case .no(let text): (self, "no-\(key)", .flag("no"), ArgumentHelp("\(text) (\(environmentName)=no)"))
+        case .absent: nil
+        }
+    }
+
     private var record: Record {
         switch self {
         case .servers:
@@ -134,7 +161,10 @@ enum Setting: String, CaseIterable {
             Record(
                 "How long a request is tried, at one server after another, in seconds.", "seconds", standard: "10",
                 isOfServer: false)
-        case .curve: Record("Whether connections are encrypted: yes or no.", "yes|no", standard: "yes")
+        case .curve:
+            Record(
+                "Whether connections are encrypted: yes or no.", "yes|no", standard: "yes",
+                flag: .no("Do not encrypt connections, on any server: for tests and benchmarks."))
         case .user:
             Record(
                 "The user name to post as: letters, digits and _. Default: your login name.", "name", isOfServer: false)
@@ -165,7 +195,11 @@ enum Setting: String, CaseIterable {
                 "Members to know from the start, as `starling cluster members --json` prints them: for a server that was "
                     + "away while the others moved.", "file")
         case .open:
-            Record("Whether clients and browsers on other machines may connect: yes or no.", "yes|no", standard: "no")
+            Record(
+                "Whether clients and browsers on other machines may connect: yes or no.", "yes|no", standard: "no",
+                flag: .yes(
+                    "Let clients and browsers on other machines connect. Until the first account exists, anyone who "
+                        + "reaches the two ports can read and write everything."))
         case .peer: Record("Where to listen for the other servers.", "host:port")
         case .client: Record("Where to listen for native clients.", "host:port")
         case .http: Record("Where to listen for HTTP.", "host:port")
@@ -216,16 +250,16 @@ enum Setting: String, CaseIterable {
         case .requestLimits:
             Record(
                 "Whether there are limits on how often a client may send HTTP requests: yes or no.", "yes|no",
-                standard: "yes")
+                standard: "yes", flag: .no("Do not limit how often a client may send HTTP requests: for benchmarks."))
         case .outgoingHost:
             Record(
                 "The addresses of hosts in your private network that the server may contact, such as push.example=10.0.0.5, or "
                     + "push.example=http://10.0.0.5:8080 without encryption. All other requests go only to the public Internet.",
-                "host=address,…", isList: true)
+                "host=address,…", isList: true, flag: .repeatedValue)
         case .outgoingProxy:
             Record(
                 "An HTTP proxy for requests to the Internet, such as http://proxy.internal:3128 or http://user:password@10.0.0.2:3128.",
-                "url", isSecret: true)
+                "url", isSecret: true, flag: .value)
         case .objectStore:
             Record(
                 "An S3-compatible bucket for the pictures, the same on all servers, such as "
@@ -270,7 +304,11 @@ enum Setting: String, CaseIterable {
         case .leaseReads:
             Record(
                 "Whether the leader answers linearizable reads without asking the others: yes or no.", "yes|no",
-                standard: "no")
+                standard: "no",
+                flag: .yes(
+                    "While this server leads, answer linearizable reads without asking the others. This is safe only "
+                        + "if, over a tenth of a second, no server's clock runs faster than another's by half; a "
+                        + "virtual machine that is paused and resumed with its clock set back breaks that."))
         case .logFormat:
             Record("How log lines look: plain, text (with time and level) or json.", "format", standard: "plain")
         case .logLevel:
