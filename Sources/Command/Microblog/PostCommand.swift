@@ -137,7 +137,7 @@ struct PostCommand: AsyncParsableCommand {
             let (id, topic) = (status.member("id") ?? "", status.member("topic") ?? "")
             if json {
                 Terminal.json(["id": .string(id), "user": .string(author), "topic": .string(topic), "local_only": true])
-            } else if GroupID.isReserved(topic), let title = status["group"]?.member("title") {
+            } else if PostTopic(topic).isGroup, let title = status["group"]?.member("title") {
                 Terminal.line("posted in \(title.harmless()) as \(author): id \(id)")
             } else {
                 Terminal.line("posted for members under \(topic) as \(author): id \(id)")

@@ -29,7 +29,7 @@ struct PostText {
     init(_ status: JSON) {
         post = Post(
             id: TupleID(status.member("id").flatMap { UInt64($0) } ?? 0),
-            user: AccountName(status["account"]?.member("acct") ?? ""), topic: status.member("topic") ?? "",
+            user: AccountName(status["account"]?.member("acct") ?? ""), topic: PostTopic(status.member("topic") ?? ""),
             // Older servers send the text only as HTML, followed by the topic.
             message: status.member("message") ?? Self.plain(status.member("content") ?? ""))
         time =
@@ -37,7 +37,7 @@ struct PostText {
         warning = status.member("spoiler_text") ?? ""
         visibility = status.member("visibility").flatMap(Visibility.init) ?? .public
         isMembersOnly = status["local_only"]?.isTrue == true
-        if GroupID.isReserved(post.topic) { group = status["group"] }
+        if post.topic.isGroup { group = status["group"] }
     }
 
     /// Prints one page of a list.
@@ -52,7 +52,7 @@ struct PostText {
         let audience =
             (visibility == .public ? "" : "  \(visibility.rawValue)") + (isMembersOnly ? "  members only" : "")
         let place = group?.member("title").map { $0.isEmpty ? "a former group" : "the group \($0.harmless())" }
-        let head = "\(Self.text(time))  \(post.user) in \(place ?? post.topic)  (\(post.id))"
+        let head = "\(Self.text(time))  \(post.user) in \(place ?? post.topic.text)  (\(post.id))"
         Terminal.line(indent + head + (place == nil ? audience : ""))
         if !warning.isEmpty {
             show("Content warning: \(warning)\(warnings.open ? "" : " (--open shows the text)")", indent)
@@ -71,7 +71,7 @@ struct PostText {
     var json: JSON {
         let members: JSON = [
             "id": .string(post.id.description), "time": .string(Self.text(time)), "user": .name(post.user),
-            "topic": .string(post.topic), "message": .string(post.message), "warning": .string(warning),
+            "topic": .string(post.topic.text), "message": .string(post.message), "warning": .string(warning),
             "visibility": .string(visibility.rawValue), "local_only": .bool(isMembersOnly),
         ]
         return group.map { members.adding(["group": $0]) } ?? members

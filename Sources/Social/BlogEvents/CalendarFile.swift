@@ -21,7 +21,7 @@ struct CalendarFile {
             "UID:\(Self.escaped(uid))", "DTSTAMP:\(Self.utc(changed))", "SEQUENCE:\(sequence)",
             "DTSTART:\(Self.utc(plan.start.moment))", plan.end.map { "DTEND:\(Self.utc($0.moment))" },
             "SUMMARY:\(Self.escaped(title))", "DESCRIPTION:\(Self.escaped(description))",
-            plan.place.isEmpty ? nil : "LOCATION:\(Self.escaped(plan.place))", "URL:\(url)",
+            plan.occasion.place.isEmpty ? nil : "LOCATION:\(Self.escaped(plan.occasion.place))", "URL:\(url)",
             "STATUS:\(plan.isCancelled ? "CANCELLED" : "CONFIRMED")", "END:VEVENT", "END:VCALENDAR",
         ]
         return lines.compactMap { $0.map(Self.folded) }.joined()

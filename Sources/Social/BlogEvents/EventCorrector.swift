@@ -41,6 +41,6 @@ package final class EventCorrector {
     }
 
     private func corrected(_ plan: EventPlan, at now: WallTime) -> EventPlan? {
-        try? tables.zone(plan.zone).corrected(plan, at: now)
+        try? tables.zone(plan.occasion.zone).corrected(plan, at: now)
     }
 }

@@ -11,8 +11,7 @@ package struct EventRedrafts: BlogService {
     /// Call this before an app deletes an event.
     package func expect(_ plan: EventPlan, by user: SignedInUser) async throws {
         guard clock.now < plan.start.moment else { return }
-        var copy = EventPlan(start: plan.start, end: plan.end, zone: plan.zone, place: plan.place)
-        copy.edition = plan.edition
+        let copy = EventPlan(plan.occasion, edition: plan.edition)
         let fields = DeletedEvent.fields(user: user.name, plan: copy)
         let steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(DeletedEvent.template(of: user.name))),

@@ -63,7 +63,7 @@ package struct EventService: BlogService {
     package func usualZone(inTopic topic: String, for reader: Reader) -> String? {
         index.read { state in
             let latest = state.events.posts(inTopic: topic, from: .epoch, latestFirst: true, for: reader, limit: 1)
-            return latest.first.flatMap { state.details(of: $0)?.event?.zone }
+            return latest.first.flatMap { state.details(of: $0)?.event?.occasion.zone }
         }
     }
 
@@ -91,9 +91,9 @@ package struct EventService: BlogService {
     /// The answers stay, and a cancelled event stays cancelled.
     package func change(_ id: TupleID, to new: EventPlan, saying text: String, as user: SignedInUser) async throws {
         try await revise(id, saying: text, as: user) { plan in
-            let former = plan.zone == new.zone ? plan.edition : nil
+            let former = plan.occasion.zone == new.occasion.zone ? plan.edition : nil
             plan.edition = (areCorrected ? new.edition?.orNewer(former) : nil) ?? former
-            (plan.start, plan.end, plan.zone, plan.place) = (new.start, new.end, new.zone, new.place)
+            plan.occasion = new.occasion
         }
     }
 
@@ -111,7 +111,7 @@ package struct EventService: BlogService {
             var plan = former
             change(&plan)
             let now = clock.now
-            try plan.check(replacing: former, now: now)
+            try plan.occasion.check(replacing: former.occasion, now: now)
             if plan.start.moment != former.start.moment || former.isCancelled && !plan.isCancelled {
                 plan.restartReminders(at: now)
             }

@@ -31,7 +31,8 @@ struct EnteredEvent {
         let title = text.prefix { !$0.isNewline }
         values = [
             .title: String(title), .description: String(text[title.endIndex...].drop(while: \.isNewline)),
-            .start: plan.start.localText, .startOffset: plan.start.offsetText, .zone: plan.zone, .place: plan.place,
+            .start: plan.start.localText, .startOffset: plan.start.offsetText, .zone: plan.occasion.zone,
+            .place: plan.occasion.place,
         ]
         (values[.end], values[.endOffset]) = (plan.end?.localText, plan.end?.offsetText)
     }
@@ -54,7 +55,7 @@ struct EnteredEvent {
         } else {
             problems[.description] = PostRules.problem(message: text, limit: textLimit)?.phrase.sentence
         }
-        problems[.place] = EventPlan.problem(place: self[.place])
+        problems[.place] = Occasion.problem(place: self[.place])
         let zone: ZoneRules
         do { zone = try ZoneTables.system.zone(ofEvent: self[.zone]) } catch {
             problems[.zone] =
@@ -63,14 +64,13 @@ struct EnteredEvent {
                 : Phrase("This server cannot read its time zones. Ask an admin to install the package tzdata.")
             return nil
         }
-        let stored = former?.zone == zone.name ? former : nil
+        let stored = former?.occasion.zone == zone.name ? former : nil
         let end = self[.end].isEmpty ? nil : time(.end, offset: .endOffset, in: zone, stored: stored?.end)
         guard let start = time(.start, offset: .startOffset, in: zone, stored: stored?.start) else { return nil }
-        if start.moment != former?.start.moment { problems[.start] = EventPlan.problem(start: start, now: now) }
-        if let end { problems[.end] = EventPlan.problem(end: end, after: start, now: now) }
-        var plan = EventPlan(start: start, end: end, zone: zone.name, place: self[.place])
-        plan.edition = zone.edition
-        return problems.isEmpty ? plan : nil
+        if start.moment != former?.start.moment { problems[.start] = Occasion.problem(start: start, now: now) }
+        if let end { problems[.end] = Occasion.problem(end: end, after: start, now: now) }
+        let occasion = Occasion(start: start, end: end, zone: zone.name, place: PostRules.plain(title: self[.place]))
+        return problems.isEmpty ? EventPlan(occasion, edition: zone.edition) : nil
     }
 
     private mutating func time(_ field: Field, offset: Field, in zone: ZoneRules, stored: EventTime?) -> EventTime? {

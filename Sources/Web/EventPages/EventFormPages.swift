@@ -49,8 +49,7 @@ struct EventFormPages: PageArea {
         draft.quotePolicy = viewer.quotePolicy
         draft.details.isMembersOnly = readers.areMembers
         draft.details.language = viewer.writtenLanguage ?? viewer.say.code
-        draft.details.event = plan
-        if !events.areCorrected { draft.details.event?.edition = nil }
+        draft.details.question = .event(events.areCorrected ? plan : EventPlan(plan.occasion))
         do {
             guard try await posts.audience(of: draft, as: user).group?.topic == readers.topic else {
                 entered.problems[.audience] = Phrase("The text names a group. Choose that group, or remove its name.")

@@ -31,11 +31,11 @@ package struct NextEvents: PagePart {
         let items: [HTML] = events.map { event in
             let (post, text) = (event.post, EventText(event.plan, say))
             let filter = event.status.filterTitle(in: .home).map { say("Filtered: \($0)") }
-            let own = post.poll?.ownChoices.first.flatMap { EventAnswer(rawValue: $0) }
+            let own = post.results?.ownChoices.first.flatMap { EventAnswer(rawValue: $0) }
             let state =
                 event.plan.isCancelled
                 ? say("This event is cancelled.") : own.map { say("Your answer: \(say($0.title))") }
-            let place = filter == nil && post.details.warning.isEmpty ? event.plan.place : ""
+            let place = filter == nil && post.details.warning.isEmpty ? event.plan.occasion.place : ""
             let notes: [HTML] = [place, state ?? ""].filter { !$0.isEmpty }.map { "<bdi>\($0)</bdi>" }
             return """
                 <li><a href="\(PagePath.post(event.id, by: event.status.account.name))"><bdi>\(filter ?? event.title)</bdi></a>\

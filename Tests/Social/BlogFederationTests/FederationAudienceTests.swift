@@ -236,7 +236,7 @@ struct FederationAudienceTests {
             let secret = try await site.post("for friends", .private)
             _ = try await site.takeEntries()
             for visibility in [Visibility.private, .direct] {
-                var draft = Draft(message: "I agree", answers: secret)
+                var draft = Draft(message: "I agree", inReplyTo: secret)
                 draft.visibility = visibility
                 _ = try await site.blog.posts.post(draft, as: carol)
             }

@@ -164,7 +164,7 @@ struct FederationReceivingTests {
             await site.receive(.post(try Site.note("hi"), answers: known))
             let reply = try #require(site.federation.post(uri: "https://b.example/p/1"))
             let status = try await site.blog.timelines.status(reply.id, for: "carol")
-            #expect(status.original.post.topic == Post.noTopic && status.original.post.parent == nil)
+            #expect(status.original.post.topic == .none && status.original.post.parent == nil)
         }
     }
 
@@ -221,7 +221,7 @@ struct FederationReceivingTests {
             #expect(await site.receive(.post(note, answers: post)) == .done)
             let known = try #require(site.federation.post(uri: note.id))
             let status = try await site.blog.timelines.status(known.id, for: nil).original.post
-            #expect(status.pictures.count == 16 && status.pictures.allSatisfy { $0.address.hasPrefix("/proxy/") })
+            #expect(status.attachments.count == 16 && status.attachments.allSatisfy { $0.address.hasPrefix("/proxy/") })
             #expect(status.message.utf8.count <= FederationLimits.postBytes)
             // The link leads to the last picture, and to the rest of the text.
             #expect(status.message.hasSuffix(note.id))

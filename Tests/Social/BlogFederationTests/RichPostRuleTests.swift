@@ -70,7 +70,8 @@ struct RichPostRuleTests {
             let post = try await site.post("Tea?")
             _ = try await site.takeEntries()
             var details = PostDetails()
-            details.poll = try Poll(options: ["yes", "no"], lasting: 300, from: site.blog.clock.now - 3_900_000)
+            details.question = .poll(
+                try Poll(options: ["yes", "no"], lasting: 300, from: site.blog.clock.now - 3_900_000))
             let fact = Fact.details(by: "bob", post: post, details)
             _ = try await site.test.raw("bob").write(Tuple(fact.fields), to: fact.space, key: nil)
             try await eventually("the totals are in the outbox") { try await site.takeEntries().count == 1 }

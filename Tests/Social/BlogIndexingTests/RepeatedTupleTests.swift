@@ -26,7 +26,7 @@ struct RepeatedTupleTests {
         let other = TupleID.random(in: 1...4, using: &random)
         var details = PostDetails()
         if Bool.random(using: &random) {
-            details.images = [AttachedPicture(id: other + 50, description: "", width: 3, height: 4)]
+            details.attachments = [AttachedPicture(id: other + 50, description: "", width: 3, height: 4)]
         }
         switch Int.random(in: 0..<8, using: &random) {
         case 0: return .favourite(by: name, post: post, author: "ann")

@@ -74,10 +74,10 @@ struct ClockTests {
         try await use { test, time, bob, _ in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
             var draft = Draft(message: "Tea?")
-            draft.details.poll = try Poll(options: ["yes", "no"], lasting: 600, from: time.now)
+            draft.details.question = .poll(try Poll(options: ["yes", "no"], lasting: 600, from: time.now))
             let id = try await blog.posts.post(draft, as: bob)
             let voted = try await blog.posts.vote([0], in: id, as: alice)
-            #expect(voted.original.post.poll?.voters == 1)
+            #expect(voted.original.post.results?.voters == 1)
             time.pass(600_000)
             blog.index.endPolls(upTo: time.now)
             let told = try await blog.notifications.notifications(of: alice, StatusPage()).first?.notification

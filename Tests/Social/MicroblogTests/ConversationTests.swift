@@ -11,7 +11,7 @@ struct ConversationTests {
     private func say(
         _ message: String, to answered: TupleID? = nil, _ test: TestMicroblog, as user: SignedInUser
     ) async throws -> TupleID {
-        var draft = Draft(message: message, answers: answered)
+        var draft = Draft(message: message, inReplyTo: answered)
         draft.visibility = .direct
         return try await test.microblog.posts.post(draft, as: user)
     }

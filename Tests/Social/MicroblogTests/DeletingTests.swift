@@ -13,9 +13,9 @@ struct DeletingTests {
         let (blog, carol) = (test.microblog, try await test.signIn("carol"))
         var draft = Draft(message: "look", topic: "tea")
         let gif = Array(smallGIF().utf8)
-        draft.details.images = [try await blog.pictures.upload(gif, description: "Two herons", as: bob)]
+        draft.details.attachments = [try await blog.pictures.upload(gif, description: "Two herons", as: bob)]
         let post = try await blog.posts.post(draft, as: bob)
-        _ = try await blog.posts.post(.init(message: "fine", answers: post), as: carol)
+        _ = try await blog.posts.post(.init(message: "fine", inReplyTo: post), as: carol)
         for mark in [Mark.favourite, .boost, .bookmark] { try await blog.posts.mark(post, mark, true, as: carol) }
         try await blog.posts.edit(post, "look here", draft.details, as: bob)
         return post
@@ -60,7 +60,9 @@ struct DeletingTests {
                 let now = status.original.post
                 #expect(status.id == post && now.message == "look here" && now.details == former.details)
                 #expect(now.isFavourite && now.isBoosted && now.isBookmarked && now.replies == 1 && now.edited != nil)
-                #expect(try await blog.pictures.picture(now.details.images[0].id, key: nil, for: nil)?.isForAll == true)
+                #expect(
+                    try await blog.pictures.picture(now.details.attachments[0].id, key: nil, for: nil)?.isForAll == true
+                )
                 await expectProblem(.notFound) { try await blog.posts.restore(post, as: who) }
             }
         }

@@ -45,7 +45,7 @@ struct DemoSampleTests {
             for event in try await groupPosts() where event.original.post.details.event != nil {
                 _ = try await blog.posts.vote([EventAnswer.coming.rawValue], in: event.id, as: guest)
             }
-            #expect(try await groupPosts().compactMap(\.original.post.poll).map(\.voters) == [7, 6])
+            #expect(try await groupPosts().compactMap(\.original.post.results).map(\.voters) == [7, 6])
             #expect(try await blog.groups.mayCreate(guest))
         }
     }
@@ -58,10 +58,10 @@ struct DemoSampleTests {
             #expect(try await posts.count + groupPosts().count == count && count >= 50)
             let ages = posts.map { blog.clock.now.since(blog.clock.time(of: $0.id)).wholeMinutes }
             #expect(ages.count { $0 < 3 } == 1 && (2 * 1_440...4 * 1_440).contains(ages.last ?? 0))
-            let pictures = posts.flatMap(\.original.post.details.images)
+            let pictures = posts.flatMap(\.original.post.details.attachments)
             #expect(pictures.count == 5 && pictures.allSatisfy { !$0.description.isEmpty })
-            #expect(posts.compactMap(\.original.post.poll).map(\.voters) == [10])
-            let starlings = try #require(posts.first { !$0.original.post.details.images.isEmpty })
+            #expect(posts.compactMap(\.original.post.results).map(\.voters) == [10])
+            let starlings = try #require(posts.first { !$0.original.post.details.attachments.isEmpty })
             #expect(starlings.original.post.favourites == 6 && starlings.original.account.displayName == "Wren Ashby")
             #expect(try await blog.timelines.context(of: starlings.id, for: nil).descendants.count == 3)
             #expect(posts.contains { $0.original.post.details.language == "fr" })

@@ -27,7 +27,7 @@ struct EventTests {
 
         func post(in topic: String? = nil) async throws -> TupleID {
             var draft = Draft(message: "Regatta\n\nBring oars.", topic: topic)
-            draft.details.event = plan
+            draft.details.question = .event(plan)
             return try await blog.posts.post(draft, as: alice)
         }
 
@@ -42,7 +42,7 @@ struct EventTests {
 
         /// Posts the event again, in the zone of `TestZones`, as release 0.4.0 stores it.
         mutating func postInZone() async throws {
-            plan.zone = TestZones.name
+            plan.occasion.zone = TestZones.name
             id = try await post()
         }
 
@@ -59,7 +59,7 @@ struct EventTests {
         }
 
         func names(for reader: Reader?) async throws -> [[AccountName]]? {
-            try await blog.events.event(id, for: reader).post.poll?.names.map { $0.map(\.name) }
+            try await blog.events.event(id, for: reader).post.results?.names.map { $0.map(\.name) }
         }
 
         func notifications(_ kind: NotificationKind, _ user: SignedInUser, at server: Microblog? = nil)
@@ -76,7 +76,8 @@ struct EventTests {
             let start = EventTime(test.microblog.clock.now + .days(90), offsetMinutes: 0)
             var club = try await Club(
                 test: test, time: time, alice: test.signIn("alice"), bob: test.signIn("bob"),
-                carol: test.signIn("carol"), plan: EventPlan(start: start, zone: "UTC", place: "Boathouse"))
+                carol: test.signIn("carol"),
+                plan: EventPlan(Occasion(start: start, end: nil, zone: "UTC", place: "Boathouse")))
             club.id = try await club.post()
             try await body(&club)
         }
@@ -127,7 +128,7 @@ struct EventTests {
         try await use { club in
             try await club.answer(.coming, as: club.bob)
             try await club.answer(.notComing, as: club.carol)
-            club.plan.start = EventTime(club.plan.start.moment + .days(7), offsetMinutes: 0)
+            club.plan.occasion.start = EventTime(club.plan.start.moment + .days(7), offsetMinutes: 0)
             await expectProblem(.notAllowed) { try await club.blog.events.setCancelled(true, club.id, as: club.bob) }
             try await club.blog.events.setCancelled(isCancelled, club.id, as: club.alice)
             try await club.blog.events.change(club.id, to: club.plan, saying: "Regatta", as: club.alice)
@@ -160,7 +161,7 @@ struct EventTests {
     func deletedAuthor() async throws {
         try await use { club in
             var draft = Draft(message: "Picnic")
-            draft.details.event = club.plan
+            draft.details.question = .event(club.plan)
             club.id = try await club.blog.posts.post(draft, as: club.carol)
             try await club.answer(.coming, as: club.bob)
             try await club.answer(.notComing, as: club.alice)
@@ -175,11 +176,12 @@ struct EventTests {
         try await use { club in
             let blog = club.blog
             var (draft, named) = (Draft(message: "Regatta?"), PostDetails())
-            named.event = club.plan
-            draft.details.poll = try Poll(
-                options: ["Coming", "Maybe", "Not coming"], lasting: 600, from: blog.clock.now)
+            named.question = .event(club.plan)
+            draft.details.question = .poll(
+                try Poll(
+                    options: ["Coming", "Maybe", "Not coming"], lasting: 600, from: blog.clock.now))
             let poll = try await blog.posts.post(draft, as: club.alice)
-            #expect(try await blog.posts.vote([0], in: poll, as: club.bob).original.post.poll?.names == [])
+            #expect(try await blog.posts.vote([0], in: poll, as: club.bob).original.post.results?.names == [])
             await expectProblem(.invalid) { try await blog.posts.edit(poll, "Regatta", named, as: club.alice) }
             let forged = Fact(Fact.details(by: "alice", post: poll, named).fields)
             #expect(forged?.fields == Fact.details(by: "alice", post: poll, PostDetails()).fields)

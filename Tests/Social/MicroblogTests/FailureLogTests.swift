@@ -49,7 +49,7 @@ struct FailureLogTests {
         let lines = Lines()
         let log = FailureLog(lines.write)
         let post = Post(id: TupleID(1), user: "bob", topic: "secret", message: "secret")
-        log.record(Failure(.notAllowed, "only some may post in \(post.topic)"), failingTo: "post")
+        log.record(Failure(.notAllowed, "only some may post in \(post.topic.text)"), failingTo: "post")
         log.record(BlogError(.invalid, "There is no account \(post.message)."), failingTo: "post")
         log.record(PostService.PostHasChanged(post: post), failingTo: "post")
         let causes = ["not-allowed", "There is no account {1}. (invalid)", "PostHasChanged"]

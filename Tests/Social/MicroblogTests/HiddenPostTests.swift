@@ -34,11 +34,11 @@ struct HiddenPostTests {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             let first = try await blog.posts.post(.init(message: "first"), as: bob)
-            let early = try await blog.posts.post(.init(message: "early", answers: first), as: bob)
-            var draft = Draft(message: "secret", answers: first)
+            let early = try await blog.posts.post(.init(message: "early", inReplyTo: first), as: bob)
+            var draft = Draft(message: "secret", inReplyTo: first)
             draft.visibility = .direct
             let secret = try await blog.posts.post(draft, as: bob)
-            let open = try await blog.posts.post(.init(message: "open", answers: secret), as: bob)
+            let open = try await blog.posts.post(.init(message: "open", inReplyTo: secret), as: bob)
             func page(before last: TupleID?) async throws -> PostThread {
                 try await blog.timelines.thread(around: first, before: last, upTo: (5, 1), for: nil)
             }

@@ -13,7 +13,7 @@ struct IndexTableTests {
         var (plain, rich) = (PostDetails(), PostDetails())
         (plain.language, plain.application) = ("en", "Tusky")
         (rich.warning, rich.isSensitive) = ("spiders", true)
-        rich.images = [AttachedPicture(id: TupleID(9), description: "a spider", width: 3, height: 4)]
+        rich.attachments = [AttachedPicture(id: TupleID(9), description: "a spider", width: 3, height: 4)]
         // Swift takes these two names for equal.
         var (composed, decomposed) = (plain, plain)
         (composed.application, decomposed.application) = ("Caf\u{E9}", "Cafe\u{301}")

@@ -96,7 +96,7 @@ struct IrreversibleJobTests {
 
     private func withPicture(_ blog: Microblog, as user: SignedInUser) async throws -> Draft {
         var draft = Draft(message: "regretted")
-        draft.details.images = [try await blog.pictures.upload(Array(smallGIF().utf8), description: "", as: user)]
+        draft.details.attachments = [try await blog.pictures.upload(Array(smallGIF().utf8), description: "", as: user)]
         return draft
     }
 
@@ -131,7 +131,7 @@ struct IrreversibleJobTests {
             try await finish()
             await test.letLooseImagesGo()
             let (facts, picture) = try await (
-                blog.database.facts(about: post), blog.pictures.image(draft.details.images[0].id)
+                blog.database.facts(about: post), blog.pictures.image(draft.details.attachments[0].id)
             )
             #expect(facts.isEmpty == (deletion != .undone))
             #expect((picture == nil) == (deletion != .undone))
@@ -155,7 +155,7 @@ struct IrreversibleJobTests {
                 try await other.posts.delete(post, as: bob)
             }
             await test.letLooseImagesGo()
-            #expect(try await blog.pictures.image(draft.details.images[0].id) != nil)
+            #expect(try await blog.pictures.image(draft.details.attachments[0].id) != nil)
         }
     }
 }

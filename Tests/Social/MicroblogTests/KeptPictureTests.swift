@@ -117,7 +117,7 @@ struct KeptPictureTests {
                     return nil
                 }
                 var draft = Draft(message: "look")
-                draft.details.images = [image]
+                draft.details.attachments = [image]
                 _ = try? await other.posts.post(draft, as: bob)
                 #expect(isOver.withLock { $0 })
             }

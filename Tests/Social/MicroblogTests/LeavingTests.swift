@@ -36,8 +36,8 @@ struct LeavingTests {
         let theirs = try await blog.posts.post(.init(message: "hello"), as: bob)
         let post = try await blog.posts.post(.init(message: "hello all"), as: dora)
         try await blog.posts.edit(post, "hello to all", PostDetails(), as: dora)
-        _ = try await blog.posts.post(.init(message: "and you", answers: theirs), as: dora)
-        let answer = try await blog.posts.post(.init(message: "good day", answers: post), as: bob)
+        _ = try await blog.posts.post(.init(message: "and you", inReplyTo: theirs), as: dora)
+        let answer = try await blog.posts.post(.init(message: "good day", inReplyTo: post), as: bob)
         for mark in [Mark.favourite, .boost, .bookmark] {
             try await blog.posts.mark(theirs, mark, true, as: dora)
             try await blog.posts.mark(post, mark, true, as: bob)

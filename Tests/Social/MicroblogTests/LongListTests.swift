@@ -86,7 +86,7 @@ struct LongListTests {
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             let gif = Array(smallGIF().utf8)
             var draft = Draft(message: "look", topic: "tea")
-            draft.details.images = [
+            draft.details.attachments = [
                 try await blog.pictures.upload(TemporaryFile(gif, in: "/tmp"), description: "", as: bob)
             ]
             let picture = try await blog.posts.post(draft, as: bob)
@@ -118,7 +118,7 @@ struct LongListTests {
                 // Most reply to the first post, or to its first reply.
                 let place = min(Int.random(in: 0...4, using: &random), all.count - 1)
                 let parent = place < 2 ? all[place] : try #require(all.randomElement(using: &random))
-                all.append(try await blog.posts.post(.init(message: "\(number)", answers: parent), as: bob))
+                all.append(try await blog.posts.post(.init(message: "\(number)", inReplyTo: parent), as: bob))
             }
             func answers(below post: TupleID) async throws -> Set<TupleID> {
                 var (found, last) = (Set<TupleID>(), TupleID?.none)

@@ -6,7 +6,7 @@ import TupleSpace
 @Suite("Members-only posts in the index")
 struct MembersIndexTests {
     private func draft(answering parent: TupleID? = nil) -> Draft {
-        var draft = Draft(message: "gooseberry", answers: parent)
+        var draft = Draft(message: "gooseberry", inReplyTo: parent)
         draft.details.isMembersOnly = true
         return draft
     }

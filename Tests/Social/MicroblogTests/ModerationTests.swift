@@ -247,7 +247,7 @@ struct ModerationTests {
             await expectProblem(.notFound) { try await blog.relationships.muteConversation(of: later, true, as: bob) }
             await expectProblem(.notFound) { _ = try await blog.posts.vote([0], in: later, as: bob) }
             await expectProblem(.notFound) {
-                _ = try await blog.posts.post(.init(message: "hi", answers: later), as: bob)
+                _ = try await blog.posts.post(.init(message: "hi", inReplyTo: later), as: bob)
             }
         }
     }

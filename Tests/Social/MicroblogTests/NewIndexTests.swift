@@ -59,7 +59,7 @@ struct NewIndexTests {
             let fields = Site.privacyFields(text: .name(other))
             try await replace(Template(exactly: fields), in: BlogSpaces.settings, by: isSet ? fields : nil, blog)
         case 0..<4:
-            var draft = Draft(message: message, answers: isSet ? post : nil)
+            var draft = Draft(message: message, inReplyTo: isSet ? post : nil)
             draft.visibility = [.public, .public, .private, .direct][.random(in: 0..<4, using: &random)]
             posts.append((try await blog.posts.post(draft, as: user), user))
         case 4..<6: try await blog.posts.edit(post, message, PostDetails(), as: author)

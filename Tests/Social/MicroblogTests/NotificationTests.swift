@@ -53,7 +53,7 @@ struct NotificationTests {
             try await blog.posts.edit(post, "two", PostDetails(), as: bob)
             // A reply to somebody else is half a conversation.
             let other = try await blog.posts.post(.init(message: "x"), as: try await test.signIn("mallory"))
-            _ = try await blog.posts.post(.init(message: "y", answers: other), as: bob)
+            _ = try await blog.posts.post(.init(message: "y", inReplyTo: other), as: bob)
             let told = try await blog.notifications.notifications(of: carol, StatusPage())
             #expect(told.map(\.notification.kind) == [.update, .status])
             #expect(told.map(\.status?.original.post.message) == ["two", "two"])
@@ -112,7 +112,7 @@ struct NotificationTests {
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
             let post = try await blog.posts.post(.init(message: "hello"), as: bob)
             let read = try await blog.posts.post(.init(message: "@carol look"), as: bob)
-            let answer = try await blog.posts.post(.init(message: "@bob yes", answers: read), as: carol)
+            let answer = try await blog.posts.post(.init(message: "@bob yes", inReplyTo: read), as: carol)
             for message in ["hello all", "hello @carol", "hello, @carol"] {
                 try await blog.posts.edit(post, message, PostDetails(), as: bob)
             }
@@ -141,7 +141,7 @@ struct NotificationTests {
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             let first = try await blog.posts.post(.init(message: "hi"), as: bob)
             let answer = try await blog.posts.post(
-                .init(message: "ho", answers: first), as: try await test.signIn("mallory"))
+                .init(message: "ho", inReplyTo: first), as: try await test.signIn("mallory"))
             #expect(!blog.notifications.hasOwnView(of: answer, "carol"))
             try await blog.relationships.relate("bob", .block, true, as: try await test.signIn("carol"))
             #expect(blog.notifications.hasOwnView(of: answer, "carol"))
@@ -155,7 +155,7 @@ struct NotificationTests {
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
             var changes = blog.view.changes().makeAsyncIterator()
             let first = try await blog.posts.post(.init(message: "hi"), as: carol)
-            let answer = try await blog.posts.post(.init(message: "@carol @Carol @alice ho", answers: first), as: bob)
+            let answer = try await blog.posts.post(.init(message: "@carol @Carol @alice ho", inReplyTo: first), as: bob)
             try await blog.posts.edit(answer, "@carol @mallory ho", PostDetails(), as: bob)
             try await blog.relationships.relate("bob", .mute, true, as: carol)
             try await blog.posts.mark(first, .favourite, true, as: bob)

@@ -68,7 +68,9 @@ struct PictureRoomTests {
             let (blog, bob, alice) = (test.microblog, try await test.signIn("bob"), try await test.signIn("alice"))
             func post(_ number: UInt8) async throws -> TupleID {
                 var draft = Draft(message: "look")
-                draft.details.images = [try await blog.pictures.upload(Self.picture(number), description: "", as: bob)]
+                draft.details.attachments = [
+                    try await blog.pictures.upload(Self.picture(number), description: "", as: bob)
+                ]
                 return try await blog.posts.post(draft, as: bob)
             }
             let first = try await post(1)

@@ -22,7 +22,7 @@ struct PictureTests {
         -> TupleID
     {
         var draft = Draft(message: "look", topic: topic)
-        draft.details.images = [image]
+        draft.details.attachments = [image]
         return try await test.microblog.posts.post(draft, as: user)
     }
 
@@ -59,7 +59,7 @@ struct PictureTests {
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             let image = try await upload(test, as: bob)
             let id = try await post(image, topic: "tea", test, as: bob)
-            let addresses = try await blog.timelines.status(id, for: nil).original.post.pictures.map(\.address)
+            let addresses = try await blog.timelines.status(id, for: nil).original.post.attachments.map(\.address)
             #expect(addresses == ["/media/\(image.id)"])
             #expect(try await blog.pictures.picture(image.id, key: nil, for: nil)?.isForAll == true)
             _ = try await blog.posts.delete(id, as: bob)
@@ -81,10 +81,10 @@ struct PictureTests {
             let image = try await upload(test, as: bob)
             let id = try await post(image, topic: "tea", test, as: bob)
             var details = PostDetails()
-            (details.warning, details.images) = ("Spiders", [image])
+            (details.warning, details.attachments) = ("Spiders", [image])
             try await blog.posts.edit(id, "look", details, as: bob)
             #expect(try await blog.pictures.picture(image.id, key: nil, for: nil) != nil)
-            details.images = []
+            details.attachments = []
             try await blog.posts.edit(id, "look", details, as: bob)
             // The same holds for a server that has just started.
             let next = Microblog(store: test.store)
@@ -92,7 +92,7 @@ struct PictureTests {
             defer { following.cancel() }
             try await eventually("the next one is ready") { next.index.isServing }
             for blog in [blog, next] { #expect(try await blog.pictures.picture(image.id, key: nil, for: nil) == nil) }
-            #expect(try await blog.timelines.history(of: id, for: nil).allSatisfy { $0.details.images.isEmpty })
+            #expect(try await blog.timelines.history(of: id, for: nil).allSatisfy { $0.details.attachments.isEmpty })
         }
     }
 
@@ -110,12 +110,12 @@ struct PictureTests {
                 #expect(try await blog.pictures.picture(image.id, key: nil, for: reader.map(Reader.member)) == nil)
             }
             #expect(try await blog.pictures.picture(image.id, key: nil, for: "carol")?.isForAll == false)
-            let told = try await blog.timelines.status(id, for: "carol").original.post.pictures.first?.address
+            let told = try await blog.timelines.status(id, for: "carol").original.post.attachments.first?.address
             let key = try #require(signature(told))
             #expect(try await blog.pictures.picture(image.id, key: key, for: nil) != nil)
             // It ends with the post, though its owner may write that anew.
             let own = try #require(
-                signature(try await blog.timelines.status(id, for: "bob").original.post.pictures.first?.address))
+                signature(try await blog.timelines.status(id, for: "bob").original.post.attachments.first?.address))
             _ = try await blog.posts.delete(id, as: bob)
             #expect(try await blog.pictures.picture(image.id, key: key, for: "carol") == nil)
             #expect(try await blog.pictures.picture(image.id, key: own, for: nil) != nil)
@@ -129,15 +129,16 @@ struct PictureTests {
             let image = try await upload(test, as: bob)
             try await blog.site.change("lair", .isPrivate(true), by: "a test")
             var claims = PostDetails()
-            claims.images = [image]
+            claims.attachments = [image]
             for topic in ["lair", "tea"] {
                 let trap = try await blog.posts.post(.init(message: "mine", topic: topic), as: mallory)
                 let details = Fact.details(by: "mallory", post: trap, claims)
                 _ = try await test.raw("mallory").write(Tuple(details.fields), to: details.space, key: nil)
                 try await eventually("the index has heard") {
-                    try await blog.timelines.status(trap, for: "mallory").original.post.details.images == [image]
+                    try await blog.timelines.status(trap, for: "mallory").original.post.details.attachments == [image]
                 }
-                let told = try await blog.timelines.status(trap, for: "mallory").original.post.pictures.first?.address
+                let told = try await blog.timelines.status(trap, for: "mallory").original.post.attachments.first?
+                    .address
                 for reader in [nil, "mallory"] as [AccountName?] {
                     #expect(
                         try await blog.pictures.picture(image.id, key: signature(told), for: reader.map(Reader.member))

@@ -15,19 +15,19 @@ struct PicturesOfPostsTests {
             let (blog, carol) = (test.microblog, try await test.signIn("carol"))
             let image = try await blog.pictures.upload(Self.picture, description: "", as: carol)
             var draft = Draft(message: "look")
-            draft.details.images = try await blog.pictures.images([image.id], of: carol)
+            draft.details.attachments = try await blog.pictures.images([image.id], of: carol)
             let post = try await blog.posts.post(draft, as: carol)
 
             let mallory = try await test.signIn("mallory")
             let trap = try await blog.posts.post(.init(message: "x"), as: mallory)
             var claims = PostDetails()
-            claims.images = [image]
+            claims.attachments = [image]
             let details = Tuple([
                 .string("details"), .string("mallory"), .int(Int64(trap.rawValue)), claims.value,
             ])
             _ = try await test.raw("mallory").write(details, to: "relations", key: nil)
             try await eventually("the index has heard") {
-                try await blog.timelines.status(trap, for: nil).original.post.details.images == [image]
+                try await blog.timelines.status(trap, for: nil).original.post.details.attachments == [image]
             }
             _ = try await blog.posts.delete(trap, as: mallory)
             let loose = try await blog.pictures.upload(Self.picture, description: "", as: mallory)
@@ -42,7 +42,7 @@ struct PicturesOfPostsTests {
             #expect(try await blog.pictures.image(image.id) != nil)
 
             _ = try await blog.posts.delete(post, as: carol)
-            draft.details.images = try await blog.pictures.images([image.id], of: carol)
+            draft.details.attachments = try await blog.pictures.images([image.id], of: carol)
             let anew = try await blog.posts.post(draft, as: carol)
             // The picture of a post that a moderator deletes is gone at once.
             _ = try await blog.posts.delete(anew, as: try await test.signIn("alice"))
@@ -57,7 +57,7 @@ struct PicturesOfPostsTests {
             let post = try await blog.posts.post(.init(message: "look"), as: carol)
             let picture = try await blog.pictures.upload(Self.picture, description: "", as: carol)
             var draft = Draft(message: "look again")
-            draft.details.images = try await blog.pictures.images([picture.id], of: carol)
+            draft.details.attachments = try await blog.pictures.images([picture.id], of: carol)
             try await blog.pictures.removePicture(picture.id, as: carol)
             await expectProblem(.invalid) { _ = try await blog.posts.post(draft, as: carol) }
             draft.visibility = .private
@@ -84,9 +84,9 @@ struct PicturesOfPostsTests {
             try await test.following(other, store) {
                 store.gate.open(false)
                 var draft = Draft(message: "look")
-                draft.details.images = [try await blog.pictures.upload(Self.picture, description: "", as: carol)]
+                draft.details.attachments = [try await blog.pictures.upload(Self.picture, description: "", as: carol)]
                 let post = try await blog.posts.post(draft, as: carol)
-                let id = draft.details.images[0].id
+                let id = draft.details.attachments[0].id
                 await expectProblem(.invalid) { try await other.pictures.removePicture(id, as: carol) }
                 #expect(try await blog.pictures.image(id) != nil)
                 store.gate.open(true)
@@ -107,7 +107,7 @@ struct PicturesOfPostsTests {
             for _ in 0..<2 {
                 images.append(try await blog.pictures.upload(Self.picture, description: "", as: carol))
                 var draft = Draft(message: "look")
-                draft.details.images = [images[images.count - 1]]
+                draft.details.attachments = [images[images.count - 1]]
                 _ = try await blog.posts.post(draft, as: carol, key: key)
             }
             await test.letLooseImagesGo()

@@ -192,14 +192,14 @@ struct PolicyBypassTests {
             // Nor what others do with it.
             await expectProblem(.notFound) { try await blog.posts.mark(secret, .boost, true, as: carol) }
             await expectProblem(.notFound) {
-                _ = try await blog.posts.post(.init(message: "re", answers: secret), as: carol)
+                _ = try await blog.posts.post(.init(message: "re", inReplyTo: secret), as: carol)
             }
             try await blog.site.change("board", .reader("carol", true), by: "alice")
             #expect(try await blog.timelines.status(secret, for: "carol").original.post.message == "between us")
             // Replies to it stay in the topic, whatever hashtags they have.
             try await blog.site.change("board", .poster("carol", true), by: "alice")
             for message in ["see #12", "see #tea"] {
-                let answer = try await blog.posts.post(.init(message: message, answers: secret), as: carol)
+                let answer = try await blog.posts.post(.init(message: message, inReplyTo: secret), as: carol)
                 #expect(try await blog.timelines.status(answer, for: "carol").original.post.topic == "board")
             }
         }
@@ -226,7 +226,7 @@ struct PolicyBypassTests {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
             let id = try await blog.posts.post(.init(message: "hi"), as: bob)
-            let answer = try await blog.posts.post(.init(message: "ho", answers: id), as: carol)
+            let answer = try await blog.posts.post(.init(message: "ho", inReplyTo: id), as: carol)
             let (number, answered) = (Value.int(Int64(id.rawValue)), Value.int(Int64(answer.rawValue)))
             let warning = Value.map([.init(key: "warning", value: .string("shame"))])
             let mallory = test.raw("mallory")
@@ -242,7 +242,7 @@ struct PolicyBypassTests {
             // Removing a false claim changes nothing either.
             let reply = Template([.literal(.string("reply")), .literal(.string("mallory")), .any, .any, .any])
             #expect(try await mallory.takeAll(reply, from: "relations", page: Page(limit: 9)).tuples.count == 2)
-            _ = try await blog.posts.post(.init(message: "later", answers: answer), as: bob)
+            _ = try await blog.posts.post(.init(message: "later", inReplyTo: answer), as: bob)
             let post = try await blog.timelines.status(id, for: nil).original.post
             #expect(post.details == PostDetails() && post.edited == nil && post.parent == nil && post.replies == 1)
             #expect(try await blog.timelines.history(of: id, for: nil).map(\.message) == ["hi"] && last.index > 0)
@@ -271,7 +271,7 @@ struct PolicyBypassTests {
             #expect(try await blog.timelines.status(post, for: nil).original.post.replies == 0)
             try await blog.notifications.clearNotifications(of: carol)
             #expect(try await blog.notifications.notifications(of: carol, page).isEmpty)
-            let answer = try await blog.posts.post(.init(message: "ho", answers: post), as: bob)
+            let answer = try await blog.posts.post(.init(message: "ho", inReplyTo: post), as: bob)
             #expect(try await blog.notifications.notifications(of: carol, page).map(\.status?.id) == [answer])
             _ = try await blog.posts.delete(answer, as: bob)
             #expect(try await blog.notifications.notifications(of: carol, page).isEmpty)

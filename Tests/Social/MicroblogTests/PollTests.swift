@@ -23,17 +23,19 @@ struct PollTests {
             let alice = try await test.signIn("alice")
             var draft = Draft(message: "What to drink?")
             draft.visibility = visibility
-            draft.details.poll = try Poll(
-                options: ["Tea", "Coffee"], isMultiple: isMultiple, lasting: 300, from: now)
+            draft.details.question = .poll(
+                try Poll(
+                    options: ["Tea", "Coffee"], isMultiple: isMultiple, lasting: 300, from: now))
             try await body(test, alice, try await test.microblog.posts.post(draft, as: alice))
         }
     }
 
     private func results(_ test: TestMicroblog, _ id: TupleID, for reader: AccountName? = nil) async throws
-        -> PollResults
+        -> QuestionResults
     {
         try #require(
-            try await test.microblog.timelines.status(id, for: reader.map(Reader.member) ?? "alice").original.post.poll)
+            try await test.microblog.timelines.status(id, for: reader.map(Reader.member) ?? "alice").original.post
+                .results)
     }
 
     @Test("count one vote per person, and refuse invalid choices and the author's own vote")
@@ -44,7 +46,7 @@ struct PollTests {
             for choices in [[], [2], [-1], [0, 1]] {
                 await expectProblem(.invalid, "\(choices)") { _ = try await blog.posts.vote(choices, in: id, as: bob) }
             }
-            #expect(try await blog.posts.vote([1], in: id, as: bob).original.post.poll?.ownChoices == [1])
+            #expect(try await blog.posts.vote([1], in: id, as: bob).original.post.results?.ownChoices == [1])
             await expectProblem(.invalid, "a second time") { _ = try await blog.posts.vote([0], in: id, as: bob) }
             await expectProblem(.invalid, "your own") { _ = try await blog.posts.vote([0], in: id, as: alice) }
             _ = try await blog.posts.vote([1, 1], in: id, as: carol)
@@ -85,9 +87,9 @@ struct PollTests {
     @Test("ignore invalid votes in raw tuples, and show nobody another user's vote")
     func rawVotes() async throws {
         try await Self.use { test, _, id in
-            let poll = try await results(test, id).poll
+            let poll = try await results(test, id).question
             func write(_ choices: [Int], by name: AccountName, question: UInt64? = nil) async throws {
-                let vote = Vote(by: name, post: id, choices: choices, question: question ?? poll.question)
+                let vote = Vote(by: name, post: id, choices: choices, question: question ?? poll.digest)
                 _ = try await test.raw(name.text).write(Tuple(vote.record.fields), to: BlogSpaces.relations, key: nil)
             }
             try await write([0, 1], by: "mallory")
@@ -119,7 +121,7 @@ struct PollTests {
             let mallory = try await test.signIn("mallory")
             await expectProblem(.notFound) { _ = try await test.microblog.posts.vote([0], in: id, as: mallory) }
             let vote = Vote(
-                by: "mallory", post: id, choices: [0], question: try await results(test, id).poll.question)
+                by: "mallory", post: id, choices: [0], question: try await results(test, id).question.digest)
             _ = try await test.raw("mallory").write(Tuple(vote.record.fields), to: BlogSpaces.relations, key: nil)
             try await test.microblog.relationships.relate("alice", .follow, true, as: try await test.signIn("bob"))
             _ = try await test.microblog.posts.vote([1], in: id, as: try await test.signIn("bob"))
@@ -135,10 +137,10 @@ struct PollTests {
             var details = try await blog.timelines.status(id, for: "alice").original.post.details
             try await blog.posts.edit(id, "What would you like?", details, as: alice)
             #expect(try await results(test, id).voters == 1)
-            details.poll = try Poll(options: ["Tea", "Water"], lasting: 300, from: Self.now)
+            details.question = .poll(try Poll(options: ["Tea", "Water"], lasting: 300, from: Self.now))
             try await blog.posts.edit(id, "What would you like?", details, as: alice)
             let post = try await blog.timelines.status(id, for: "bob").original.post
-            #expect(post.poll?.voters == 0 && post.ownText == "What would you like?")
+            #expect(post.results?.voters == 0 && post.ownText == "What would you like?")
             #expect(post.message == "What would you like?\n- Tea\n- Water")
             _ = try await blog.posts.vote([0], in: id, as: bob)
             #expect(try await results(test, id).votes(at: 0) == [1, 0])
@@ -169,14 +171,14 @@ struct PollTests {
             // As if they had asked long ago.
             let old = try await blog.posts.post(.init(message: "And then?"), as: alice)
             var details = PostDetails()
-            details.poll = try Poll(options: ["a", "b"], lasting: 300, from: Self.now - 300_000)
+            details.question = .poll(try Poll(options: ["a", "b"], lasting: 300, from: Self.now - 300_000))
             let fact = Fact.details(by: "alice", post: old, details)
             _ = try await test.raw("alice").write(Tuple(fact.fields), to: fact.space, key: nil)
             try await eventually("it has a poll") {
-                try await blog.timelines.status(old, for: nil).original.post.poll != nil
+                try await blog.timelines.status(old, for: nil).original.post.results != nil
             }
             await expectProblem(.invalid) { _ = try await blog.posts.vote([0], in: old, as: bob) }
-            let late = Vote(by: "bob", post: old, choices: [0], question: try #require(details.poll).question)
+            let late = Vote(by: "bob", post: old, choices: [0], question: try #require(details.poll).digest)
             _ = try await test.raw("bob").write(Tuple(late.record.fields), to: fact.space, key: nil)
             try await eventually("it is heard of") {
                 blog.index.read { $0.people.records(.vote, of: "bob").count } == 2
@@ -214,9 +216,9 @@ struct PollTests {
         var poll = try Poll(options: ["Tea", "Coffee"], lasting: 300, from: Self.now)
         var count = 0
         func look(_ author: AccountName? = "alice") {
-            _ = known.results(of: poll, in: 7, by: author) {
+            _ = known.results(of: .poll(poll), in: 7, by: author) {
                 count += 1
-                return PollResults(poll)
+                return QuestionResults(.poll(poll))
             }
         }
         for _ in 1...3 { look() }
@@ -236,7 +238,7 @@ struct PollTests {
             var posts: [TupleID] = []
             for _ in 1...2 {
                 var draft = Draft(message: "What to drink?")
-                draft.details.poll = try Poll(options: ["Tea", "Coffee"], lasting: 300, from: Self.now)
+                draft.details.question = .poll(try Poll(options: ["Tea", "Coffee"], lasting: 300, from: Self.now))
                 posts.append(try await blog.posts.post(draft, as: bob))
                 _ = try await blog.posts.vote([0], in: posts[posts.count - 1], as: carol)
             }
@@ -264,7 +266,7 @@ struct PollTests {
             _ = try await blog.imports.importData(data, as: bob)
             let own = try await blog.timelines.statuses(.by("bob"), StatusPage(), for: "bob").statuses.map(
                 \.original.post)
-            #expect(own.map(\.ownText) == ["What to drink?\n- Tea\n- Coffee"] && own[0].poll == nil)
+            #expect(own.map(\.ownText) == ["What to drink?\n- Tea\n- Coffee"] && own[0].results == nil)
         }
     }
 

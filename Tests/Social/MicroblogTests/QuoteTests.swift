@@ -163,7 +163,7 @@ struct QuoteTests {
             let post = try await blog.posts.post(.init(message: "Earl Grey"), as: bob)
             let url = "https://starling.example/@bob/\(post)"
             var poll = draft("Tea?", quoting: post)
-            poll.details.poll = try Poll(options: ["yes", "no"], lasting: 600, from: blog.clock.now)
+            poll.details.question = .poll(try Poll(options: ["yes", "no"], lasting: 600, from: blog.clock.now))
             for (draft, words, message) in [
                 (draft("Look", quoting: post), "Look", "Look\n\nRE: \(url)"),
                 (draft(" ", quoting: post), "", "RE: \(url)"),

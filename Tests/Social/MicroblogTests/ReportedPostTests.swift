@@ -35,7 +35,7 @@ struct ReportedPostTests {
         try await TestMicroblog.use { test in
             let (blog, alice, bob) = (test.microblog, try await test.signIn("alice"), try await test.signIn("bob"))
             var draft = Draft(message: "you pumpkin")
-            draft.details.images = [
+            draft.details.attachments = [
                 try await blog.pictures.upload(Array(smallGIF().utf8), description: "a pumpkin", as: bob)
             ]
             let post = try await blog.posts.post(draft, as: bob)
@@ -43,11 +43,11 @@ struct ReportedPostTests {
             #expect(try await found(test).map(\.change) == [nil])
             _ = try await blog.posts.delete(post, as: bob)
             await test.letLooseImagesGo()
-            #expect(try await blog.pictures.image(draft.details.images[0].id) == nil)
+            #expect(try await blog.pictures.image(draft.details.attachments[0].id) == nil)
 
             let shown = try #require(try await found(test).first)
             #expect(shown.change == .deleted && shown.status.original.post.message == "you pumpkin")
-            let picture = try #require(shown.status.original.post.pictures.first)
+            let picture = try #require(shown.status.original.post.attachments.first)
             let key = try #require(picture.address.split(separator: "=").last.map(String.init))
             let bytes = try await blog.pictures.picture(picture.image.id, key: key, for: nil)?.content.bytes()
             #expect(bytes == Array(smallGIF().utf8))
@@ -263,10 +263,10 @@ struct ReportedPostTests {
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             var draft = Draft(message: "@carol look")
             draft.visibility = .direct
-            draft.details.images = [try await blog.pictures.upload(bytes, description: "", as: bob)]
+            draft.details.attachments = [try await blog.pictures.upload(bytes, description: "", as: bob)]
             let post = try await blog.posts.post(draft, as: bob)
             try await report(post, by: "carol", test)
-            let picture = try #require(try await found(test).first?.status.original.post.pictures.first)
+            let picture = try #require(try await found(test).first?.status.original.post.attachments.first)
             let key = picture.address.split(separator: "=").last.map(String.init)
             func isSeen() async throws -> Bool {
                 try await blog.pictures.findPicture(picture.image.id, key: key, for: "alice") != nil

@@ -116,7 +116,7 @@ struct SchedulingTests {
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             let time = BlogClock().now + Self.hour
             var draft = Draft(message: "Tea?")
-            draft.details.poll = try Poll(options: ["yes", "no"], lasting: 600, from: BlogClock().now)
+            draft.details.question = .poll(try Poll(options: ["yes", "no"], lasting: 600, from: BlogClock().now))
             let later = try await blog.posts.schedule(draft, at: time, as: bob)
             #expect(later.pollSeconds == 600)
             let moved = try await blog.posts.reschedule(later.id, to: time + Self.hour, as: bob)
@@ -161,12 +161,12 @@ struct SchedulingTests {
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             let gif = Array(smallGIF().utf8)
             var draft = Draft(message: "Tea!")
-            draft.details.images = [try await blog.pictures.upload(gif, description: "a cup", as: bob)]
+            draft.details.attachments = [try await blog.pictures.upload(gif, description: "a cup", as: bob)]
             let later = try await blog.posts.schedule(draft, at: BlogClock().now + Self.hour, as: bob)
-            let id = draft.details.images[0].id
+            let id = draft.details.attachments[0].id
             await expectProblem(.invalid) { try await blog.pictures.removePicture(id, as: bob) }
             _ = try await blog.posts.describe(id, "two cups", as: bob)
-            let described = try blog.posts.scheduledPost(later.id, of: bob).draft.details.images
+            let described = try blog.posts.scheduledPost(later.id, of: bob).draft.details.attachments
             #expect(described.map(\.description) == ["two cups"])
             try await blog.posts.cancel(scheduled: later.id, as: bob)
             try await blog.pictures.removePicture(id, as: bob)
@@ -197,7 +197,7 @@ struct SchedulingTests {
             let gone = try await blog.posts.post(.init(message: "a slip"), as: alice)
             let own = try await blog.posts.post(.init(message: "one"), as: bob)
             for (message, answered) in [("yes", question), ("what slip?", gone), ("two", own)] {
-                let draft = Draft(message: message, answers: answered)
+                let draft = Draft(message: message, inReplyTo: answered)
                 _ = try await blog.posts.schedule(draft, at: BlogClock().now + Self.hour, as: bob)
             }
             var reader = AccountFileReader(address: "https://starling.example")
@@ -206,7 +206,7 @@ struct SchedulingTests {
             try await blog.posts.delete(gone, as: alice)
             #expect(try await blog.imports.importData(reader.export, as: carol).posts == 4)
             let copy = try await blog.exports.export(of: carol).posts.first?.id
-            let answered = blog.posts.scheduledPosts(StatusPage(), of: carol).map { $0.draft.answers?.description }
+            let answered = blog.posts.scheduledPosts(StatusPage(), of: carol).map { $0.draft.inReplyTo?.description }
             #expect(copy != own.description && answered == [copy, nil, question.description])
         }
     }
@@ -236,7 +236,7 @@ struct SchedulingTests {
             let (blog, alice, bob) = (test.microblog, try await test.signIn("alice"), try await test.signIn("bob"))
             let asked = try await blog.posts.post(.init(message: "between us", topic: "board"), as: alice)
             let time = BlogClock().now + Self.hour
-            _ = try await blog.posts.schedule(.init(message: "yes", answers: asked), at: time, as: bob)
+            _ = try await blog.posts.schedule(.init(message: "yes", inReplyTo: asked), at: time, as: bob)
             try await blog.posts.delete(asked, as: alice)
             try await blog.posts.postScheduled(upTo: time)
             #expect(try await posts(test).map(\.topic) == ["board"])

@@ -79,10 +79,11 @@ struct SearchTests {
             )
             let image = try await blog.pictures.upload(
                 Array(smallGIF().utf8), description: "The river at sunrise", as: carol)
-            picture.details.images = try await blog.pictures.images([image.id], of: carol)
+            picture.details.attachments = try await blog.pictures.images([image.id], of: carol)
             picture.details.language = "pt-BR"
             hidden.details.warning = "Spiders"
-            poll.details.poll = try Poll(options: ["Earl Grey", "Water"], lasting: 300, from: blog.clock.now)
+            poll.details.question = .poll(
+                try Poll(options: ["Earl Grey", "Water"], lasting: 300, from: blog.clock.now))
             var ids: [TupleID] = []
             for draft in [picture, hidden, poll] { ids.append(try await blog.posts.post(draft, as: carol)) }
             for (text, id) in [
@@ -112,7 +113,7 @@ struct SearchTests {
             let by = try await blog.posts.post(.init(message: "Rain again #weather"), as: carol)
             let about = try await blog.posts.post(.init(message: "Has anybody seen Carol? https://a.example"), as: bob)
             let named = try await blog.posts.post(.init(message: "Here is @carol"), as: bob)
-            let answer = try await blog.posts.post(.init(message: "Still", answers: by), as: bob)
+            let answer = try await blog.posts.post(.init(message: "Still", inReplyTo: by), as: bob)
             for (text, ids) in [
                 ("carol", [named, about]), ("from:carol", [by]), ("from:CAROL rain", [by]),
                 ("to:carol", [answer, named]),

@@ -48,7 +48,7 @@ struct SpellingTests {
                     for draft in [Draft(message: "secret", topic: name), .init(message: "#\(name) secret")] {
                         let id = try await blog.posts.post(draft, as: bob)
                         await expectProblem(.notFound) { _ = try await blog.timelines.status(id, for: "mallory") }
-                        #expect(try await blog.timelines.status(id, for: "carol").original.post.topic == names[0])
+                        #expect(try await blog.timelines.status(id, for: "carol").original.post.topic.text == names[0])
                     }
                 }
                 #expect(try await test.raw("mallory").count(Timeline.everyone.template, in: "blog").count == open)

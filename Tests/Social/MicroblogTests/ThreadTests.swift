@@ -11,7 +11,7 @@ struct ThreadTests {
         var ids = [try await blog.posts.post(.init(message: "1"), as: try await test.signIn("bob"))]
         for number in 2...count {
             let answered = try #require(ids.last)
-            ids.append(try await blog.posts.post(.init(message: "\(number)", answers: answered), as: carol))
+            ids.append(try await blog.posts.post(.init(message: "\(number)", inReplyTo: answered), as: carol))
         }
         return ids
     }
@@ -51,8 +51,8 @@ struct ThreadTests {
             #expect(try await new(below: ids[0]) == 0)
             try await blog.relationships.relate("mallory", .mute, true, as: try await test.signIn("carol"))
             _ = try await blog.posts.post(.init(message: "another thread"), as: mallory)
-            let answer = try await blog.posts.post(.init(message: "new", answers: ids[59]), as: mallory)
-            var secret = Draft(message: "secret", answers: ids[3])
+            let answer = try await blog.posts.post(.init(message: "new", inReplyTo: ids[59]), as: mallory)
+            var secret = Draft(message: "secret", inReplyTo: ids[3])
             secret.visibility = .direct
             _ = try await blog.posts.post(secret, as: bob)
             for (post, count) in [(ids[0], 1), (ids[40], 1), (answer, 0)] {
@@ -80,7 +80,7 @@ struct ThreadTests {
             _ = try await blog.timelines.add(filter, as: try await test.signIn("bob"))
             let newest = try await thread(blog, ids[0]).newest
             for message in ["tea", "coffee"] {
-                let answer = Draft(message: message, answers: ids[2])
+                let answer = Draft(message: message, inReplyTo: ids[2])
                 _ = try await blog.posts.post(answer, as: try await test.signIn("mallory"))
             }
             #expect(try await blog.timelines.countAnswers(to: ids[0], newerThan: newest, for: "bob") == 1)
@@ -93,8 +93,8 @@ struct ThreadTests {
         try await TestMicroblog.use { test in
             let (blog, ids) = (test.microblog, try await chain(of: 2, test))
             let (bob, mallory) = (try await test.signIn("bob"), try await test.signIn("mallory"))
-            let hidden = try await blog.posts.post(.init(message: "loud", answers: ids[1]), as: mallory)
-            let answer = try await blog.posts.post(.init(message: "calm", answers: hidden), as: bob)
+            let hidden = try await blog.posts.post(.init(message: "loud", inReplyTo: ids[1]), as: mallory)
+            let answer = try await blog.posts.post(.init(message: "calm", inReplyTo: hidden), as: bob)
             try await blog.relationships.relate("mallory", .mute, true, as: bob)
             #expect(try await thread(blog, ids[0], for: "bob").below.map(\.id) == [ids[1], answer])
             #expect(try await thread(blog, ids[0]).below.map(\.id) == [ids[1], hidden, answer])

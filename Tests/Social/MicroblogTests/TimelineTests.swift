@@ -22,7 +22,7 @@ struct TimelineTests {
             let first = try await blog.posts.post(.init(message: "by bob"), as: bob)
             let other = try await blog.posts.post(.init(message: "by carol"), as: carol)
             _ = try await blog.posts.post(.init(message: "carol has #tea"), as: carol)
-            _ = try await blog.posts.post(.init(message: "to carol", answers: other), as: bob)
+            _ = try await blog.posts.post(.init(message: "to carol", inReplyTo: other), as: bob)
             try await blog.posts.mark(other, .boost, true, as: bob)
             // A raw tuple, with the hashtag in its text.
             _ = try await test.raw("mallory").write(
@@ -160,7 +160,7 @@ struct TimelineTests {
             for (topic, expected) in [(nil, "tea"), ("drinks", "drinks")] as [(String?, String)] {
                 let id = try await blog.posts.post(.init(message: "I love #tae", topic: topic), as: bob)
                 try await blog.posts.edit(id, "I love #tea", PostDetails(), as: bob)
-                #expect(try await blog.timelines.status(id, for: nil).original.post.topic == expected)
+                #expect(try await blog.timelines.status(id, for: nil).original.post.topic.text == expected)
                 #expect(try await blog.timelines.statuses(.topic("tae"), StatusPage(), for: nil).statuses.isEmpty)
             }
         }
@@ -172,7 +172,7 @@ struct TimelineTests {
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
             let post = try await blog.posts.post(.init(message: "hello @erin"), as: carol)
             let boost = try #require(try await blog.posts.mark(post, .boost, true, as: bob))
-            let answer = try await blog.posts.post(.init(message: "well said", answers: boost), as: bob)
+            let answer = try await blog.posts.post(.init(message: "well said", inReplyTo: boost), as: bob)
             #expect(try await blog.timelines.status(answer, for: nil).original.post.parent?.post == post)
 
             let erin = try await blog.accounts.create(
@@ -230,7 +230,7 @@ struct TimelineTests {
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             var ids = [try await blog.posts.post(.init(message: "0"), as: bob)]
             for number in 1..<40 {
-                ids.append(try await blog.posts.post(.init(message: "\(number)", answers: ids[number - 1]), as: bob))
+                ids.append(try await blog.posts.post(.init(message: "\(number)", inReplyTo: ids[number - 1]), as: bob))
             }
             let (above, below) = try await blog.timelines.context(of: ids[20], for: nil)
             #expect(above.map(\.id) == Array(ids[..<20]) && below.map(\.id) == Array(ids[21...]))

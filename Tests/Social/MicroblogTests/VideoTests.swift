@@ -28,7 +28,7 @@ struct VideoTests {
                 videos: VideoProcessor(launcher: nil), uploads: plain.uploads,
                 looseImageLifetime: 3_600_000)
             var draft = Draft(message: "rowing")
-            draft.details.images = [
+            draft.details.attachments = [
                 try await pictures.upload(SampleVideo.bytes(SampleVideo.clip + " -c:v mpeg4"), description: "", as: bob)
             ]
             try await body(test, pictures, bob, draft)
@@ -45,7 +45,7 @@ struct VideoTests {
     @Test("the original is never served or posted, and a waiting post appears after the conversion")
     func pending() async throws {
         try await withUpload { test, pictures, bob, draft in
-            let (posts, id) = (test.microblog.posts, draft.details.images[0].id)
+            let (posts, id) = (test.microblog.posts, draft.details.attachments[0].id)
             let original = try #require(try await pictures.image(id)?.files?.full)
             for isSmall in [false, true] {
                 #expect(try await pictures.picture(id, isSmall: isSmall, key: nil, for: "bob") == nil)
@@ -66,7 +66,7 @@ struct VideoTests {
             }
             #expect(try await pictures.picture(id, key: nil, for: nil)?.type == .mp4)
             var both = draft
-            both.details.images.append(try await pictures.upload(Array(smallGIF().utf8), description: "", as: bob))
+            both.details.attachments.append(try await pictures.upload(Array(smallGIF().utf8), description: "", as: bob))
             await expectProblem(.invalid) { _ = try await posts.post(both, as: bob) }
             let single = try await posts.post(draft, as: bob)
             await expectProblem(.invalid) { try await posts.edit(single, "rowing", both.details, as: bob) }
@@ -76,7 +76,7 @@ struct VideoTests {
     @Test("after three attempts the conversion fails, and its author keeps the post")
     func attempts() async throws {
         try await withUpload { test, pictures, bob, draft in
-            let (posts, id) = (test.microblog.posts, draft.details.images[0].id)
+            let (posts, id) = (test.microblog.posts, draft.details.attachments[0].id)
             let later = try await posts.postWhenProcessed(draft, as: bob)
             try await pictures.changePending(id) { $0.files?.recording?.state = .pending(attempts: 3, mark: 1) }
             #expect(try await convert(id, pictures)?.problem == BlogError(video: .tooMuchWork))
@@ -99,7 +99,7 @@ struct VideoTests {
         try ShellScript.write(script, to: launcher)
         defer { for path in [launcher, launcher + ".started"] { unlink(path) } }
         try await withUpload { _, pictures, _, draft in
-            let id = draft.details.images[0].id
+            let id = draft.details.attachments[0].id
             let before = try await pictures.image(id)
             let converter = VideoConverter(pictures: pictures, videos: try #require(VideoProcessor(launcher: launcher)))
             let running = Task { await converter.run() }
@@ -136,14 +136,14 @@ struct VideoTests {
             await expectProblem(.invalid) { _ = try await small.upload(bytes, description: "", as: bob) }
             let accepted = try await large.upload(bytes, description: "", as: bob)
             #expect(!VideoConverter(pictures: small, videos: videos).canConvert(accepted.id))
-            #expect(try await convert(draft.details.images[0].id, small)?.type == "video/mp4")
+            #expect(try await convert(draft.details.attachments[0].id, small)?.type == "video/mp4")
         }
     }
 
     @Test("an upload that no server can convert any more fails with a reason, but not while a server converts")
     func stranded() async throws {
         try await withUpload { _, pictures, _, draft in
-            let id = draft.details.images[0].id
+            let id = draft.details.attachments[0].id
             var uploads = StrandedUploads(pictures: pictures)
             func isPending(afterMinutes minutes: Int) async throws -> Bool {
                 for _ in 0..<minutes { await uploads.check(try await pictures.database.permit()) }
@@ -171,7 +171,8 @@ struct VideoTests {
             #expect(try await file.read(at: size - 1, upTo: 3) == [1, 2, 2])
             #expect(try await file.read(at: 2 * size - 1, upTo: 9) == [2, 3])
             let record = try #require(
-                try await pictures.changePending(draft.details.images[0].id) { $0.files?.recording?.parts = parts })
+                try await pictures.changePending(draft.details.attachments[0].id) { $0.files?.recording?.parts = parts }
+            )
             #expect(
                 Tuple(record.fields()).blobs.isSuperset(of: parts)
                     && pictures.index.referredBlobs.isSuperset(of: parts))

@@ -51,8 +51,8 @@ struct VisibilityTests {
             let post = try await blog.posts.post(
                 .init(message: "big news", topic: "news"), as: try await test.signIn("bob"))
             let answer = try await blog.posts.post(
-                .init(message: "well", answers: post), as: try await test.signIn("carol"))
-            #expect(try await blog.timelines.status(answer, for: nil).original.post.topic == Post.noTopic)
+                .init(message: "well", inReplyTo: post), as: try await test.signIn("carol"))
+            #expect(try await blog.timelines.status(answer, for: nil).original.post.topic == .none)
             let other = try await blog.posts.post(.init(message: "more news", topic: "news"), as: alice)
             #expect(
                 try await blog.timelines.statuses(.topic("news"), StatusPage(), for: nil).statuses.map(\.id) == [
@@ -67,10 +67,10 @@ struct VisibilityTests {
             let carol = try await scene.test.signIn("carol")
             for (asked, id) in scene.posts {
                 for visibility in Visibility.allCases {
-                    var draft = Draft(message: "well", answers: id)
+                    var draft = Draft(message: "well", inReplyTo: id)
                     draft.visibility = visibility
                     let answer = try await scene.blog.posts.publish(draft, as: carol).original.post
-                    #expect(answer.topic == (asked.isClosed ? Post.noTopic : "tea"), "\(visibility) to \(asked)")
+                    #expect(answer.topic == (asked.isClosed ? .none : "tea"), "\(visibility) to \(asked)")
                 }
             }
             let topics = scene.blog.timelines.topics(like: "", limit: 10, for: nil, now: 0).map(\.name)
@@ -188,13 +188,13 @@ struct VisibilityTests {
                 await expectProblem(.notFound) { try await blog.posts.mark(direct, mark, true, as: mallory) }
             }
             await expectProblem(.notFound) {
-                _ = try await blog.posts.post(.init(message: "me too", answers: direct), as: mallory)
+                _ = try await blog.posts.post(.init(message: "me too", inReplyTo: direct), as: mallory)
             }
             await expectProblem(.notAllowed) { try await blog.posts.mark(direct, .boost, true, as: carol) }
             try await blog.posts.mark(unlisted, .boost, true, as: carol)
 
             // The author of the parent can read a reply, whether or not it names them.
-            var answer = Draft(message: "thank you", answers: direct)
+            var answer = Draft(message: "thank you", inReplyTo: direct)
             answer.visibility = .direct
             let id = try await blog.posts.post(answer, as: carol)
             #expect(try await blog.timelines.status(id, for: "bob").original.post.message == "thank you")
@@ -224,13 +224,13 @@ struct VisibilityTests {
         try await Scene.use { scene in
             let (blog, carol) = (scene.blog, try await scene.test.signIn("carol"))
             let direct = try #require(scene.posts[.direct])
-            let answer = try await blog.posts.post(.init(message: "in public", answers: direct), as: carol)
+            let answer = try await blog.posts.post(.init(message: "in public", inReplyTo: direct), as: carol)
             #expect(try await !blog.timelines.status(answer, for: "bob").original.post.isParentGone)
             #expect(try await blog.timelines.status(answer, for: "mallory").original.post.isParentGone)
 
             let open = try #require(scene.posts[.public])
             for visibility in [Visibility.direct, .public] {
-                var draft = Draft(message: "an answer", answers: open)
+                var draft = Draft(message: "an answer", inReplyTo: open)
                 draft.visibility = visibility
                 _ = try await blog.posts.post(draft, as: carol)
             }
@@ -303,7 +303,7 @@ struct VisibilityTests {
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             let (carol, mallory) = (try await test.signIn("carol"), try await test.signIn("mallory"))
             let question = try await blog.posts.post(.init(message: "a question"), as: bob)
-            let answer = try await blog.posts.post(.init(message: "nonsense", answers: question), as: mallory)
+            let answer = try await blog.posts.post(.init(message: "nonsense", inReplyTo: question), as: mallory)
             for post in [question, answer] { try await blog.posts.mark(post, .boost, true, as: carol) }
             try await blog.posts.mark(question, .favourite, true, as: mallory)
             func sees(_ reader: AccountName, _ author: AccountName) async throws -> [String] {
@@ -362,11 +362,11 @@ struct VisibilityTests {
             let other = try await blog.posts.post(draft, as: bob)
             #expect(other != old && other.milliseconds == old.milliseconds)
             // Other services export only the second, and a reply must be later than its parent.
-            (draft.message, draft.answers) = ("an answer within a second", other)
+            (draft.message, draft.inReplyTo) = ("an answer within a second", other)
             let answer = try await blog.posts.post(draft, as: bob)
             #expect(try await blog.timelines.context(of: other, for: nil).descendants.map(\.id) == [answer])
             _ = try await blog.posts.delete(answer, as: bob)
-            draft.answers = nil
+            draft.inReplyTo = nil
             let ids = try await blog.timelines.statuses(.by("bob"), StatusPage(), for: nil).statuses.map(\.id)
             #expect(ids.first == new && Set(ids) == [new, old, other])
             #expect(

@@ -37,7 +37,8 @@ struct WholeTransactionTests {
                 for writer in 0..<Self.writers {
                     group.addTask {
                         for number in 0..<Self.repliesPerWriter {
-                            _ = try await blog.posts.post(.init(message: "\(writer) \(number)", answers: root), as: bob)
+                            _ = try await blog.posts.post(
+                                .init(message: "\(writer) \(number)", inReplyTo: root), as: bob)
                         }
                     }
                 }

@@ -36,7 +36,7 @@ struct WordTests {
     private func refuses(_ word: String, _ text: String) -> Bool {
         var rules = SpamRules()
         rules.words = [word]
-        let post = Post(id: TupleID(0), user: "bob", topic: Post.noTopic, message: text)
+        let post = Post(id: TupleID(0), user: "bob", topic: .none, message: text)
         return SpamFilter(rules).reason(toRefuse: post, PostDetails()) != nil
     }
 

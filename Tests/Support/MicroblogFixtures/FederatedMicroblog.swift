@@ -56,7 +56,7 @@ struct FederatedMicroblog {
     }
 
     func post(_ message: String, _ visibility: Visibility = .public, answers: TupleID? = nil) async throws -> TupleID {
-        var draft = Draft(message: message, answers: answers)
+        var draft = Draft(message: message, inReplyTo: answers)
         draft.visibility = visibility
         return try await blog.posts.post(draft, as: bob)
     }

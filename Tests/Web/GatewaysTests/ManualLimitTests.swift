@@ -81,8 +81,8 @@ struct ManualLimitTests {
         "groups of the site": GroupLimits.groups,
         "groups in one invitation": Invitation.groupLimit,
         "unread posts that are counted for a group": GroupNews.unreadLimit,
-        "characters of an event's place": EventPlan.placeLength,
-        "days until an event begins or ends: about five years": EventPlan.daysAhead,
+        "characters of an event's place": Occasion.placeLength,
+        "days until an event begins or ends: about five years": Occasion.daysAhead,
         "next events that a group lists": EventService.listed,
 
         "followed people": BlogLimits.follows,

@@ -51,10 +51,10 @@ struct NotificationKindTests {
         func event(in span: TimeSpan, isReminded: Bool = false) async throws -> String {
             var details = PostDetails()
             let start = EventTime(WallTime(milliseconds: store.clock.now) + span, offsetMinutes: 0)
-            details.event = EventPlan(start: start, zone: "UTC", place: "")
+            details.question = .event(EventPlan(Occasion(start: start, end: nil, zone: "UTC", place: "")))
             // This opens the space for limited posts.
             try await send(bob, "statuses", #"{"status":"tea","visibility":"unlisted"}"#)
-            var post = Post(id: .zero, user: "bob", topic: Post.noTopic, message: details.message("Tea"))
+            var post = Post(id: .zero, user: "bob", topic: .none, message: details.message("Tea"))
             post.limited = LimitedPost(tuple: .zero, details: details)
             let id = try await store.acting(as: .user(BlogSpaces.server)).write(
                 Tuple(post.fields), to: post.space, key: nil
@@ -106,8 +106,10 @@ struct NotificationKindTests {
             case .poll:
                 // The API takes no poll as short as this.
                 var details = PostDetails()
-                details.poll = try Poll(
-                    options: ["a", "b"], lasting: 300, from: WallTime(milliseconds: store.clock.now + 200 - 300_000))
+                details.question = .poll(
+                    try Poll(
+                        options: ["a", "b"], lasting: 300, from: WallTime(milliseconds: store.clock.now + 200 - 300_000)
+                    ))
                 let post = try #require(UInt64(try await post(alice)))
                 try await write(
                     Fact.details(by: "alice", post: TupleID(post), details).fields, to: BlogSpaces.relations)
@@ -185,7 +187,7 @@ struct NotificationKindTests {
 
             let shown = try await site.alice.ask("GET", "/api/v1/notifications?supported_types[]=mention").body
             #expect(shown.contains(#""type":"\#(kind.apiName)""#))
-            #expect(shown.contains(#""fallback":{"title":""#) == kind.traits.contains(.needsFallback))
+            #expect(shown.contains(#""fallback":{"title":""#) == kind.has(.needsFallback))
             #expect(try await alice.get("/notifications").body.contains(pageText))
             #expect(!["", kind.apiName].contains(NotificationKind.commandText(of: kind.apiName)))
         }

@@ -24,7 +24,7 @@ struct FirstVisitTests {
             let found = try await blog.demoAccounts.signIn(AccountName(name))
             return try #require(found)
         }
-        let id = try await blog.posts.post(Draft(message: post.message, answers: parent), as: user(post.user))
+        let id = try await blog.posts.post(Draft(message: post.message, inReplyTo: parent), as: user(post.user))
         for name in post.likes ?? [] { try await blog.posts.mark(id, .favourite, true, as: user(name)) }
         for reply in post.replies ?? [] { try await writeText(of: reply, replyingTo: id, to: blog) }
     }

@@ -126,19 +126,19 @@ extension MastodonFile {
         }
     }
 
-    private static func poll(_ results: PollResults, _ now: WallTime) -> JSON {
+    private static func poll(_ results: QuestionResults, _ now: WallTime) -> JSON {
         let votes = results.votes(at: now)
-        let options = results.poll.options.enumerated().map { place, title -> JSON in
+        let options = results.question.options.enumerated().map { place, title -> JSON in
             [
                 "type": "Note", "name": .string(title),
                 "replies": ["type": "Collection", "totalItems": .count(votes?[place] ?? 0)],
             ]
         }
-        let end = JSON.string(Timestamp.precise(results.poll.end))
+        let end = JSON.string(Timestamp.precise(results.question.end))
         let poll: JSON = [
             "endTime": end, "votersCount": .count(results.voters),
         ]
-        let choices: JSON = .object([.init(results.poll.isMultiple ? "anyOf" : "oneOf", .array(options))])
+        let choices: JSON = .object([.init(results.question.isMultiple ? "anyOf" : "oneOf", .array(options))])
         return poll.adding(choices).adding(results.isOver(at: now) ? ["closed": end] : [:])
     }
 }
@@ -150,8 +150,10 @@ extension AccountExport.Post {
     /// The author's text, without what the message has for programs that know neither pictures nor polls.
     fileprivate var ownText: String {
         var details = PostDetails()
-        details.poll = poll?.poll
-        details.images = pictures.map { AttachedPicture(id: $0.id ?? .init(0), description: "", width: 0, height: 0) }
+        details.question = poll?.question
+        details.attachments = pictures.map {
+            AttachedPicture(id: $0.id ?? .init(0), description: "", width: 0, height: 0)
+        }
         return details.ownText(of: message)
     }
 }

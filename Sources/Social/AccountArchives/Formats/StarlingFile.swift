@@ -81,12 +81,12 @@ enum StarlingFile {
         return picture.path.map { description.adding(["file": .string($0)]) } ?? description
     }
 
-    private static func poll(_ results: PollResults, _ now: WallTime) -> JSON {
+    private static func poll(_ results: QuestionResults, _ now: WallTime) -> JSON {
         let votes = results.votes(at: now)
         return [
-            "end": .string(Timestamp.precise(results.poll.end)), "voters": .count(results.voters),
+            "end": .string(Timestamp.precise(results.question.end)), "voters": .count(results.voters),
             "options": .array(
-                results.poll.options.enumerated().map { index, title in
+                results.question.options.enumerated().map { index, title in
                     ["title": .string(title), "votes": votes.map { .count($0[index]) } ?? .null]
                 }),
         ]

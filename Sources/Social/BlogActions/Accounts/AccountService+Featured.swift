@@ -127,7 +127,7 @@ extension AccountService {
             let featured = state.personal.featuredTopics(of: name)
             return counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
                 .map { state.topicLists.topic($0.key) }
-                .filter { featured[$0.key] == nil && $0.name != Post.noTopic }.prefix(limit)
+                .filter { featured[$0.key] == nil && $0.name != PostTopic.none.text }.prefix(limit)
                 .map { state.topicLists.summary(of: $0, for: .member(name), now: now) }
         }
     }

@@ -136,6 +136,6 @@ package struct AutoDeletionService: BlogService {
         if rule.keepsBookmarked, state.reactions.hasBookmarked(post, author.name) { return true }
         if rule.keepsDirect, state.limited.visibility(of: post) == .direct { return true }
         // People may still vote.
-        return state.details(of: post)?.poll.map { $0.event?.lastMoment ?? $0.end } ?? .epoch > now
+        return state.details(of: post)?.question?.lastMoment ?? .epoch > now
     }
 }

@@ -43,13 +43,13 @@ extension FederationService {
         for _ in 0..<FederationLimits.posts / Self.postsPerRead {
             let (end, tuples) = index.read { state in
                 let posts = state.federation.posts.oldest(Self.postsPerRead, above: last)
-                let pictured = posts.compactMap { state.limited[$0] }.filter { !$0.details.images.isEmpty }
+                let pictured = posts.compactMap { state.limited[$0] }.filter { !$0.details.attachments.isEmpty }
                 return (posts.last, pictured.map(\.tuple))
             }
             guard let end else { break }
             last = end
             for (post, _) in try await database.limitedPosts(in: tuples) {
-                for image in post.limited?.details.images ?? [] { add(image.remote?.url, of: post.id) }
+                for image in post.limited?.details.attachments ?? [] { add(image.remote?.url, of: post.id) }
             }
         }
         for known in index.read(\.federation.actors.all) {

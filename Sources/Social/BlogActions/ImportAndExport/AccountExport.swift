@@ -28,7 +28,7 @@ package struct AccountExport: Equatable, Sendable {
             set { pictures = newValue.map { Picture(description: $0) } }
         }
         /// The results of the post's poll. They cannot be imported, but the options are also part of the message.
-        package var poll: PollResults?
+        package var poll: QuestionResults?
         package var answers: Reference?
         /// The quoted post, whose address is also in the message. An import repeats only the quotes of the account's own posts.
         package var quotes: Reference?

@@ -53,13 +53,13 @@ extension ModerationService {
         limited.tuple = TupleID.zero
         // Any program may write a megabyte.
         if !limited.details.isOfUsualSize { limited.details = PostDetails() }
-        if post.topic.utf8.count > PostRules.topicBytes { post.topic = Post.noTopic }
+        if post.topic.text.utf8.count > PostRules.topicBytes { post.topic = .none }
         if post.message.utf8.count > PostRules.messageBytes * 2 {
             post.message = String(decoding: post.message.utf8.prefix(PostRules.messageBytes), as: UTF8.self)
         }
         post.limited = limited
         var copy = ReportedPost(about: name, by: reporter, id, post)
-        for image in limited.details.images {
+        for image in limited.details.attachments {
             let record = try await pictures.image(image.id)
             if let record, record.owner == author, record.files != nil { copy.pictures[image.id] = record }
         }
@@ -136,8 +136,8 @@ extension ModerationService {
 extension PostDetails {
     /// Whether the details are no longer than those of posts that people write here.
     fileprivate var isOfUsualSize: Bool {
-        images.count
-            <= (images.allSatisfy { $0.remote != nil } ? FederationLimits.attachments : BlogLimits.picturesPerPost)
+        attachments.count
+            <= (attachments.allSatisfy { $0.remote != nil } ? FederationLimits.attachments : BlogLimits.picturesPerPost)
             && value.encodedByteCount <= PostRules.messageBytes * 4
     }
 }

@@ -93,7 +93,7 @@ package struct GroupNews: BlogService {
 
     /// Nil for other kinds of notifications.
     package func notice(of notification: BlogNotification, for name: AccountName?) -> Notice? {
-        guard notification.kind.isGroupNotice, let name else { return nil }
+        guard notification.kind.has(.isGroupNotice), let name else { return nil }
         if let announcement = index.read({ $0.groupFeeds.announcement(notification.id, for: name) }) {
             let text = FormattedText(markdownSource: announcement.text).visibleText.clipped(to: 200)
             return Notice(sentence: Phrase("Announcement"), text: text, path: "/announcements")

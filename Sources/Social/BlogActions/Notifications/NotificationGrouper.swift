@@ -21,7 +21,7 @@ package struct NotificationGrouper: Sendable {
     package init(limit: Int, together kinds: Set<NotificationKind>) { (self.limit, self.kinds) = (limit, kinds) }
 
     private func key(of notification: BlogNotification) -> Key {
-        guard notification.kind.traits.contains(.isGrouped), kinds.contains(notification.kind) else {
+        guard notification.kind.has(.isGrouped), kinds.contains(notification.kind) else {
             return Key(subject: notification.id.rawValue)
         }
         let day = WallTime(milliseconds: notification.id.tuple.milliseconds).dayNumber
@@ -43,7 +43,7 @@ package struct NotificationGrouper: Sendable {
     }
 
     func hasGroup(for notification: BlogNotification) -> Bool {
-        notification.kind.traits.contains(.isGrouped) && places[key(of: notification)] != nil
+        notification.kind.has(.isGrouped) && places[key(of: notification)] != nil
     }
 
     /// Counts a notification that is not on the page.

@@ -55,6 +55,6 @@ extension NotificationService {
 
     /// Whether the post has images.
     package func hasPictures(_ id: TupleID) -> Bool {
-        index.read { !($0.details(of: id)?.images ?? []).isEmpty }
+        index.read { !($0.details(of: id)?.attachments ?? []).isEmpty }
     }
 }

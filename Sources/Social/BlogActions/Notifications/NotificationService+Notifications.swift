@@ -217,7 +217,7 @@ extension NotificationService {
 extension NotificationService {
     /// The content of a notification that an `AccountNotice` caused; nil for other kinds.
     package func accountNotice(_ notification: BlogNotification) -> AccountNotice? {
-        guard [.severed, .undelivered, .accountNotice].contains(notification.kind),
+        guard notification.kind.has(.isAccountNotice),
             case .record(let record)? = index.read({ $0.facts[notification.id.tuple] })
         else { return nil }
         return AccountNotice(record)

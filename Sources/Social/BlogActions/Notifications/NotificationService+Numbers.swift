@@ -98,7 +98,7 @@ extension NotificationService {
 }
 
 extension NotificationList.Item {
-    fileprivate var isLate: Bool { kind.traits.contains(.isLate) }
+    fileprivate var isLate: Bool { kind.has(.isLate) }
 }
 
 extension NotificationService {

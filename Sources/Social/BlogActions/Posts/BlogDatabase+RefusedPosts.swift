@@ -24,7 +24,7 @@ extension BlogDatabase {
 
     func record(_ post: Post, refusedFor reason: RefusedPost.Reason) async {
         let isOpen =
-            !post.visibility.isClosed && !index.read { $0.topicRules.isPrivate(topic: TopicTable.key(post.topic)) }
+            !post.visibility.isClosed && !index.read { $0.topicRules.isPrivate(topic: post.topic.key) }
         let fields = RefusedPost.layout.fields {
             switch $0 {
             case .author: .name(post.user)

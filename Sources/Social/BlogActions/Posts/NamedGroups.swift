@@ -23,8 +23,7 @@ struct NamedGroups {
 
     /// - Parameter context: the topics that the post has for other reasons. They decide between groups of the same name.
     /// - Returns: the group of each word; nil for an ordinary word.
-    func resolve(_ words: [String], context: [String]) throws(BlogError) -> [GroupID?] {
-        let context = context.map(GroupID.init(topic:))
+    func resolve(_ words: [String], context: [GroupID]) throws(BlogError) -> [GroupID?] {
         lazy var open = GroupNames(
             index.read { $0.topicRights.all.filter(\.isOpen) }.map { ($0.id, Array($0.names.prefix(1))) })
         var found: [GroupID?] = []
@@ -33,7 +32,7 @@ struct NamedGroups {
             let meant = named.union(names.groups(resembling: word))
             if let id = context.first(where: meant.contains) {
                 found.append(id)
-            } else if meant.isEmpty, !GroupID.isReserved("!" + word), open.groups(named: word).isEmpty {
+            } else if meant.isEmpty, !PostTopic("!" + word).isGroup, open.groups(named: word).isEmpty {
                 found.append(nil)
             } else if own(among: meant).isEmpty {
                 throw BlogError(
@@ -49,8 +48,8 @@ struct NamedGroups {
 
     /// Refuses a text in which a misplaced space may hide the name of one of the author's groups.
     /// - Parameter topics: those that the post has anyway.
-    func checkDoubts(in text: String, besides topics: [String]) throws(BlogError) {
-        let doubted = names.groups(doubtedIn: text, besides: topics.map(GroupID.init(topic:)))
+    func checkDoubts(in text: String, besides topics: [GroupID]) throws(BlogError) {
+        let doubted = names.groups(doubtedIn: text, besides: topics)
         guard let name = own(among: doubted).map(names.address).min() else { return }
         throw BlogError(
             .invalid, "It is not clear whether you mean \(name). Write that name between spaces, without formatting.")

@@ -12,24 +12,24 @@ extension PostScreen {
         func isPrivate(_ key: String) -> Bool {
             machine.has(TopicRight.limits(TopicRight.isPrivate, of: key), in: BlogSpaces.topics)
         }
-        let (hashtags, key) = (PostDetails().hashtags(in: post.message), Spelling.key(post.topic))
-        guard key == Post.noTopic || key == hashtags.first.map(Spelling.key) else { return nil }
+        let (hashtags, key) = (PostDetails().hashtags(in: post.message), post.topic.key)
+        guard key == PostTopic.none.text || key == hashtags.first.map(Spelling.key) else { return nil }
         let names = PrivateTopicNames(
-            keys: machine.topicKeys(grantedTo: post.user).filter { !GroupID.isReserved($0) && isPrivate($0) })
+            keys: machine.topicKeys(grantedTo: post.user).filter { !PostTopic($0).isGroup && isPrivate($0) })
         var signs = AudienceSigns(by: post.user, .public)
         signs.namedTopics = names.keys(in: post.message, PostDetails(), hashtags: hashtags).map {
-            .init($0, isPrivate: true)
+            .init(PostTopic($0), isPrivate: true)
         }
         // `#board\_only` is no hashtag in plain text, but its author means one.
         for case .hashtag(let word) in PostDetails().otherReadings(of: post.message) {
-            signs.namedTopics += names.keys(in: "#\(word)", PostDetails()).map { .init($0, isPrivate: true) }
+            signs.namedTopics += names.keys(in: "#\(word)", PostDetails()).map { .init(PostTopic($0), isPrivate: true) }
         }
         do {
-            guard let topic = try Destination(signs).audience.privateTopic, topic != key else { return nil }
+            guard let topic = try Destination(signs).audience.privateTopic?.text, topic != key else { return nil }
             let name = hashtags.first { Spelling.key($0) == topic } ?? topic
             return Failure(
                 .notAllowed,
-                "The post names the private topic #\(name), but its topic is \(post.topic), which more people read. Give it the topic \(name), or remove that hashtag."
+                "The post names the private topic #\(name), but its topic is \(post.topic.text), which more people read. Give it the topic \(name), or remove that hashtag."
             )
         } catch {
             return Failure(.notAllowed, error.problem { $0 }.description)
@@ -43,17 +43,17 @@ extension PostScreen {
 
     /// Whether a post has a topic that is reserved for groups, or names another group of its author with `!`.
     static func namesGroup(_ posts: [Post], of sender: AccountName, in machine: StateMachine) -> Bool {
-        if posts.contains(where: { !GroupID(topic: $0.topic).isHashtag }) { return true }
+        if posts.contains(where: { !GroupID(of: $0.topic).isHashtag }) { return true }
         let own = posts.filter { $0.user == sender }
         guard !own.isEmpty else { return false }
         let names = machine.groupNames(knownTo: sender)
         return own.contains { post in
-            guard names.groups(doubtedIn: post.message, besides: [GroupID(topic: post.topic)]).isEmpty else {
+            guard names.groups(doubtedIn: post.message, besides: [GroupID(of: post.topic)]).isEmpty else {
                 return true
             }
-            return Set(GroupWords.all(in: post.message) + GroupWords.all(in: post.topic)).contains { word in
+            return Set(GroupWords.all(in: post.message) + GroupWords.all(in: post.topic.text)).contains { word in
                 let meant = names.groups(named: word).union(names.groups(resembling: word))
-                return !meant.isEmpty && !meant.contains(GroupID(topic: post.topic))
+                return !meant.isEmpty && !meant.contains(GroupID(of: post.topic))
             }
         }
     }
@@ -102,7 +102,7 @@ extension WrittenPost {
     /// The post, if it may be meant for a group.
     func postForGroup(readingText: Bool) -> Post? {
         guard case .post(let post) = self else { return nil }
-        return GroupWords.mayBe(in: post.topic) || readingText && GroupWords.mayBe(in: post.message) ? post : nil
+        return GroupWords.mayBe(in: post.topic.text) || readingText && GroupWords.mayBe(in: post.message) ? post : nil
     }
 
     /// The post, if its text may name a topic.

@@ -93,7 +93,7 @@ package final class PostScreen: Sendable {
         for written in posts where !written.isSurelyWithinLimits {
             guard let (post, details) = written.content else { throw .unknownText }
             let words = details.ownText(of: post.message)
-            if let problem = PostRules.problem(lengthOfTopic: post.topic)
+            if let problem = PostRules.problem(lengthOfTopic: post.topic.text)
                 ?? PostRules.problem(lengthOf: words, limit: limit)
             {
                 throw Failure(.notAllowed, problem.description)
@@ -152,13 +152,14 @@ extension WrittenPost {
     fileprivate var isSurelyWithinLimits: Bool {
         guard case .post(let post) = self else { return false }
         return post.message.utf8.count <= Site.postLengths.lowerBound
-            && post.topic.utf8.count <= PostRules.topicLength.upperBound
+            && post.topic.text.utf8.count <= PostRules.topicLength.upperBound
     }
 
     fileprivate var textBytes: Int {
         guard let (post, details) = content else { return 0 }
         let texts =
-            [post.topic, post.message, details.warning, details.optionLines] + details.images.map(\.description)
+            [post.topic.text, post.message, details.warning, details.questionLines]
+            + details.attachments.map(\.description)
         return texts.reduce(0) { $0 + $1.utf8.count }
     }
 }

@@ -24,8 +24,8 @@ extension PostService {
         draft.visibility = .private
         var signs = try await collectSigns(of: &draft, as: user).signs
         // Outsiders must not learn from a form that its topic is private. They cannot post there.
-        if let topic = signs.chosenTopic, !topic.mayPost, !GroupID.isReserved(topic.name),
-            !index.read({ $0.topicRules.isVisible(TopicTable.key(topic.name), to: user.name) })
+        if let topic = signs.chosenTopic, !topic.mayPost, !topic.name.isGroup,
+            !index.read({ $0.topicRules.isVisible(topic.name.key, to: user.name) })
         {
             signs.chosenTopic?.isPrivate = false
         }
@@ -42,11 +42,11 @@ extension PostService {
         let draft = later.draft
         let people = draft.visibility.isClosed ? mentioned(in: draft.message, draft.details) : []
         return index.read { state in
-            let related = [draft.reachesParent ? draft.answers : nil, draft.quoted?.post].compactMap { $0 }
+            let related = [draft.reachesParent ? draft.inReplyTo : nil, draft.quoted?.post].compactMap { $0 }
                 .filter { state.access(for: .member(later.by)).allows($0) }
             return Audience(
                 draft.visibility, isMembersOnly: draft.details.isMembersOnly,
-                privateTopic: draft.topic.flatMap(state.privateName),
+                privateTopic: draft.chosenTopic.flatMap(state.privateName),
                 people: people + related.compactMap { state.author(ofPost: state.facts.original(of: $0)) })
         }
     }
@@ -84,7 +84,7 @@ extension PostService {
         guard !draft.visibility.isClosed else { return false }
         return index.read { state in
             guard state.members.access != .open else { return false }
-            let parent = draft.answers.map { state.facts.original(of: $0) }
+            let parent = draft.inReplyTo.map { state.facts.original(of: $0) }
             return !state.federation.isOn || parent.flatMap(state.author(ofPost:))?.isRemote != true
         }
     }
@@ -102,8 +102,8 @@ extension PostService {
             throw BlogError.otherReaders
         }
         if destination.audience.isMembersOnly { try database.require(.membersOnlyPosts) }
-        if GroupID.isReserved(destination.topic) { try database.require(.groups) }
-        draft.topic = destination.topic
+        if destination.topic.isGroup { try database.require(.groups) }
+        draft.topic = destination.topic.text
         draft.visibility = destination.audience.visibility
         draft.details.isMembersOnly = destination.audience.isMembersOnly
         return (destination, parent, words)
@@ -114,32 +114,32 @@ extension PostService {
     ) {
         guard index.isServing else { throw BlogError.reading }
         var parent: Post?
-        if let answered = draft.answers { parent = try await self.answered(answered, by: user) }
+        if let answered = draft.inReplyTo { parent = try await self.answered(answered, by: user) }
         let quoted = try await checkQuote(in: &draft, as: user)
         let words = Self.ownText(draft.message, draft.details, quoting: draft.quoted?.post)
-        let context = [draft.topic, parent?.topic, quoted?.original.post.topic].compactMap { $0 }
+        let context = [draft.chosenTopic, parent?.topic, quoted?.original.post.topic].compactMap { $0 }
         let groups = try await groups(namedIn: &draft, words, context: context, by: user)
         return (signs(of: draft, words, in: groups, answering: parent, quoting: quoted, by: user), parent, words)
     }
 
     /// The groups that a draft names with `!`. If its topic is such a name, the group replaces it.
-    private func groups(namedIn draft: inout Draft, _ text: String, context: [String], by user: SignedInUser)
+    private func groups(namedIn draft: inout Draft, _ text: String, context: [PostTopic], by user: SignedInUser)
         async throws -> [GroupID]
     {
         guard !draft.isTopicFinal else { return [] }
         // The author may have just joined at another server.
-        let isOutside = context.contains { topic in
-            GroupID.isReserved(topic) && !index.read { $0.groups.isMember(user.name, of: GroupID(topic: topic)) }
+        let isOutside = context.compactMap(\.group).contains { id in
+            !index.read { $0.groups.isMember(user.name, of: id) }
         }
-        let chosen = draft.topic.flatMap { GroupID.isReserved($0) ? nil : GroupWords.all(in: $0).first }
+        let chosen = draft.chosenTopic?.hashtag.flatMap { GroupWords.all(in: $0).first }
         let words = NamedGroups.words(in: text, draft.details) + [chosen].compactMap { $0 }
         if isOutside || !words.isEmpty { try await database.catchUp(.linearizable) }
         guard !words.isEmpty || GroupWords.mayBe(in: text) else { return [] }
         let (named, topics) = (
-            NamedGroups(of: user.name, in: index), context + draft.originals.compactMap(\.privateTopic)
+            NamedGroups(of: user.name, in: index), context.map(GroupID.init(of:)) + draft.originals.compactMap(\.group)
         )
         let found = try named.resolve(words, context: topics)
-        try named.checkDoubts(in: text, besides: topics + found.compactMap { $0?.topic })
+        try named.checkDoubts(in: text, besides: topics + found.compactMap { $0 })
         if chosen != nil, case let group?? = found.last { draft.topic = group.topic }
         return found.compactMap { $0 }
     }
@@ -157,13 +157,13 @@ extension PostService {
         let hashtags = readsTopics ? draft.details.hashtags(in: words) : []
         if readsTopics { signs.namedTopics = privateTopics(in: words, draft.details, hashtags, of: user) }
         index.read { state in
-            func topic(_ name: String) -> AudienceSigns.Topic { state.topic(name, for: user) }
-            signs.namedTopics += groups.map { topic($0.topic) }
+            func topic(_ name: PostTopic) -> AudienceSigns.Topic { state.topic(name.text, for: user) }
+            signs.namedTopics += groups.map { state.topic($0.topic, for: user) }
             signs.isSiteClosed = state.members.access == .closed
             signs.federates = state.federation.isOn
-            signs.chosenTopic = draft.topic.map(topic)
-            signs.hashtag = hashtags.lazy.map(topic).first { !$0.isPrivate }
-            signs.defaultTopic = topic(Post.noTopic)
+            signs.chosenTopic = draft.chosenTopic.map(topic)
+            signs.hashtag = hashtags.lazy.map { PostTopic($0) }.map(topic).first { !$0.isPrivate }
+            signs.defaultTopic = topic(.none)
             signs.originalTopics = draft.originals.compactMap(\.privateTopic).map(topic)
             signs.parent = parent.map {
                 .init(by: $0.user, $0.visibility, isMembersOnly: $0.isMembersOnly, in: topic($0.topic))
@@ -213,14 +213,15 @@ extension PostService {
     )
         throws(BlogError) -> [AudienceSigns.Topic]
     {
-        let own = index.read { $0.topic(post.topic, for: user) }
-        if own.isPrivate, !own.mayPost, !index.read({ $0.groups.isMember(user.name, of: GroupID(topic: post.topic)) }) {
+        let own = index.read { $0.topic(post.topic.text, for: user) }
+        if own.isPrivate, !own.mayPost, !index.read({ $0.groups.isMember(user.name, of: GroupID(of: post.topic)) }) {
             throw AudienceRefusal.mayNotPost(own.name).problem { $0 }
         }
         let former = Set(NamedGroups.words(in: post.message, old))
         let words = NamedGroups.words(in: details.ownText(of: message), details).filter { !former.contains($0) }
         guard !words.isEmpty else { return [] }
-        let groups = try NamedGroups(of: user.name, in: index).resolve(words, context: [post.topic]).compactMap { $0 }
+        let groups = try NamedGroups(of: user.name, in: index).resolve(words, context: [GroupID(of: post.topic)])
+            .compactMap { $0 }
         return index.read { state in groups.map { state.topic($0.topic, for: user) } }
     }
 
@@ -261,23 +262,23 @@ extension BlogIndex.State {
         let plain = PostRules.plain(topic: spelling)
         if case let id = GroupID(topic: plain), !id.isHashtag {
             // For outsiders, a private group looks like one that does not exist.
-            var topic = AudienceSigns.Topic(id.topic, isPrivate: true, mayPost: false)
+            var topic = AudienceSigns.Topic(.group(id), isPrivate: true, mayPost: false)
             guard let group = groups[id], group.mayRead(user.name) else { return topic }
             (topic.mayPost, topic.readers, topic.isOpenGroup) = (group.mayPost(user), group.members, group.isOpen)
             return topic
         }
-        guard !topicRights.isEmpty else { return .init(plain) }
+        guard !topicRights.isEmpty else { return .init(PostTopic(plain)) }
         // Topic names ignore case, because phones capitalize words. `News` has the same access rights as `news`.
-        var topic = AudienceSigns.Topic(topicRules.ownName(ofTopic: spelling))
-        guard let rights = topicRights[TopicTable.key(topic.name)] else { return topic }
+        var topic = AudienceSigns.Topic(PostTopic(topicRules.ownName(ofTopic: spelling)))
+        guard let rights = topicRights[topic.name.key] else { return topic }
         topic.wasMember = rights[.joined].contains(user.name)
         (topic.isPrivate, topic.mayPost, topic.readers) = (rights.isPrivate, rights.mayPost(user), rights.members)
         return topic
     }
 
     /// Nil unless the topic is private.
-    fileprivate func privateName(ofTopic spelling: String) -> String? {
-        GroupID.isReserved(spelling) || topicRules.isPrivate(topic: TopicTable.key(spelling))
-            ? topicRules.ownName(ofTopic: spelling) : nil
+    fileprivate func privateName(ofTopic topic: PostTopic) -> PostTopic? {
+        if topic.isGroup { return topic }
+        return topicRules.isPrivate(topic: topic.key) ? PostTopic(topicRules.ownName(ofTopic: topic.text)) : nil
     }
 }

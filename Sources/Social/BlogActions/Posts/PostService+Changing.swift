@@ -16,11 +16,11 @@ extension PostService {
         _ id: TupleID, _ message: String, _ details: PostDetails, as user: SignedInUser,
         replan: (EventPlan) throws -> EventPlan = { $0 }
     ) async throws {
-        try await asItIsNow {
+        try await retryingOnConflict {
             let post = try await editable(id, by: user)
             var details = details
             if let plan = post.limited?.details.event {
-                details.event = try replan(plan)
+                details.question = .event(try replan(plan))
             } else if details.event != nil {
                 throw BlogError(.invalid, "A post cannot become an event. Post a new event instead.")
             }
@@ -49,9 +49,11 @@ extension PostService {
         new.topic = topic(
             of: post, formerly: old.hashtags(in: former?.words ?? old.ownText(of: post.message)).first,
             now: details.hashtags(in: words).first)
-        try PostRules.check(user: user.name.text, topic: new.topic, message: words, limit: limit)
+        try PostRules.check(user: user.name.text, topic: new.topic.text, message: words, limit: limit)
         try check(details)
-        if details.images.contains(where: { !old.images.map(\.id).contains($0.id) }) { try details.checkPlayers() }
+        if details.attachments.contains(where: { !old.attachments.map(\.id).contains($0.id) }) {
+            try details.checkPlayers()
+        }
         guard post.message != new.message || old != details else { return }
         let audience = try audience(of: post, saying: new.message, details, as: user)
         if post.message != new.message || old.isMarkdown != details.isMarkdown {
@@ -74,14 +76,14 @@ extension PostService {
             let now = Fact.details(by: user.name, post: id, details)
             if new.limited == nil { steps.append(.write(now.fields, to: now.space)) }
         }
-        let shown = details.images.map(\.id)
+        let shown = details.attachments.map(\.id)
         steps += PictureService.steps(toShow: shown, by: user.name)
         try await pictures.holding(shown, of: user) { try await replace(post, by: new, steps, as: user) }
-        if let poll = old.poll, poll.question != details.poll?.question {
+        if let digest = old.question?.digest, digest != details.question?.digest {
             // Votes on the old question no longer count.
-            try await database.takeAll(Vote.template(post: id, question: poll.question), BlogSpaces.relations)
+            try await database.takeAll(Vote.template(post: id, question: digest), BlogSpaces.relations)
         }
-        await pictures.leave(old.images.map(\.id).filter { !shown.contains($0) }, of: id, by: user.name)
+        await pictures.leave(old.attachments.map(\.id).filter { !shown.contains($0) }, of: id, by: user.name)
     }
 
     /// Changes an event's plan in the server's name. This is no edit: the post gets no new version, and nobody is notified.
@@ -93,7 +95,7 @@ extension PostService {
                 .first,
             var post = Post(stored, in: space), let plan = post.limited?.details.event.flatMap(correct)
         else { return }
-        post.limited?.details.event = plan
+        post.limited?.details.question = .event(plan)
         var transaction = BlogTransaction().charged(to: post.user).essential
         let found = transaction.replace(Template(exactly: stored.tuple.fields), in: space, with: post.fields)
         // The step may find an equal event, which needs the same correction.
@@ -112,13 +114,13 @@ extension PostService {
     }
 
     /// If the first `#word` of a post is its topic, a new first word moves the post. But no post moves into or out of a topic with limited access.
-    private func topic(of post: Post, formerly former: String?, now word: String?) -> String {
-        let key = TopicTable.key(post.topic)
+    private func topic(of post: Post, formerly former: String?, now word: String?) -> PostTopic {
+        let key = post.topic.key
         guard former.map(TopicTable.key) == key else { return post.topic }
         return index.read { state in
-            let new = state.topicRules.ownName(ofTopic: word ?? Post.noTopic)
+            let new = state.topicRules.ownName(ofTopic: word ?? PostTopic.none.text)
             let isOpen = [key, TopicTable.key(new)].allSatisfy { state.topicRights[$0] == nil }
-            return isOpen && TopicTable.key(new) != key ? new : post.topic
+            return isOpen && TopicTable.key(new) != key ? PostTopic(new) : post.topic
         }
     }
 
@@ -133,7 +135,7 @@ extension PostService {
             try await edit(status.id, content.message, content.details, as: user)
         }
         let later = index.read { $0.ownRecords.scheduled(by: user.name) }
-        for post in later where post.draft.details.images.contains(where: { $0.id == id }) {
+        for post in later where post.draft.details.attachments.contains(where: { $0.id == id }) {
             _ = try await database.change(post.id, as: user) { (post: inout ScheduledPost) in
                 post.draft.details.describe(id, description)
             }
@@ -149,7 +151,7 @@ extension PostService {
     }
 
     /// Does something to a post, and tries again if somebody changes the post meanwhile, perhaps at another server.
-    func asItIsNow<Result>(_ body: () async throws -> Result) async throws -> Result {
+    func retryingOnConflict<Result>(_ body: () async throws -> Result) async throws -> Result {
         for _ in 0..<8 {
             do { return try await body() } catch let changed as PostHasChanged {
                 let post = changed.post
@@ -220,7 +222,8 @@ extension PostService {
     ///   the transaction that checks the user.
     /// - Throws: `PostHasChanged` if the content is different by now.
     func onlyOne(_ post: Post) async throws -> Template? {
-        guard [post.user.text, post.topic, post.message].allSatisfy({ $0.utf8.count <= PostRules.messageBytes }) else {
+        guard [post.user.text, post.topic.text, post.message].allSatisfy({ $0.utf8.count <= PostRules.messageBytes })
+        else {
             return nil
         }
         let template = Template(exactly: post.fields)

@@ -27,7 +27,7 @@ extension PostService {
     ) async throws -> Post {
         let guests = EventGuests(database: database)
         let expected = guests.expected(at: id)
-        let post = try await asItIsNow {
+        let post = try await retryingOnConflict {
             try await deleteOnce(id, canUndo: canUndo, isNoted: isNoted, rules: rules, as: user)
         }
         await guests.tell(expected, that: post, isDeleted: true, isByAuthor: post.user == user.name)
@@ -40,7 +40,7 @@ extension PostService {
         _ id: TupleID, as user: SignedInUser, authorizedBy guarded: Transaction.Guard,
         checking checks: [Transaction.Step]
     ) async throws {
-        _ = try await asItIsNow {
+        _ = try await retryingOnConflict {
             try await deleteOnce(id, canUndo: false, isNoted: false, as: user, authorizedBy: guarded, checking: checks)
         }
     }
@@ -77,7 +77,7 @@ extension PostService {
             }
         }
         let details = index.read { $0.details(of: id) } ?? PostDetails()
-        let remains = PostRemains(post: id, author: post.user, pictures: details.images.map(\.id))
+        let remains = PostRemains(post: id, author: post.user, pictures: details.attachments.map(\.id))
         let role: Account.Role = isOwn ? .user : .moderator
         func remove(keeping copy: Transaction.Step? = nil, _ record: [Transaction.Step]) async throws {
             let transaction = try BlogTransaction(
@@ -152,7 +152,7 @@ extension PostService {
         if author != user.name { steps.append(.auditEntry("restore", user.name, author, "\(id)")) }
         if author != user.name { steps += try await database.steps(toForgetDeleting: id, of: author) }
         // Keep the pictures, likes and replies first. If the server crashes here, the user can try again.
-        let images = kept[4].entries.map { PostDetails($0).images.map(\.id) } ?? []
+        let images = kept[4].entries.map { PostDetails($0).attachments.map(\.id) } ?? []
         let remains = PostRemains(post: id, author: author, pictures: images)
         try await cleanUp.keep(remains)
         steps.append(remains.removal)

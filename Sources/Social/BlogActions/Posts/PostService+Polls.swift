@@ -13,9 +13,9 @@ extension PostService {
     package func vote(_ choices: [Int], in id: TupleID, as user: SignedInUser) async throws -> Status {
         let status = try await timelines.status(id, for: user.reader)
         let post = status.original.id
-        guard let results = status.original.post.poll else { throw BlogError(.notFound, "This post has no poll.") }
+        guard let results = status.original.post.results else { throw BlogError(.notFound, "This post has no poll.") }
         let choices = Set(choices).sorted()
-        if let plan = results.poll.event {
+        if case .event(let plan) = results.question {
             guard results.isOpenToReader else { throw BlogError(.notAllowed, "Only members of the group can answer.") }
             try await EventGuests(database: database).answer(choices, plan, in: post, as: user)
             return try await counted(choices, in: post, by: user)
@@ -23,7 +23,7 @@ extension PostService {
         if let problem = problem(voting: choices, in: results, by: status.original.account, user) {
             throw BlogError(.invalid, problem)
         }
-        let vote = Vote(by: user.name, post: post, choices: choices, question: results.poll.question)
+        let vote = Vote(by: user.name, post: post, choices: choices, question: results.question.digest)
         let same = Vote.template(by: user.name, post: post, question: vote.question)
         if status.original.account.name.isRemote { try database.require(.remotePolls) }
         do {
@@ -33,7 +33,7 @@ extension PostService {
                     [
                         .absent(space: BlogSpaces.relations, .init(same)),
                         .write(vote.record.fields, to: BlogSpaces.relations),
-                    ], federating: .vote(in: post, choices.map { results.poll.options[$0] })))
+                    ], federating: .vote(in: post, choices.map { results.question.options[$0] })))
             federation.refreshSoon([post])
         } catch let failure as Failure where failure.code == .statementFailed {
             throw BlogError(.invalid, Self.hasVoted)
@@ -43,7 +43,7 @@ extension PostService {
 
     private func counted(_ choices: [Int], in post: TupleID, by user: SignedInUser) async throws -> Status {
         let voted = try await timelines.status(post, for: user.reader)
-        guard voted.original.post.poll?.ownChoices == choices else {
+        guard voted.original.post.results?.ownChoices == choices else {
             throw BlogError(.conflict, "The poll has just ended or been changed. Look at it again.")
         }
         return voted
@@ -52,15 +52,15 @@ extension PostService {
     private static let hasVoted = Phrase("You have already voted in this poll.")
 
     private func problem(
-        voting choices: [Int], in results: PollResults, by author: Account, _ user: SignedInUser
+        voting choices: [Int], in results: QuestionResults, by author: Account, _ user: SignedInUser
     ) -> Phrase? {
-        let poll = results.poll
+        let question = results.question
         if results.isOver(at: clock.now) { return Phrase("This poll is over.") }
         if author.name == user.name { return Phrase("You can’t vote in your own poll.") }
         if !results.ownChoices.isEmpty { return Self.hasVoted }
-        guard poll.allows(choices) else {
-            let last = poll.options.count - 1
-            return poll.isMultiple
+        guard question.allows(choices) else {
+            let last = question.options.count - 1
+            return question.isMultiple
                 ? Phrase("Choose at least one of the options 0 to \(last).")
                 : Phrase("Choose one of the options 0 to \(last).")
         }

@@ -28,13 +28,13 @@ extension PostService {
         }
         var (post, parent, draft, _) = try await prepare(draft, as: user)
         if let quoted = draft.quoted { try await confirmQuote(of: quoted.post, by: user) }
-        let images = draft.details.images.map(\.id)
+        let images = draft.details.attachments.map(\.id)
         // The pictures of a scheduled post are permanent already, and other servers may be publishing the same post.
         post.id = try await pictures.holding(guarded == nil ? images : [], of: user) { [post, draft] in
             try await write(post, draft, answering: parent, as: user, key: key, authorizedBy: guarded)
         }
         // If the app sent the post twice, it also uploaded the pictures twice. Drop the second copies.
-        if !images.isEmpty, let shown = index.read({ $0.details(of: post.id)?.images }) {
+        if !images.isEmpty, let shown = index.read({ $0.details(of: post.id)?.attachments }) {
             let others = images.filter { image in !shown.contains { $0.id == image } }
             await pictures.leave(others, of: post.id, by: user.name)
         }
@@ -52,9 +52,9 @@ extension PostService {
         let (topic, audience) = (destination.topic, destination.audience)
         if let parent { try await checkReply(in: &draft, to: parent.id, as: user) }
         try PostRules.check(
-            user: user.name.text, topic: topic, message: words, limit: index.read { $0.settings.site.postLength })
+            user: user.name.text, topic: topic.text, message: words, limit: index.read { $0.settings.site.postLength })
         try check(draft.details)
-        try draft.details.event?.check(now: clock.now)
+        try draft.details.event?.occasion.check(now: clock.now)
         // An imported post keeps all its attachments.
         if draft.written == nil { try draft.details.checkPlayers() }
         let message = draft.details.message(draft.quoted?.added(to: words) ?? words)
@@ -109,7 +109,7 @@ extension PostService {
     }
 
     /// - Throws: `notAllowed` if this server already knows that the user may not post there.
-    func steps(toCheck user: SignedInUser, mayPostTo topic: String) throws -> [Transaction.Step] {
+    func steps(toCheck user: SignedInUser, mayPostTo topic: PostTopic) throws -> [Transaction.Step] {
         try index.read { state in
             Result { () throws(Failure) in try state.topicRules.stepsToAsk(whether: user, mayPostTo: topic) }
         }.get()
@@ -125,7 +125,7 @@ extension PostService {
     /// The cleaned-up text of a post, or `wordlessMessage` if it has only pictures or a quoted post.
     static func ownText(_ message: String, _ details: PostDetails, quoting quoted: TupleID?) -> String {
         let words = details.ownText(of: PostRules.plain(message: message), quoting: quoted)
-        let needsWords = details.images.isEmpty && quoted == nil
+        let needsWords = details.attachments.isEmpty && quoted == nil
         return !needsWords && words.allSatisfy(\.isWhitespace) ? PostRules.wordlessMessage : words
     }
 
@@ -171,7 +171,7 @@ extension PostService {
         _ post: Post, _ draft: Draft, answering parent: Post?, as user: SignedInUser, key: IdempotencyKey?,
         authorizedBy guarded: Transaction.Guard?
     ) async throws -> TupleID {
-        let showing = PictureService.steps(toShow: draft.details.images.map(\.id), by: user.name)
+        let showing = PictureService.steps(toShow: draft.details.attachments.map(\.id), by: user.name)
         guard post.limited != nil else {
             var transaction = BlogTransaction(as: user, authorizedBy: guarded)
             let written = Self.add(post, of: draft, answering: parent, to: &transaction)
@@ -263,11 +263,11 @@ extension PostService {
         try details.checkLimits()
         if details.event != nil {
             try database.require(.events)
-            guard details.images.isEmpty else {
+            guard details.attachments.isEmpty else {
                 throw BlogError(.invalid, "An event cannot have pictures. Add them in a reply.")
             }
         }
-        guard details.poll == nil || details.images.isEmpty else {
+        guard details.poll == nil || details.attachments.isEmpty else {
             throw BlogError(.invalid, "A post can have pictures or a poll, but not both.")
         }
         if let language = details.language { try PostDetails.check(language: language) }

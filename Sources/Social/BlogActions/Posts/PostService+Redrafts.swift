@@ -9,7 +9,7 @@ import TupleSpace
 extension PostService {
     /// Call this before an app deletes a post.
     package func expectRedraft(of post: PostContent, by user: SignedInUser) async throws {
-        var original = Draft(message: post.ownText, answers: post.parent?.post)
+        var original = Draft(message: post.ownText, inReplyTo: post.parent?.post)
         original.details = post.details
         if let mark = mark(of: original, for: post.audience, by: user.name) { try await keep(mark, as: user) }
     }
@@ -57,7 +57,7 @@ extension PostService {
             guard certain.isEmpty, database.offers(.storedAudiences) else { return try await send(copy) }
             // A mark without limits lets the same draft pass next time.
             try await keep(RedraftMark(of: draft, for: Audience(.public), by: user.name), as: user)
-            guard !GroupID.isReserved(doubt) else {
+            guard !doubt.isGroup else {
                 throw BlogError(
                     .invalid,
                     "If this replaces your post in a group, add the group’s !name. If it is for other readers, send it again."
@@ -65,7 +65,7 @@ extension PostService {
             }
             throw BlogError(
                 .invalid,
-                "If this replaces your post in the private topic #\(doubt), add that hashtag. If it is for other readers, send it again."
+                "If this replaces your post in the private topic #\(doubt.text), add that hashtag. If it is for other readers, send it again."
             )
         }
         let sent = try await send(copy)
@@ -80,7 +80,7 @@ extension PostService {
 
     /// Apps are told that the posts of a private topic are for followers, and repeat that in replies and quotes. Those are for the whole topic, too.
     private func meantVisibility(of draft: Draft) async throws -> Visibility {
-        guard draft.visibility == .private, let answered = draft.answers ?? draft.quoted?.post else {
+        guard draft.visibility == .private, let answered = draft.inReplyTo ?? draft.quoted?.post else {
             return draft.visibility
         }
         if !index.read({ $0.isPresent(answered) }) { try await database.catchUp(.linearizable) }

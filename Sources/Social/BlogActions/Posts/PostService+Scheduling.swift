@@ -21,7 +21,7 @@ extension PostService {
         // read the post otherwise.
         let (post, _, _, audience) = try await prepare(draft, as: user)
         _ = try steps(toCheck: user, mayPostTo: post.topic)
-        draft.topic = post.topic
+        draft.topic = post.topic.text
         draft.visibility = audience.visibility
         draft.details.isMembersOnly = audience.isMembersOnly
         // The change of `time` moves the end of the poll, so that it will be open as long as it would be now.
@@ -29,7 +29,7 @@ extension PostService {
         later.time = time
         if database.offers(.storedAudiences) { later.audience = audience }
         try later.check(by: user.name, in: index)
-        let images = draft.details.images.map(\.id)
+        let images = draft.details.attachments.map(\.id)
         var transaction = BlogTransaction(as: user)
         let written = transaction.add(later.record(by: user.name).written)
         transaction.add(contentsOf: PictureService.steps(toShow: images, by: user.name))
@@ -69,14 +69,14 @@ extension PostService {
 
     package func cancel(scheduled id: TupleID, as user: SignedInUser) async throws {
         let old = try await database.delete(ScheduledPost.self, id, as: user)
-        await pictures.leave(old.draft.details.images.map(\.id), by: user.name)
+        await pictures.leave(old.draft.details.attachments.map(\.id), by: user.name)
     }
 
     /// Publishes a scheduled post now, whatever its time is.
     package func publish(scheduled id: TupleID, as user: SignedInUser) async throws -> Status {
         try await database.check(user)
         let later = try scheduledPost(id, of: user)
-        try await pictures.checkProcessed(later.draft.details.images.map(\.id))
+        try await pictures.checkProcessed(later.draft.details.attachments.map(\.id))
         do {
             return try await publish(later, as: user, at: clock.now)
         } catch let problem as BlogError where problem.kind == .signedOut {
@@ -135,7 +135,7 @@ extension PostService {
                 return false
             }
             let hasFailed = index.read { state in
-                later.draft.details.images.contains { state.media[$0.id]?.problem != nil }
+                later.draft.details.attachments.contains { state.media[$0.id]?.problem != nil }
             }
             guard account.standing == .active, !hasFailed else {
                 try await hold(later)

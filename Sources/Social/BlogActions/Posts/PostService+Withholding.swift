@@ -106,7 +106,7 @@ extension PostService {
     }
 
     private func dropRemains(of post: Post, _ details: PostDetails?) async throws {
-        try await pictures.expire(details?.images.map(\.id) ?? [], of: post.id, by: post.user)
+        try await pictures.expire(details?.attachments.map(\.id) ?? [], of: post.id, by: post.user)
         for (template, space) in OwnedLayout.templates(about: post.id) { try await database.takeAll(template, space) }
     }
 }

@@ -20,7 +20,7 @@ enum UnclearNames {
                 guard let rights = index.read({ $0.topicRights[key] }),
                     rights.mayPost(user) || rights.isKnown(to: user.name)
                 else { continue }
-                if rights.isPrivate, key != TopicTable.key(post.topic) { throw refusal("#\(word)") }
+                if rights.isPrivate, key != post.topic.key { throw refusal("#\(word)") }
             default: continue
             }
         }

@@ -48,7 +48,7 @@ enum WrittenPost {
             return
         }
         func post(_ author: AccountName, _ message: String) -> Post {
-            Post(id: .zero, user: author, topic: Post.noTopic, message: message)
+            Post(id: .zero, user: author, topic: .none, message: message)
         }
         switch space == BlogSpaces.relations ? Fact(fields) : nil {
         case .details(let author, _, let details)?: self = .addition(post(author, ""), details)

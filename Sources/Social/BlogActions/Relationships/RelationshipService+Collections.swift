@@ -39,7 +39,7 @@ extension RelationshipService {
 
     /// The collection that a notification is about; nil for other notifications.
     package func collection(of notification: BlogNotification, for reader: Reader?) -> ShownCollection? {
-        guard notification.kind.isAboutCollection, let reader else { return nil }
+        guard notification.kind.has(.isAboutCollection), let reader else { return nil }
         return index.read { state in
             state.collections.collection(of: notification, for: reader.name).flatMap {
                 state.collections.shown($0, of: notification.from, to: reader)

@@ -58,7 +58,7 @@ package struct EditTie: Sendable {
         let details = post?.limited?.details ?? PostDetails()
         var parts = ["version", copy.id, "\(copy.updated ?? 0)", post?.message ?? "", post?.visibility.rawValue ?? ""]
         parts += [details.warning, "\(details.isSensitive)", details.language ?? ""]
-        parts += details.images.map { "\($0.width) \($0.height) \($0.description)" }
+        parts += details.attachments.map { "\($0.width) \($0.height) \($0.description)" }
         parts += (details.remote?.spans ?? []).map { "\($0.kind) \($0.range) \($0.target)" }
         return SHA256.hash(parts.joined(separator: "\0"))
     }

@@ -51,7 +51,7 @@ extension InboxService {
         remote.count(note, at: clock.now)
         limited.remote = remote
         let topic = index.read { Self.topic(ofAnswerTo: answered?.id, in: $0) }
-        var post = Post(id: .zero, user: name, topic: topic, message: "")
+        var post = Post(id: .zero, user: name, topic: PostTopic(topic), message: "")
         post.limited = limited
         // The authors of the parent and of the quoted post are notified anyway.
         let notified = [answered?.author, quotedPost(in: note, by: name)?.author]
@@ -77,13 +77,14 @@ extension InboxService {
 
     /// A remote reply has the topic of its parent, unless only some people may post there.
     private static func topic(ofAnswerTo post: TupleID?, in state: BlogIndex.State) -> String {
-        guard let post, let header = state.posts[post] else { return Post.noTopic }
+        guard let post, let header = state.posts[post] else { return PostTopic.none.text }
         // The reply may have other readers.
-        if state.limited.visibility(of: post)?.isClosed ?? false { return Post.noTopic }
+        if state.limited.visibility(of: post)?.isClosed ?? false { return PostTopic.none.text }
         if header.topic != .notPublic {
             let key = state.topics.key(of: header.topic)
-            return state.topicRights[key]?.isRestricted ?? false ? Post.noTopic : state.topics.name(of: header.topic)
+            return state.topicRights[key]?.isRestricted ?? false
+                ? PostTopic.none.text : state.topics.name(of: header.topic)
         }
-        return state.limited[post].map { state.topics[$0.topic]?.name ?? $0.topic } ?? Post.noTopic
+        return state.limited[post].map { state.topics[$0.topic]?.name ?? $0.topic } ?? PostTopic.none.text
     }
 }

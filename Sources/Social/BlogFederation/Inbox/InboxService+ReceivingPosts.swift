@@ -139,7 +139,11 @@ extension InboxService {
         guard var limited = stored.post.limited else { return false }
         var note = note
         let poll = note.poll.flatMap { Poll($0, now: min(clock.now, limited.details.poll?.end ?? .distantFuture)) }
-        if poll?.question == limited.details.poll?.question { limited.details.poll = poll } else { note.poll = nil }
+        if poll?.digest == limited.details.poll?.digest {
+            limited.details.question = poll.map { .poll($0) }
+        } else {
+            note.poll = nil
+        }
         limited.remote?.count(note, at: clock.now)
         // An edit may restore the stored text, and overtake the edit that it takes back.
         if let updated = note.updated { limited.remote?.updated = WallTime(milliseconds: updated) }
@@ -190,8 +194,8 @@ extension Post {
         if Value.list(fields).encodedByteCount > 8 << 10 {
             var content = RemoteContent()
             content.tags.mentions = details.remote?.tags.mentions.filter { !$0.name.contains("@") } ?? []
-            details.images = []
-            details.poll = nil
+            details.attachments = []
+            details.question = nil
             details.remote = content
         }
         return .edit(
@@ -206,7 +210,7 @@ extension Post {
             details?.remote?.quote = nil
             details?.quoteRule = nil
             details?.boostRule = nil
-            details?.poll?.end = .epoch
+            details?.endPoll(at: .epoch)
             details?.remote?.quoteApproval = nil
             return details
         }

@@ -12,19 +12,19 @@ extension InboxService {
         guard
             let poll = index.read({ $0.federatedPosts.remoteUserMayRead(post, name) ? $0.details(of: post)?.poll : nil }
             ),
-            clock.now < poll.end, poll.event == nil,
+            clock.now < poll.end,
             let choice = poll.options.firstIndex(of: option)
         else { return false }
-        let template = Vote.template(by: name, post: post, question: poll.question)
+        let template = Vote.template(by: name, post: post, question: poll.digest)
         let found = try await server.read(template, from: BlogSpaces.relations, timeout: .none, consistency: .local)
             .tuple?.tuple.fields
         let choices = ((found.flatMap { PersonalRecord($0) }.flatMap { Vote($0, id: .zero) }?.choices ?? []) + [choice])
             .sorted()
-        guard poll.allows(choices) else { return false }
+        guard PostQuestion.poll(poll).allows(choices) else { return false }
         transaction.add(
             found.map { .take(space: BlogSpaces.relations, .init(exactly: $0)) }
                 ?? .absent(space: BlogSpaces.relations, .init(template)))
-        transaction.add(Vote(by: name, post: post, choices: choices, question: poll.question).record.written)
+        transaction.add(Vote(by: name, post: post, choices: choices, question: poll.digest).record.written)
         return true
     }
 }

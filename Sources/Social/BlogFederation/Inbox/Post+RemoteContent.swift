@@ -9,7 +9,7 @@ extension Post {
     mutating func setContent(of note: Note, _ tags: NoteTags, now: WallTime) {
         let files = note.attachments.compactMap { AttachedPicture($0) }
         var details = PostDetails(note, now: now)
-        details.images = Array(files.prefix(FederationLimits.attachments))
+        details.attachments = Array(files.prefix(FederationLimits.attachments))
         let body = Self.body(of: note, tags)
         var content = RemoteContent()
         content.tags = tags
@@ -19,13 +19,14 @@ extension Post {
         content.quoteApproval = note.quoteApproval
         content.link = note.content.link ?? (note.quote == nil ? Self.firstLink(in: body) : nil)
         let isPartial =
-            note.hasMoreTags || files.count > details.images.count || details.poll == nil && note.poll != nil
+            note.hasMoreTags || files.count > details.attachments.count || details.poll == nil && note.poll != nil
         // The text is cut first. A link then leads to the whole post.
         for bytes in [60_000, 45_000, 30_000, 15_000, 5_000, 2_000, 500, 200] {
             var shown = body.shortened(toBytes: bytes)
             if isPartial || shown != body { shown.append(paragraph: FormattedText(note.url ?? note.id, as: .link)) }
-            for index in details.images.indices where bytes < 15_000 {
-                details.images[index].description = RemoteText.cut(details.images[index].description, toBytes: bytes)
+            for index in details.attachments.indices where bytes < 15_000 {
+                details.attachments[index].description = RemoteText.cut(
+                    details.attachments[index].description, toBytes: bytes)
             }
             if bytes <= 500 {
                 content.tags.emoji = []
@@ -34,7 +35,7 @@ extension Post {
             }
             content.spans = bytes > 200 ? shown.spans : shown.spans.suffix(1)
             message =
-                shown.isEmpty && details.poll == nil ? PostRules.wordlessMessage : shown.text + details.optionLines
+                shown.isEmpty && details.poll == nil ? PostRules.wordlessMessage : shown.text + details.questionLines
             // A plain post needs no further byte.
             details.remote = content == RemoteContent() && FormattedText(plain: message).spans.isEmpty ? nil : content
             limited?.details = details
@@ -95,7 +96,7 @@ extension PostDetails {
         isSensitive = note.isSensitive
         // The post is stored without an invalid language code.
         if let code = note.language, (try? Self.check(language: code)) != nil { language = code }
-        poll = note.poll.flatMap { Poll($0, now: now) }
+        question = note.poll.flatMap { Poll($0, now: now) }.map { .poll($0) }
 
         replyRule = note.replyRule?.automatic == .everybody ? nil : note.replyRule
         quoteRule = note.quoteRule

@@ -56,7 +56,7 @@ extension OutboxService {
         let isClosed = isSent && index.read { $0.limited.visibility(of: id)?.isClosed ?? false }
         guard let status = try await timelines.statuses([id], for: isClosed ? .member(author) : nil).first,
             case .post(let post) = status.content,
-            isClosed || !post.visibility.isClosed, try await !isPrivate(topic: post.topic)
+            isClosed || !post.visibility.isClosed, try await !isPrivate(topic: post.topic.text)
         else { return nil }
         return status
     }

@@ -40,7 +40,7 @@ extension SpamService {
             let page = Page(limit: Self.triedPosts, order: .newest)
             let tuples = try await server.readAll(template, from: space, page: page, consistency: .local).tuples
             for post in tuples.compactMap({ Post($0, in: space) })
-            where !post.visibility.isClosed && !privateTopics.contains(TopicTable.key(post.topic)) {
+            where !post.visibility.isClosed && !privateTopics.contains(post.topic.key) {
                 trial.examined += 1
                 guard let reason = filter.reason(toRefuse: post, post.limited?.details ?? PostDetails()) else {
                     continue

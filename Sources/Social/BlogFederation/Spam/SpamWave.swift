@@ -148,7 +148,7 @@ private struct WaveSearch {
     }
 
     private func isPrivate(_ post: Post) -> Bool {
-        post.visibility.isClosed || privateTopics.contains(TopicTable.key(post.topic))
+        post.visibility.isClosed || privateTopics.contains(post.topic.key)
     }
 
     private func matches(_ texts: [String]) -> Bool { words?.found(in: FilterText(texts)).isEmpty != true }

@@ -35,8 +35,8 @@ package struct Events {
     /// The people who gave each answer, by its raw value, earliest first. Nobody is named whom the reader blocks, or who blocks the reader.
     package func names(in post: TupleID, for reader: AccountName, upTo limit: Int) -> [[Account]] {
         var names: [[Account]] = EventAnswer.allCases.map { _ in [] }
-        guard let poll = state.details(of: post)?.poll, readsTopic(reader, of: post) else { return names }
-        let isCounted = state.voteCounts.isCounted(in: poll, of: post)
+        guard let question = state.details(of: post)?.question, readsTopic(reader, of: post) else { return names }
+        let isCounted = state.voteCounts.isCounted(in: question, of: post)
         let isSeen = state.listings.isSeen(by: .member(reader))
         for vote in state.polls.votes(in: post).sorted(by: { $0.id < $1.id }) {
             guard let answer = EventAnswer(vote)?.rawValue, names[answer].count < limit, isCounted(vote),

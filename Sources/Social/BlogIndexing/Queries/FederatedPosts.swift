@@ -68,7 +68,7 @@ package struct FederatedPosts {
         case .private where post.limited?.isShared == true: break
         case .private, .direct: guard post.limited?.audience.contains(where: \.isRemote) ?? false else { return false }
         }
-        return state.topicRights.isEmpty || !state.topicRules.isPrivate(topic: TopicTable.key(post.topic))
+        return state.topicRights.isEmpty || !state.topicRules.isPrivate(topic: post.topic.key)
     }
 
     /// The remote followers to whose inboxes a followers-only post was sent.

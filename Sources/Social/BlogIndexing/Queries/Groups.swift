@@ -62,15 +62,21 @@ package struct Groups {
         let isMembersOnly = state.limited.isMembersOnly(post)
         guard isMembersOnly || !state.topicRights.privateHashtags.isEmpty else { return nil }
         let key = state.limited.topic(of: post) ?? state.topics.key(of: header.topic)
-        let isInGroup = isMembersOnly && GroupID.isReserved(key) || state.topicRights.privateHashtags.contains(key)
-        return isInGroup ? GroupID(topic: key) : nil
+        if isMembersOnly, case .group(let id) = PostTopic(key) { return id }
+        return state.topicRights.privateHashtags.contains(key) ? GroupID(topic: key) : nil
     }
 
     /// The posts for the whole group. Direct messages and followers-only posts in a private topic are not among them.
     package func posts(in id: GroupID) -> StoredList { state.groupPosts[state.groupPosts.number(of: id)] ?? .empty }
 
-    func label(ofTopic topic: String, for reader: AccountName?) -> GroupLabel {
-        let id = GroupID(topic: topic)
+    /// The group of a post: its own, or the private topic that its hashtag names now.
+    func id(of post: Post) -> GroupID? {
+        if let group = post.group { return group }
+        let hashtags = state.topicRights.privateHashtags
+        return !hashtags.isEmpty && hashtags.contains(post.topic.key) ? GroupID(of: post.topic) : nil
+    }
+
+    func label(of id: GroupID, for reader: AccountName?) -> GroupLabel {
         guard let group = self[id], group.mayRead(reader) else { return GroupLabel(id: id) }
         return group.label
     }

@@ -78,12 +78,12 @@ package struct NotificationFeed {
                     state.reportRules.handlesReports(about: report.about, account)
                 else { return false }
             }
-            if notification.kind.isAboutCollection,
+            if notification.kind.has(.isAboutCollection),
                 state.collections.collection(of: notification, for: person.name) == nil
             {
                 return false
             }
-            if notification.kind.isGroupNotice, !state.groupFeeds.confirms(notification, to: person.name) {
+            if notification.kind.has(.isGroupNotice), !state.groupFeeds.confirms(notification, to: person.name) {
                 return false
             }
             if let post = notification.post {
@@ -182,7 +182,7 @@ package struct NotificationFeed {
         else { return .accept }
         let from = state.author(notification.from)
         // Moderators and admins can always write to people.
-        if [.mention, .status, .addedToGroup].contains(notification.kind), from.role > .user { return .accept }
+        if notification.kind.has(.letsStaffPass), from.role > .user { return .accept }
         let time = state.clock.time(of: notification.id.tuple)
         var about: [NotificationPolicy.People] = []
         let follow = state.followers.follow(of: person.name, by: from.name).map { state.clock.time(of: $0) }
@@ -205,7 +205,7 @@ package struct NotificationFeed {
 
     private func obeysPolicy(_ notification: BlogNotification, of person: BlogIndex.Person, isLimited: Bool) -> Bool {
         guard notification.kind == .status, let post = notification.post else {
-            return notification.kind.traits.contains(.obeysPolicy) && notification.from != person.name
+            return notification.kind.has(.obeysPolicy) && notification.from != person.name
         }
         return isLimited || !person.follows(notification.from) && state.groupFeeds.isUnasked(post, by: person.name)
     }

@@ -20,7 +20,7 @@ package struct OwnRecords {
 
     private func scheduled(_ id: TupleID, _ record: PersonalRecord) -> ScheduledPost? {
         guard var later = ScheduledPost(record, id: id) else { return nil }
-        later.awaitsConversion = later.draft.details.images.contains { state.media.awaitsConversion($0.id) }
+        later.awaitsConversion = later.draft.details.attachments.contains { state.media.awaitsConversion($0.id) }
         return later
     }
 
@@ -33,7 +33,7 @@ package struct OwnRecords {
 
     /// Whether a scheduled post of this user shows the image.
     package func isScheduled(picture image: TupleID, by name: AccountName) -> Bool {
-        scheduled(by: name).contains { $0.draft.details.images.contains { $0.id == image } }
+        scheduled(by: name).contains { $0.draft.details.attachments.contains { $0.id == image } }
     }
 
     package func note(of name: AccountName, on other: AccountName) -> String {

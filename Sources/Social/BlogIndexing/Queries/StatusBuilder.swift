@@ -21,7 +21,7 @@ package struct StatusBuilder {
     package func status(_ copy: ReportedPost) -> ReportedStatus {
         var status = status(copy.post, for: nil)
         if case .post(var content) = status.content {
-            content.pictures = content.details.images.map {
+            content.attachments = content.details.attachments.map {
                 $0.proxied(in: copy.tuple, of: copy.post.user, state.settings.secret)
                     ?? state.pictureAccess.shown($0, inReportedPostOf: copy.post.user)
             }
@@ -42,10 +42,10 @@ package struct StatusBuilder {
         if let details = post.limited?.details ?? claims?.details {
             view.details = details
             view.details.isMembersOnly = post.isMembersOnly
-            view.pictures =
+            view.attachments =
                 state.federation.refusesPictures(of: post.user)
                 ? []
-                : details.images.map {
+                : details.attachments.map {
                     $0.proxied(in: post.id, of: post.user, state.settings.secret)
                         ?? state.pictureAccess.shown($0, of: post.user, for: reader.name)
                 }
@@ -54,17 +54,15 @@ package struct StatusBuilder {
         view.written = post.limited?.remote?.written
         // A remote reply has the address of its parent, for the case that the parent is not stored.
         if let parent = claims?.parent, state.posts[parent.post] != nil { view.remote?.answers = nil }
-        view.poll = view.details.poll.map { state.voteCounts.results(of: $0, in: post.id, for: reader.name) }
-        view.isInPrivateTopic =
-            post.hasGroupTopic
-            || !state.topicRights.privateHashtags.isEmpty
-                && state.topicRules.isPrivate(topic: TopicTable.key(post.topic))
-        if view.isInPrivateTopic, post.visibility != .direct {
+        view.results = view.details.question.map { state.voteCounts.results(of: $0, in: post.id, for: reader.name) }
+        let group = state.groups.id(of: post)
+        view.isInPrivateTopic = group != nil
+        if let group, post.visibility != .direct {
             // Whoever may read somebody else's post in a group may read the group, too.
-            let readsGroup = post.hasGroupTopic && reader.map { $0.name != post.user } ?? false
+            let readsGroup = post.topic.isGroup && reader.map { $0.name != post.user } ?? false
             view.group =
-                (readsGroup ? state.topicRights[post.topic]?.label : nil)
-                ?? state.groups.label(ofTopic: post.topic, for: reader.name)
+                (readsGroup ? state.topicRights[group.topic]?.label : nil)
+                ?? state.groups.label(of: group, for: reader.name)
         }
         addPermissions(of: post.id, below: claims?.parent, for: reader, to: &view)
         if let quote = claims?.quoted.map({ state.quoteRules.quote(of: $0, in: post.id, for: reader) }) {
@@ -84,7 +82,7 @@ package struct StatusBuilder {
                 state.audiences.isKnown(parent: $0.post, to: reader) ? state.author($0.author).id : nil
             }
             view.parent = .init(post: parent.post, account: account, addressee: addressee ?? account.id)
-            view.inheritsTopic = state.hashtags.inherits(TopicTable.key(post.topic), from: parent.post)
+            view.inheritsTopic = state.hashtags.inherits(post.topic.key, from: parent.post)
         }
         view.isParentGone = claims?.parent.map { !state.audiences.isKnown(parent: $0.post, to: reader) } ?? false
         view.edited = claims?.edited
@@ -157,8 +155,8 @@ package struct StatusBuilder {
         }
         view.favourites = total(.favourite, here: view.favourites, there: origin.likes)
         view.boosts = total(.boost, here: view.boosts, there: origin.boosts)
-        guard var results = view.poll else { return }
+        guard var results = view.results else { return }
         state.voteCounts.addTotals(of: origin, in: id, to: &results)
-        view.poll = results
+        view.results = results
     }
 }

@@ -52,7 +52,7 @@ package struct Timelines {
         }
     }
 
-    private func hasImages(_ id: TupleID) -> Bool { !(state.details(of: id)?.images.isEmpty ?? true) }
+    private func hasImages(_ id: TupleID) -> Bool { !(state.details(of: id)?.attachments.isEmpty ?? true) }
 
     /// - Parameter topic: returns posts in this topic; nil: in all topics.
     package func posts(

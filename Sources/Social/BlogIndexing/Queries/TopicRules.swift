@@ -34,16 +34,16 @@ package struct TopicRules {
     /// The steps by which a transaction checks that the user may post there. Policies do not check posts that the server writes for a user.
     /// - Throws: `notAllowed` if this server already knows that the user may not post there.
     package func stepsToAsk(
-        whether user: SignedInUser, mayPostTo topic: String
+        whether user: SignedInUser, mayPostTo topic: PostTopic
     ) throws(Failure) -> [Transaction.Step] {
-        if GroupID.isReserved(topic) { return try stepsToAsk(whether: user, mayPostIn: GroupID(topic: topic)) }
+        if case .group(let id) = topic { return try stepsToAsk(whether: user, mayPostIn: id) }
         // Policies look up the folded name, too, so every program that gives rights writes them under this name.
-        let key = CaseFolding.fold(topic)
-        guard state.topicRights[TopicTable.key(topic)]?.isRestricted ?? false else {
+        let key = CaseFolding.fold(topic.text)
+        guard state.topicRights[topic.key]?.isRestricted ?? false else {
             return [.absent(space: BlogSpaces.topics, .init(TopicRight.limits(TopicRight.restricted, of: key)))]
         }
-        guard state.topicRights[TopicTable.key(topic)]?.mayPost(user) ?? false else {
-            throw Failure(.notAllowed, "only some may post in \(topic)")
+        guard state.topicRights[topic.key]?.mayPost(user) ?? false else {
+            throw Failure(.notAllowed, "only some may post in \(topic.text)")
         }
         guard user.role != .admin else { return [] }
         return [.read(space: BlogSpaces.topics, .init(TopicRight.grants(TopicRight.poster, in: key, to: user.name)))]
@@ -62,13 +62,13 @@ package struct TopicRules {
     }
 
     /// Whether the user may post there only as an admin, and not as one of the topic's posters.
-    package func isOnlyForStaff(_ topic: String, _ user: SignedInUser) -> Bool {
-        guard let rights = state.topicRights[TopicTable.key(topic)], rights.isRestricted else { return false }
+    package func isOnlyForStaff(_ topic: PostTopic, _ user: SignedInUser) -> Bool {
+        guard let rights = state.topicRights[topic.key], rights.isRestricted else { return false }
         return user.role == .admin && !rights.posters.contains(user.name)
     }
 
     /// Whether the reader may know that the topic exists.
     package func isVisible(_ key: String, to reader: AccountName?) -> Bool {
-        state.topicRights[key]?.mayRead(reader) ?? (!GroupID.isReserved(key) || key == GroupID.everybody.topic)
+        state.topicRights[key]?.mayRead(reader) ?? PostTopic(key).group.map { $0 == .everybody } ?? true
     }
 }

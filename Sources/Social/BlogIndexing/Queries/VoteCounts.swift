@@ -10,26 +10,29 @@ package struct VoteCounts {
     private static let lateAnswers = TimeSpan.seconds(30)
 
     /// Returns a test whether a vote counts. Any program may write votes in its user's name, so the rules are checked here again.
-    func isCounted(in poll: Poll, of post: TupleID) -> (Vote) -> Bool {
-        let (isGiven, isForAll) = (isGiven(in: poll, of: post), state.audiences.isForAllMembers(post))
+    func isCounted(in question: PostQuestion, of post: TupleID) -> (Vote) -> Bool {
+        let (isGiven, isForAll) = (isGiven(in: question, of: post), state.audiences.isForAllMembers(post))
         return { isGiven($0) && (isForAll || state.access(for: .member($0.by)).allows(post)) }
     }
 
     /// The same test, without the check that the voter may read the post now.
-    func isGiven(in poll: Poll, of post: TupleID) -> (Vote) -> Bool {
-        let (author, question) = (state.author(ofPost: post), poll.question)
-        let end = poll.event.map { $0.endOfAnswers + Self.lateAnswers } ?? poll.end
-        let mayAuthorVote = poll.event != nil && state.events.readsTopic(author, of: post)
+    func isGiven(in question: PostQuestion, of post: TupleID) -> (Vote) -> Bool {
+        let (author, digest) = (state.author(ofPost: post), question.digest)
+        let (end, mayAuthorVote) =
+            switch question {
+            case .poll(let poll): (poll.end, false)
+            case .event(let plan): (plan.endOfAnswers + Self.lateAnswers, state.events.readsTopic(author, of: post))
+            }
         return { vote in
-            vote.question == question && state.clock.time(of: vote.id) < end && (vote.by != author || mayAuthorVote)
-                && poll.allows(vote.choices)
+            vote.question == digest && state.clock.time(of: vote.id) < end && (vote.by != author || mayAuthorVote)
+                && question.allows(vote.choices)
         }
     }
 
-    package func results(of poll: Poll, in post: TupleID, for reader: AccountName?) -> PollResults {
-        let (author, isCounted) = (state.author(ofPost: post), isCounted(in: poll, of: post))
+    package func results(of question: PostQuestion, in post: TupleID, for reader: AccountName?) -> QuestionResults {
+        let (author, isCounted) = (state.author(ofPost: post), isCounted(in: question, of: post))
         let count = {
-            var results = PollResults(poll)
+            var results = QuestionResults(question)
             for vote in state.polls.votes(in: post) where isCounted(vote) {
                 results.voters += 1
                 for choice in vote.choices { results.votes[choice] += 1 }
@@ -38,12 +41,12 @@ package struct VoteCounts {
         }
         var results =
             state.audiences.isForAllMembers(post)
-            ? state.polls.cache.results(of: poll, in: post, by: author, count) : count()
+            ? state.polls.cache.results(of: question, in: post, by: author, count) : count()
         if let reader, let own = state.polls.vote(in: post, by: reader), isCounted(own) {
             results.ownChoices = own.choices
         }
         results.isOpenToReader = reader != nil && reader != author && results.ownChoices.isEmpty
-        if poll.event != nil, let reader, !reader.isRemote {
+        if case .event = question, let reader, !reader.isRemote {
             results.isOpenToReader = state.events.readsTopic(reader, of: post)
             results.names = state.events.names(in: post, for: reader, upTo: Self.namesInPost)
         }
@@ -51,10 +54,10 @@ package struct VoteCounts {
     }
 
     /// Adds the totals of a remote poll. They include the local votes from before they arrived, unless these were still on their way.
-    func addTotals(of origin: RemoteOrigin, in post: TupleID, to results: inout PollResults) {
+    func addTotals(of origin: RemoteOrigin, in post: TupleID, to results: inout QuestionResults) {
         guard origin.totals.count == results.votes.count + 1, let counted = origin.counted else { return }
         var totals = origin.totals
-        let isCounted = isCounted(in: results.poll, of: post)
+        let isCounted = isCounted(in: results.question, of: post)
         for vote in state.polls.votes(in: post) where state.clock.time(of: vote.id) > counted && isCounted(vote) {
             for index in [0] + vote.choices.map({ $0 + 1 }) { totals[index] += 1 }
         }

@@ -89,12 +89,16 @@ struct FactIndexer {
     /// Notes the poll and the images that a user claims for a post, or no longer does.
     private func applyDetails(_ details: PostDetails, in post: TupleID, by name: AccountName, isPresent: Bool) {
         // The post may still have this poll: in another tuple with details, or in its own tuple if it got a warning.
-        if let end = details.poll?.end, isPresent || state.details(of: post)?.poll?.dueTimes.contains(end) != true {
+        if let end = details.question?.end,
+            isPresent || state.details(of: post)?.question?.dueTimes.contains(end) != true
+        {
             state.polls.schedule(end: end, of: post, isPresent: isPresent)
         }
-        for image in details.images {
+        for image in details.attachments {
             // The tuple of a limited post states which images it shows now.
-            if let now = state.limited[post], isPresent || now.details.images.contains(where: { $0.id == image.id }) {
+            if let now = state.limited[post],
+                isPresent || now.details.attachments.contains(where: { $0.id == image.id })
+            {
                 continue
             }
             state.picturedPosts.set(image.id, in: post, by: name, isPresent: isPresent)

@@ -13,7 +13,7 @@ struct Notifier {
     func notify(_ name: AccountName, _ notification: BlogNotification) {
         guard let account = state.accounts[name.key], account.name == name, account.id < notification.id.tuple,
             notification.from != name
-                || notification.kind.traits.contains(.mayBeOwn)
+                || notification.kind.has(.mayBeOwn)
         else { return }
         if notify(state.people.register(name), item(notification)) {
             state.newNotifications.add(notification, for: name)
@@ -180,7 +180,7 @@ struct Notifier {
         let id = NotificationID(pollEnd: state.clock.firstID(at: end), post: post)
         let notification = BlogNotification(id: id, kind: .poll, from: author, post: post, pollEnd: end)
         // Whether a voter may still see the post is checked when the notification is read.
-        let voters = state.polls.votes(in: post).filter(state.voteCounts.isGiven(in: poll, of: post)).map(\.by)
+        let voters = state.polls.votes(in: post).filter(state.voteCounts.isGiven(in: .poll(poll), of: post)).map(\.by)
         for name in [author] + voters { notify(name, notification) }
     }
 

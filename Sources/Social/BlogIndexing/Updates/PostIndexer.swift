@@ -62,13 +62,13 @@ struct PostIndexer {
         state.people.list(post: id, by: person, isPresent: true)
         if let limited = post.limited { add(limited, post) }
         let isInPrivateTopic =
-            !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: TopicTable.key(post.topic))
+            !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: post.topic.key)
         if post.visibility.isClosed || isInPrivateTopic { state.people.countClosedPosts(1, of: person) }
         // Posts that are not public are on no topic's list, and neither are those from other instances.
         let isRemote = post.limited?.remote != nil
         let isPublic = post.visibility == .public && !isRemote && !post.isMembersOnly
         if isPublic { state.publicPosts.set(id, isPresent: true) }
-        let topic = isPublic ? state.topics.insert(id, under: post.topic) : .notPublic
+        let topic = isPublic ? state.topics.insert(id, under: post.topic.text) : .notPublic
         state.posts[id] = PostHeader(author: person, topic: topic)
         state.changeTracker.noteArrivalOrRemoval(of: id)
         let references = state.mentions.references(in: post.message, post.limited?.details)
@@ -78,12 +78,10 @@ struct PostIndexer {
         for word in words where post.visibility != .public {
             state.hashtagsOutsideTimelines.insert(id, underWord: word)
         }
-        if post.hasGroupTopic || isInPrivateTopic && !GroupID.isReserved(TopicTable.key(post.topic)),
-            !post.visibility.isClosed, !isRemote
-        {
-            state.groupPosts.insert(id, in: GroupID(topic: post.topic))
+        if !post.visibility.isClosed, !isRemote, let group = state.groups.id(of: post) {
+            state.groupPosts.insert(id, in: group)
         }
-        if post.isMembersOnly, post.visibility == .public { state.members.insert(id, under: [post.topic] + words) }
+        if post.isMembersOnly, post.visibility == .public { state.members.insert(id, under: [post.topic.text] + words) }
         if isRemote, post.visibility == .public { state.federation.timeline.insert(id, under: words) }
         for name in references.handles where !post.isBackfilled && !isRemote {
             state.federation.addMention(of: name, in: id)
@@ -118,13 +116,13 @@ struct PostIndexer {
         let details = new.remote == nil ? new.details : new.details.outline
         state.limited[id] = .init(
             tuple: new.tuple, visibility: new.visibility, audience: Set(new.audience),
-            topic: TopicTable.key(post.topic), details: details, isBackfilled: new.isBackfilled)
+            topic: post.topic.key, details: details, isBackfilled: new.isBackfilled)
         // Remote pictures are not stored here.
-        for image in new.details.images where new.remote == nil {
+        for image in new.details.attachments where new.remote == nil {
             state.picturedPosts.set(image.id, in: id, by: post.user, isPresent: true)
         }
-        if let poll = new.details.poll, !new.isBackfilled || new.remote != nil {
-            state.polls.schedule(poll, of: id, in: TopicTable.key(post.topic), isPresent: true)
+        if let question = new.details.question, !new.isBackfilled || new.remote != nil {
+            state.polls.schedule(question, of: id, in: post.topic.key, isPresent: true)
         }
         if new.visibility == .direct { list(direct: id, for: new.localAudience + [post.user], isPresent: true) }
     }
@@ -151,10 +149,12 @@ struct PostIndexer {
             state.people.countClosedPosts(-1, of: header.author)
         }
         if let old {
-            for image in old.details.images where !isRemote {
+            for image in old.details.attachments where !isRemote {
                 state.picturedPosts.set(image.id, in: id, by: author, isPresent: false)
             }
-            if let poll = old.details.poll { state.polls.schedule(poll, of: id, in: old.topic, isPresent: false) }
+            if let question = old.details.question {
+                state.polls.schedule(question, of: id, in: old.topic, isPresent: false)
+            }
             if old.details.isMembersOnly { state.members.remove(id) }
             if old.visibility != .public { state.hashtagsOutsideTimelines.remove(wordsOf: id) }
             if old.visibility == .direct {

@@ -130,7 +130,7 @@ extension PictureService {
         do {
             let open = try await open(found.record, found.content, isSmall: isSmall)
             let format = PictureFile.format(beginning: try await open.read(at: 0, upTo: 16))
-            let type = format?.rawValue ?? (found.record.kind == .image ? "" : found.record.type)
+            let type = format?.rawValue ?? (found.record.kind.isPicture ? "" : found.record.type)
             return ServedPicture(content: open, type: ServedType(rawValue: type), isForAll: found.isForAll)
         } catch let failure as BlobFailure where failure.kind == .outOfOrder {
             throw BlogError(.outOfOrder, "This picture cannot be shown now.")

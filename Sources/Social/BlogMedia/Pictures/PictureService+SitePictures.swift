@@ -11,7 +11,7 @@ extension PictureService {
         try database.require(.siteLook)
         guard let found = try await stored(upload), found.record.owner == user.name else { throw BlogError.noRecord }
         var record = found.record
-        guard record.kind == .image else { throw BlogError(.videoOrSound) }
+        guard record.kind.isPicture else { throw BlogError(.videoOrSound) }
         record.owner = SitePicture.owner
         record.description = kind.rawValue
         try await database.commit(

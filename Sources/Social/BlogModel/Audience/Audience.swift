@@ -7,12 +7,13 @@ package struct Audience: Hashable, Sendable {
     /// Whether only signed-in local users may read the post.
     package let isMembersOnly: Bool
     /// The topic whose readers alone may read the post. Every group has one, even an open group.
-    package let privateTopic: String?
+    package let privateTopic: PostTopic?
     /// The people who may read a followers-only or direct post by name, sorted. Empty for other posts.
     package let people: [AccountName]
 
     package init(
-        _ visibility: Visibility, isMembersOnly: Bool = false, privateTopic: String? = nil, people: [AccountName] = []
+        _ visibility: Visibility, isMembersOnly: Bool = false, privateTopic: PostTopic? = nil,
+        people: [AccountName] = []
     ) {
         self.visibility = visibility
         self.isMembersOnly = isMembersOnly
@@ -20,7 +21,7 @@ package struct Audience: Hashable, Sendable {
         self.people = visibility.isClosed ? Set(people).sorted() : []
     }
 
-    package var group: GroupID? { privateTopic.map(GroupID.init(topic:)) }
+    package var group: GroupID? { privateTopic.map(GroupID.init(of:)) }
 
     /// The same audience with other named people.
     package func naming(_ people: [AccountName]) -> Audience {
@@ -38,13 +39,13 @@ package struct Audience: Hashable, Sendable {
     /// The text that an app posts again. It names the private topic, so that the copy stays there.
     package func sourceForApps(_ text: String, _ details: PostDetails) -> String {
         guard let privateTopic else { return text }
-        if let group, !group.isHashtag { return GroupLabel(id: group).naming(in: text) }
-        let names = PrivateTopicNames(keys: [Spelling.key(privateTopic)])
+        if case .group(let group) = privateTopic { return GroupLabel(id: group).naming(in: text) }
+        let names = PrivateTopicNames(keys: [privateTopic.key])
         // The end of a text can be within a block of code, and most apps send Markdown back as plain text.
-        return [text, "\(text)\n\n#\(privateTopic)"].first { source in
+        return [text, "\(text)\n\n#\(privateTopic.text)"].first { source in
             [details, PostDetails()].allSatisfy { !names.keys(in: source, $0).isEmpty }
         }
-            ?? "#\(privateTopic)\n\n\(text)"
+            ?? "#\(privateTopic.text)\n\n\(text)"
     }
 }
 
@@ -56,13 +57,15 @@ extension Audience {
         if case .list(let names)? = entries["people"] { people = names.compactMap(\.name) }
         self.init(
             entries["visibility"]?.text.flatMap(Visibility.init) ?? .direct,
-            isMembersOnly: entries["local"] == .bool(true), privateTopic: entries["topic"]?.text, people: people)
+            isMembersOnly: entries["local"] == .bool(true), privateTopic: entries["topic"]?.text.map { PostTopic($0) },
+            people: people)
     }
 
     var value: Value {
         .map([
             "visibility": .string(visibility.rawValue), "local": isMembersOnly ? .bool(true) : nil,
-            "topic": privateTopic.map { .string($0) }, "people": people.isEmpty ? nil : .list(people.map { .name($0) }),
+            "topic": privateTopic.map { .string($0.text) },
+            "people": people.isEmpty ? nil : .list(people.map { .name($0) }),
         ])
     }
 }

@@ -2,11 +2,11 @@ import Localization
 
 /// A reason why a post gets no audience.
 package enum AudienceRefusal: Error, Equatable, Sendable {
-    case twoTopics(String, String)
-    case mayNotPost(String)
-    case topicWasOpened(String)
-    case editMoves(String)
-    case outsider(AccountName, topic: String)
+    case twoTopics(PostTopic, PostTopic)
+    case mayNotPost(PostTopic)
+    case topicWasOpened(PostTopic)
+    case editMoves(PostTopic)
+    case outsider(AccountName, topic: PostTopic)
     case remotePerson(AccountName)
     case quotedIsNotNamed(AccountName)
 
@@ -14,36 +14,37 @@ package enum AudienceRefusal: Error, Equatable, Sendable {
     package func problem(handle: (AccountName) -> AccountName) -> BlogError {
         switch self {
         // The author may be an outsider, so these texts neither name the group nor tell whether it exists.
-        case .twoTopics(let one, let other) where GroupID.isReserved(one) || GroupID.isReserved(other):
+        case .twoTopics(.group, _), .twoTopics(_, .group):
             BlogError(.invalid, "A post can be in only one group. Remove the name of the other one.")
-        case .mayNotPost(let topic) where GroupID.isReserved(topic):
+        case .mayNotPost(.group):
             BlogError(
                 .notAllowed,
                 "You cannot post in this group: you are not in it, or only its owners post. Send a private message instead."
             )
-        case .editMoves(let topic) where GroupID.isReserved(topic):
+        case .editMoves(.group):
             BlogError(
                 .invalid, "An edit cannot move a post into a group. Remove the group’s name, or write a new post.")
-        case .outsider(let name, let topic) where GroupID.isReserved(topic):
+        case .outsider(let name, .group):
             BlogError(.invalid, "This message refers to a private group. Leave out the group, or @\(handle(name)).")
         case .twoTopics(let one, let other):
-            BlogError(.invalid, "A post can be in only one private topic. Remove #\(one) or #\(other).")
+            BlogError(.invalid, "A post can be in only one private topic. Remove #\(one.text) or #\(other.text).")
         case .mayNotPost(let topic):
             BlogError(
                 .notAllowed,
-                "This post belongs in the private topic #\(topic), where you may not post. Leave the topic out, or ask an admin."
+                "This post belongs in the private topic #\(topic.text), where you may not post. Leave the topic out, or ask an admin."
             )
         case .topicWasOpened(let topic):
-            BlogError(.invalid, "The topic #\(topic) is no longer private. Write a new post, and choose its readers.")
+            BlogError(
+                .invalid, "The topic #\(topic.text) is no longer private. Write a new post, and choose its readers.")
         case .editMoves(let topic):
             BlogError(
                 .invalid,
-                "An edit cannot move a post into the private topic #\(topic). Remove that hashtag, or write a new post."
+                "An edit cannot move a post into the private topic #\(topic.text). Remove that hashtag, or write a new post."
             )
         case .outsider(let name, let topic):
             BlogError(
                 .invalid,
-                "This message is in the private topic #\(topic), so @\(handle(name)) would not get it. Leave out the person or the topic."
+                "This message is in the private topic #\(topic.text), so @\(handle(name)) would not get it. Leave out the person or the topic."
             )
         case .remotePerson(let name):
             BlogError(

@@ -3,7 +3,7 @@ package struct AudienceSigns: Sendable {
     /// A topic, with the author's rights there.
     package struct Topic: Equatable, Sendable {
         /// A private topic has the same spelling in all signs.
-        package var name: String
+        package var name: PostTopic
         package var isPrivate: Bool
         package var mayPost: Bool
         package var readers: TopicPeople
@@ -12,14 +12,14 @@ package struct AudienceSigns: Sendable {
         /// Whether the author knows the topic from a membership, which may have ended.
         package var wasMember = false
 
-        package init(_ name: String, isPrivate: Bool = false, mayPost: Bool = true, readers: [AccountName] = []) {
+        package init(_ name: PostTopic, isPrivate: Bool = false, mayPost: Bool = true, readers: [AccountName] = []) {
             self.name = name
             self.isPrivate = isPrivate
             self.mayPost = mayPost
             self.readers = TopicPeople(readers)
         }
 
-        var isReserved: Bool { GroupID.isReserved(name) }
+        var isGroup: Bool { name.isGroup }
     }
 
     /// A post that the new one replies to or quotes.
@@ -63,7 +63,7 @@ package struct AudienceSigns: Sendable {
     package var isImported = false
 
     // The site.
-    package var defaultTopic = Topic(Post.noTopic)
+    package var defaultTopic = Topic(.none)
     package var isSiteClosed = false
     package var federates = false
 

@@ -2,7 +2,7 @@
 /// `PostService` needs one to write or schedule a post.
 package struct Destination: Equatable, Sendable {
     package let audience: Audience
-    package let topic: String
+    package let topic: PostTopic
 
     /// Decides who reads a post. Where the signs conflict, the narrower one wins. If neither is narrower, or the post
     /// would miss somebody whom it addresses, it is refused.
@@ -12,13 +12,13 @@ package struct Destination: Equatable, Sendable {
         let isMembersOnly = signs.isForMembers(visibility)
         if isMembersOnly, !signs.isImported { try signs.refuseRemotePeople() }
         let people = try signs.people(visibility)
-        if visibility == .direct, topic.isPrivate, !topic.isOpenGroup, topic.mayPost || topic.isReserved,
+        if visibility == .direct, topic.isPrivate, !topic.isOpenGroup, topic.mayPost || topic.isGroup,
             let outsider = people.first(where: { $0 != signs.author && !topic.readers.contains($0) })
         {
             throw .outsider(outsider, topic: topic.name)
         }
         // A message belongs to its people, and stays theirs when they leave the group.
-        if visibility == .direct, topic.isReserved { topic = signs.defaultTopic }
+        if visibility == .direct, topic.isGroup { topic = signs.defaultTopic }
         self.topic = topic.name
         audience = Audience(
             visibility, isMembersOnly: isMembersOnly, privateTopic: topic.isPrivate ? topic.name : nil,
@@ -46,14 +46,14 @@ extension AudienceSigns {
         for case let topic? in [parent?.topic, quoted?.topic] where topic.isPrivate { topics.append(topic) }
         // Outsiders can choose any topic, and no refusal may tell them that it is private. The write fails for them.
         if let chosenTopic, chosenTopic.isPrivate,
-            chosenTopic.mayPost || chosenTopic.isReserved || chosenTopic.wasMember
+            chosenTopic.mayPost || chosenTopic.isGroup || chosenTopic.wasMember
                 || chosenTopic.readers.contains(author)
         {
             topics.append(chosenTopic)
         }
         guard let topic = topics.first else { return nil }
         if let other = topics.first(where: { $0.name != topic.name }) { throw .twoTopics(topic.name, other.name) }
-        if topic.isReserved, narrowestVisibility == .direct { return topic }
+        if topic.isGroup, narrowestVisibility == .direct { return topic }
         guard topic.mayPost else { throw .mayNotPost(topic.name) }
         return chosenTopic?.mayPost == false ? chosenTopic : topic
     }
@@ -67,8 +67,8 @@ extension AudienceSigns {
     }
 
     private var isForGroup: Bool {
-        chosenTopic?.isReserved == true || parent?.topic.isReserved == true || quoted?.topic.isReserved == true
-            || namedTopics.contains(where: \.isReserved) || originalTopics.contains(where: \.isReserved)
+        chosenTopic?.isGroup == true || parent?.topic.isGroup == true || quoted?.topic.isGroup == true
+            || namedTopics.contains(where: \.isGroup) || originalTopics.contains(where: \.isGroup)
     }
 
     fileprivate var narrowestVisibility: Visibility {

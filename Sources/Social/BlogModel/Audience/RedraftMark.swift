@@ -38,9 +38,9 @@ package struct RedraftMark: Equatable, Sendable {
     package static func digest(of draft: Draft) -> UInt64 {
         let words = PostRules.plain(message: draft.message).filter { !$0.isWhitespace }
         var hash = StableHash()
-        hash.mix(draft.answers?.rawValue ?? 0)
+        hash.mix(draft.inReplyTo?.rawValue ?? 0)
         Array(words.utf8).withUnsafeBytes { hash.mix($0) }
-        for image in draft.details.images where words.isEmpty { hash.mix(image.id.rawValue) }
+        for image in draft.details.attachments where words.isEmpty { hash.mix(image.id.rawValue) }
         return hash.value >> 1
     }
 

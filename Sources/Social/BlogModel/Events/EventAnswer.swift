@@ -4,7 +4,7 @@ import Localization
 package enum EventAnswer: Int, CaseIterable, Sendable {
     case coming, maybe, notComing
 
-    /// The `Poll.question` of all events. No hash of options is so high, so a secret vote never counts as an answer.
+    /// The `PostQuestion.digest` of all events. No hash of options is so high, so a secret vote never counts as an answer.
     package static let question = UInt64.max
 
     package init?(_ vote: Vote) {

@@ -1,21 +1,14 @@
 import BlogText
-import Localization
 import TupleSpace
 import ZoneInfo
 
-/// The time and place of an event. An event is a post whose poll has a plan, and whose votes are answers by name.
+/// An event: its author's `Occasion`, and what has happened to it since.
 package struct EventPlan: Hashable, Sendable {
-    package static let placeLength = 200
-    package static let daysAhead = 1_830
     private static let reminderLeads: [TimeSpan] = [.days(1), .hours(1), .minutes(5), .zero]
     /// The time in which a correction reaches all servers.
     private static let correctionDelay: TimeSpan = .seconds(30)
 
-    package var start: EventTime
-    package var end: EventTime?
-    /// A name of the tz database, such as `Europe/Berlin`.
-    package var zone: String
-    package var place: String
+    package var occasion: Occasion
     package var isCancelled = false
     /// When the event was last moved, or its cancellation undone. Reminders begin anew then.
     package private(set) var rescheduled: WallTime?
@@ -26,12 +19,13 @@ package struct EventPlan: Hashable, Sendable {
     /// After a correction, one time for each of `reminderLeads`.
     private var reminders: [WallTime]?
 
-    package init(start: EventTime, end: EventTime? = nil, zone: String, place: String) {
-        self.start = start
-        self.end = end
-        self.zone = zone
-        self.place = PostRules.plain(title: place)
+    package init(_ occasion: Occasion, edition: ZoneEdition? = nil) {
+        self.occasion = occasion
+        self.edition = edition
     }
+
+    package var start: EventTime { occasion.start }
+    package var end: EventTime? { occasion.end }
 
     /// An event without an end stays listed for a while, because latecomers look for its place.
     package var lastMoment: WallTime { end?.moment ?? start.moment + .hours(3) }
@@ -58,39 +52,11 @@ package struct EventPlan: Hashable, Sendable {
     /// moves into the past.
     package func corrected(start: EventTime, end: EventTime?, by edition: ZoneEdition, at now: WallTime) -> EventPlan {
         var new = self
-        (new.start, new.end, new.edition, new.corrected) = (start, end, edition.orNewer(self.edition), now)
+        (new.occasion.start, new.occasion.end) = (start, end)
+        (new.edition, new.corrected) = (edition.orNewer(self.edition), now)
         let soon = now + Self.correctionDelay
         new.reminders = zip(reminders ?? usualReminders, new.usualReminders).map { $0 <= soon ? $0 : max($1, soon) }
         return new
-    }
-
-    // MARK: - Limits
-
-    package static func problem(start: EventTime, now: WallTime) -> Phrase? {
-        start.moment > now ? problem(distanceOf: start, now) : Phrase("That time has passed. Choose a later one.")
-    }
-
-    package static func problem(end: EventTime, after start: EventTime, now: WallTime) -> Phrase? {
-        end.moment > start.moment ? problem(distanceOf: end, now) : Phrase("Choose an end after the beginning.")
-    }
-
-    private static func problem(distanceOf time: EventTime, _ now: WallTime) -> Phrase? {
-        time.moment <= now + .days(daysAhead) ? nil : Phrase("Choose a time within the next \(daysAhead) days.")
-    }
-
-    package static func problem(place: String) -> Phrase? {
-        let fits = place.count <= placeLength && place.utf8.count <= placeLength * BlogLimits.bytesPerCharacter
-        let isLine = !place.unicodeScalars.contains(where: PostRules.isControl) && !place.contains(where: \.isNewline)
-        return fits && isLine ? nil : Phrase("A place is one line with at most \(placeLength) characters.")
-    }
-
-    /// - Parameter former: the plan before an edit. An event that has begun may keep its start.
-    package func check(replacing former: EventPlan? = nil, now: WallTime) throws(BlogError) {
-        let problems = [
-            start.moment == former?.start.moment ? nil : Self.problem(start: start, now: now),
-            end.flatMap { Self.problem(end: $0, after: start, now: now) }, Self.problem(place: place),
-        ]
-        for case let problem? in problems { throw BlogError(.invalid, problem) }
     }
 
     // MARK: - As it is kept
@@ -98,6 +64,7 @@ package struct EventPlan: Hashable, Sendable {
     /// These lines end the stored message, for feeds, push messages and the search. They must never change: readers remove them by their text.
     package var lines: [String] {
         let times = [start, end].compactMap { $0?.localText.replacing("T", with: " ") }.joined(separator: " – ")
+        let (zone, place) = (occasion.zone, occasion.place)
         return ["\(isCancelled ? "❌" : "📅") \(times) (\(zone))"] + (place.isEmpty ? [] : ["📍 \(place)"])
     }
 
@@ -105,8 +72,8 @@ package struct EventPlan: Hashable, Sendable {
         guard let start = entries["start"].flatMap(EventTime.init(stored:)), let zone = entries["zone"]?.text,
             zone.utf8.count <= 64, let place = entries["place"]?.text
         else { return nil }
-        (self.start, self.zone, self.place) = (start, zone, place)
-        end = entries["end"].flatMap(EventTime.init(stored:))
+        let end = entries["end"].flatMap(EventTime.init(stored:))
+        occasion = Occasion(start: start, end: end, zone: zone, place: place)
         isCancelled = entries["cancelled"] == .bool(true)
         rescheduled = entries["rescheduled"]?.time
         edition = entries["edition"]?.text.flatMap(ZoneEdition.init(text:))
@@ -118,7 +85,7 @@ package struct EventPlan: Hashable, Sendable {
 
     var value: Value {
         .map([
-            "start": start.value, "end": end?.value, "zone": .string(zone), "place": .string(place),
+            "start": start.value, "end": end?.value, "zone": .string(occasion.zone), "place": .string(occasion.place),
             "cancelled": isCancelled ? .bool(true) : nil, "rescheduled": rescheduled.map { .time($0) },
             "edition": edition.map { .string($0.text) }, "corrected": corrected.map { .time($0) },
             "reminders": reminders.map { .list($0.map { .time($0) }) },
@@ -127,11 +94,6 @@ package struct EventPlan: Hashable, Sendable {
 }
 
 extension PostDetails {
-    package var event: EventPlan? {
-        get { poll?.event }
-        set { poll = newValue.map(Poll.init(of:)) }
-    }
-
     /// The first line of an event's text, or the warning that hides it.
     package func eventTitle(in words: String) -> String {
         let text = warning.isEmpty ? withoutMarkup(words) : warning

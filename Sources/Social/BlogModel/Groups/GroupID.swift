@@ -5,12 +5,27 @@ import Sodium
 package struct GroupID: Hashable, Comparable, Sendable {
     /// The topic's key.
     package let topic: String
+    /// Whether the group is a private topic, which posts name with `#`.
+    package let isHashtag: Bool
 
-    package static let everybody = GroupID(topic: "!everybody")
+    package static let everybody = GroupID(topic: topicOfEverybody)
+    private static let topicOfEverybody = "!everybody"
     private static let digits = 16
     private static let hashtagPrefix = "topic-"
 
-    package init(topic: String) { self.topic = Spelling.key(topic) }
+    package init(topic: String) {
+        self.topic = Spelling.key(topic)
+        isHashtag = !Self.isReserved(self.topic)
+    }
+
+    /// The group that has this topic, if that is private.
+    package init(of topic: PostTopic) { self = topic.group ?? GroupID(topic: topic.text) }
+
+    /// Nil if a hashtag can have this topic.
+    init?(reserved topic: String) {
+        guard Self.isReserved(topic) else { return nil }
+        (self.topic, isHashtag) = (topic, false)
+    }
 
     /// Reads `text`.
     package init?(_ text: String) {
@@ -26,25 +41,17 @@ package struct GroupID: Hashable, Comparable, Sendable {
     /// The form for addresses and commands.
     package var text: String { isHashtag ? Self.hashtagPrefix + topic : String(topic.dropFirst()) }
 
-    /// Whether the group is a private topic, which posts name with `#`.
-    package var isHashtag: Bool { !Self.isReserved(topic) }
-
     /// Whether only a group can have this topic. The answer does not tell whether that group exists.
-    package static func isReserved(_ topic: String) -> Bool {
+    private static func isReserved(_ topic: String) -> Bool {
         var copy = topic
         return copy.withUTF8 { bytes in
             guard bytes.first == UInt8(ascii: "!") else { return false }
-            guard bytes.count == digits + 1 else { return topic == everybody.topic }
+            guard bytes.count == digits + 1 else { return topic == topicOfEverybody }
             return bytes.dropFirst().allSatisfy { $0 &- UInt8(ascii: "0") < 10 || $0 &- UInt8(ascii: "a") < 6 }
         }
     }
 
     package static func < (one: Self, other: Self) -> Bool { one.topic < other.topic }
-}
-
-extension Post {
-    /// Whether the post is in a group that is no hashtag. Only servers can write such a post.
-    package var hasGroupTopic: Bool { GroupID.isReserved(topic) && isMembersOnly }
 }
 
 /// What a post shows of its group.

@@ -26,7 +26,7 @@ package struct BlogNotification: Equatable, Sendable {
     /// The key of the notification's group: its kind, post and day (UTC). The day comes from the id, because a group must not change later.
     /// - Parameter kinds: the kinds to group.
     package func groupKey(together kinds: Set<NotificationKind> = NotificationKind.grouped) -> String {
-        guard kind.traits.contains(.isGrouped), kinds.contains(kind) else { return "ungrouped-\(id)" }
+        guard kind.has(.isGrouped), kinds.contains(kind) else { return "ungrouped-\(id)" }
         return
             "\(kind.rawValue)-\(post.map { "\($0)-" } ?? "")\(WallTime(milliseconds: id.tuple.milliseconds).dayNumber)"
     }

@@ -42,9 +42,9 @@ import Localization
     case announcement
 
     package struct Traits: OptionSet, Sendable {
-        package let rawValue: UInt8
+        package let rawValue: UInt16
 
-        package init(rawValue: UInt8) { self.rawValue = rawValue }
+        package init(rawValue: UInt16) { self.rawValue = rawValue }
 
         /// Apps show one entry if many people do the same thing.
         package static let isGrouped = Traits(rawValue: 1 << 0)
@@ -60,39 +60,52 @@ import Localization
         package static let ignoresPushPolicy = Traits(rawValue: 1 << 5)
         /// No notification that other people can cause pushes it out of the list.
         package static let hasOwnRoom = Traits(rawValue: 1 << 6)
+        /// The daily mail counts it while it is unread.
+        package static let isMailed = Traits(rawValue: 1 << 7)
+        /// Its post is new to the user, so the page shows all of it.
+        package static let showsWholePost = Traits(rawValue: 1 << 8)
+        /// It is listed among the mentions, and opening its post reads it.
+        package static let isMention = Traits(rawValue: 1 << 9)
+        /// Moderators and admins get past the user's `NotificationPolicy` with it.
+        package static let letsStaffPass = Traits(rawValue: 1 << 10)
+        /// Its content is an `AccountNotice`.
+        package static let isAccountNotice = Traits(rawValue: 1 << 11)
+        /// Apps cannot ask for it by name, so it is pushed to the devices that want to hear of posts.
+        package static let isGroupNotice = Traits(rawValue: 1 << 12)
+        package static let isAboutCollection = Traits(rawValue: 1 << 13)
+        package static let isAboutEvent = Traits(rawValue: 1 << 14)
     }
 
-    package var traits: Traits {
+    private var traits: Traits {
         switch self {
         case .favourite, .boost, .follow: [.isGrouped, .obeysPolicy]
-        case .mention, .followRequest, .quote: .obeysPolicy
-        case .status, .update, .quotedUpdate: []
-        case .addedToCollection, .collectionUpdate: [.obeysPolicy, .needsFallback]
-        case .addedToGroup: [.obeysPolicy, .needsFallback, .mayBeOwn]
-        case .announcement: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .hasOwnRoom]
+        case .followRequest: .obeysPolicy
+        case .mention: [.obeysPolicy, .isMailed, .showsWholePost, .isMention, .letsStaffPass]
+        case .quote: [.obeysPolicy, .showsWholePost, .isMention]
+        case .status: [.isMailed, .showsWholePost, .letsStaffPass]
+        case .update, .quotedUpdate: []
+        case .addedToCollection, .collectionUpdate: [.obeysPolicy, .needsFallback, .isAboutCollection]
+        case .addedToGroup: [.obeysPolicy, .needsFallback, .mayBeOwn, .isMailed, .letsStaffPass, .isGroupNotice]
+        case .announcement: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .hasOwnRoom, .isMailed, .isGroupNotice]
         case .poll: [.mayBeOwn, .isLate]
-        case .eventChange: .ignoresPushPolicy
-        case .eventReminder: [.mayBeOwn, .isLate, .ignoresPushPolicy]
+        case .eventChange: [.ignoresPushPolicy, .isMailed, .showsWholePost, .isAboutEvent]
+        case .eventReminder: [.mayBeOwn, .isLate, .ignoresPushPolicy, .isMailed, .showsWholePost, .isAboutEvent]
         case .report: [.isLate, .needsFallback]
-        case .severed, .undelivered: [.mayBeOwn, .needsFallback, .ignoresPushPolicy]
-        case .accountNotice, .moderationWarning: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .hasOwnRoom]
+        case .severed, .undelivered: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .isAccountNotice]
+        case .accountNotice: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .hasOwnRoom, .isAccountNotice]
+        case .moderationWarning: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .hasOwnRoom]
         }
     }
 
-    package static let grouped = Set(allCases.filter { $0.traits.contains(.isGrouped) })
-
-    /// Apps cannot ask for these kinds by name, so they are pushed to the devices that want to hear of posts.
-    package var isGroupNotice: Bool { self == .addedToGroup || self == .announcement }
-
-    package var isAboutCollection: Bool { self == .addedToCollection || self == .collectionUpdate }
+    package func has(_ trait: Traits) -> Bool { traits.contains(trait) }
+    package static func all(with trait: Traits) -> Set<Self> { Set(allCases.filter { $0.has(trait) }) }
+    package static let grouped = all(with: .isGrouped)
 
     /// The name in the Mastodon API. Apps drop types that they do not know, so events borrow two that show the post.
     package var apiName: String {
-        if isAboutEvent { return self == .eventChange ? "update" : "status" }
+        if has(.isAboutEvent) { return self == .eventChange ? "update" : "status" }
         return self == .boost ? "reblog" : rawValue
     }
-
-    package var isAboutEvent: Bool { self == .eventChange || self == .eventReminder }
 
     /// The title of a push message.
     /// - Parameter name: the name of the sender.

@@ -11,7 +11,7 @@ package struct SeenMentions: Sendable {
         case allUpTo = "mentions"
     }
 
-    package static let kinds: Set<NotificationKind> = [.mention, .quote]
+    package static let kinds = NotificationKind.all(with: .isMention)
     /// The most single notifications that are stored. Beyond that, the oldest counts as `allUpTo`.
     package static let limit = 500
 

@@ -35,7 +35,7 @@ extension PostDetails {
         var part = self
         part.warning = cut(warning, to: BlogLimits.warningLength)
         part.language = nil
-        part.images = images.prefix(BlogLimits.picturesPerPost).map {
+        part.attachments = attachments.prefix(BlogLimits.picturesPerPost).map {
             AttachedPicture(
                 id: $0.id, description: cut($0.description, to: BlogLimits.pictureDescriptionLength), width: $0.width,
                 height: $0.height)

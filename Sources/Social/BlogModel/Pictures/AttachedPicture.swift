@@ -25,7 +25,7 @@ package struct AttachedPicture: Hashable, Sendable, Identifiable {
             return nil
         }
         self.init(id: id, description: entries["description"]?.text ?? "", width: width, height: height)
-        kind = entries["kind"]?.text.flatMap(MediaKind.init) ?? .image
+        kind = entries["kind"]?.text.map(MediaKind.init(stored:)) ?? .image
         remote = RemoteFile(entries)
     }
 

@@ -28,7 +28,7 @@ package struct Recording: Hashable, Sendable {
     }
 
     init(_ entries: [Value.MapEntry]) {
-        kind = entries["kind"]?.text.flatMap(MediaKind.init) ?? .video
+        kind = MediaKind(stored: entries["kind"]?.text ?? "")
         milliseconds = entries["duration"]?.int ?? 0
         parts = []
         state = .ready

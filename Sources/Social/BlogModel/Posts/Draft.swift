@@ -5,11 +5,11 @@ import TupleSpace
 /// A post as its author sends it.
 package struct Draft: Equatable, Sendable {
     package var message: String
-    /// The topic that the author chose. `Destination` decides which one the post gets.
+    /// The topic as the author typed it. `Destination` decides which one the post gets.
     package var topic: String?
     /// Whether `topic` was decided earlier, as for a scheduled or imported post. The text then has no say in it.
     package var isTopicFinal = false
-    package var answers: TupleID?
+    package var inReplyTo: TupleID?
     /// Whether a reply is for the parent's author even if it does not mention them. Apps write that mention themselves, and people delete it there.
     package var addressesParent = true
     package var visibility = Visibility.public
@@ -24,11 +24,13 @@ package struct Draft: Equatable, Sendable {
     /// The audience that the author was shown. The post is refused if it would get another one.
     package var expected: Audience?
 
-    package init(message: String, topic: String? = nil, answers: TupleID? = nil) {
+    package init(message: String, topic: String? = nil, inReplyTo: TupleID? = nil) {
         self.message = message
         self.topic = topic
-        self.answers = answers
+        self.inReplyTo = inReplyTo
     }
+
+    package var chosenTopic: PostTopic? { topic.map { PostTopic($0) } }
 
     /// Whether the parent's author may read this reply without being mentioned. A direct reply that names nobody can be for nobody else.
     package var reachesParent: Bool {
@@ -38,10 +40,10 @@ package struct Draft: Equatable, Sendable {
     /// This draft, and what remains of it if the parent post, the quoted post or both are gone.
     package var remainders: [Draft] {
         var drafts = [self]
-        if answers != nil {
+        if inReplyTo != nil {
             drafts += drafts.map { draft in
                 var draft = draft
-                draft.answers = nil
+                draft.inReplyTo = nil
                 return draft
             }
         }

@@ -74,7 +74,7 @@ extension Post {
             let id = row[.id].tupleID, let entries = row[.map].entries,
             let visibility = Visibility(rawValue: entries["visibility"]?.text ?? Visibility.public.rawValue)
         else { return nil }
-        self.init(id: id == .zero ? stored.id : id, user: user, topic: topic, message: message)
+        self.init(id: id == .zero ? stored.id : id, user: user, topic: PostTopic(topic), message: message)
         var limited = LimitedPost(
             tuple: stored.id, visibility: visibility,
             details: PostDetails(entries, isRemote: entries["uri"] != nil, mayBeEvent: true))
@@ -97,7 +97,7 @@ extension Post {
 
     /// The fields of the post's tuple.
     package var fields: [Value] {
-        guard let limited else { return Self.tuple(user: user.text, topic: topic, message: message).fields }
+        guard let limited else { return Self.tuple(user: user.text, topic: topic.text, message: message).fields }
         let (audience, visibility) = (limited.audience, limited.visibility)
         let more = Value.map([
             "visibility": visibility == .public ? nil : .string(visibility.rawValue),
@@ -110,7 +110,7 @@ extension Post {
         return LimitedPost.layout.fields {
             switch $0 {
             case .author: .name(user)
-            case .topic: .string(topic)
+            case .topic: .string(topic.text)
             case .message: .string(message)
             case .id: limited.tuple == id ? LimitedPost.ownID : .id(id)
             case .map: .map(details)

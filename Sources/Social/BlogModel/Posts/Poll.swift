@@ -17,15 +17,6 @@ package struct Poll: Hashable, Sendable {
     /// Whether the votes for each option stay hidden until the end.
     package var hidesTotals: Bool
     package var end: WallTime
-    /// Nil unless the post is an event.
-    @Boxed package private(set) var event: EventPlan?
-
-    /// The poll that takes the answers to an event until it begins.
-    package init(of event: EventPlan) {
-        options = EventAnswer.allCases.map(\.title.description)
-        (isMultiple, hidesTotals, end) = (false, false, event.start.moment)
-        self.event = event
-    }
 
     /// Creates a new poll.
     /// - Throws: `invalid` if the poll breaks a limit, which the message names.
@@ -51,9 +42,6 @@ package struct Poll: Hashable, Sendable {
             remote.isClosed ? now : Self.endLimit - .milliseconds(1))
         guard options.count <= FederationLimits.pollOptions else { return nil }
     }
-
-    /// Remote polls may be open for ever.
-    package var hasEnd: Bool { end < Self.endLimit - .milliseconds(1) }
 
     private func problem(lasting seconds: Int) -> Phrase? {
         let count = Self.optionCount
@@ -109,37 +97,9 @@ package struct Poll: Hashable, Sendable {
     }
 
     /// A hash of the options, which changes if the author edits the poll. Each vote has the hash of the poll that it was for.
-    package var question: UInt64 {
-        guard event == nil else { return EventAnswer.question }
+    package var digest: UInt64 {
         var hash = StableHash()
         for text in options + [isMultiple ? "several" : "one"] { Array(text.utf8).withUnsafeBytes { hash.mix($0) } }
         return hash.value >> 1
-    }
-
-    /// Whether a vote may have exactly these choices.
-    package func allows(_ choices: [Int]) -> Bool {
-        !choices.isEmpty && (isMultiple || choices.count == 1) && choices.allSatisfy(options.indices.contains)
-            && Set(choices).count == choices.count
-    }
-}
-
-/// Clients of the tuplespace, feeds and earlier servers do not know polls. For them, the options follow the message, one per line.
-/// An event has its time and place there.
-extension PostDetails {
-    package var optionLines: String {
-        guard let poll else { return "" }
-        return (poll.event.map { [""] + $0.lines } ?? poll.options.map { "- \($0)" }).map { "\n\($0)" }.joined()
-    }
-
-    /// The message for the post's tuple: the author's words and the options.
-    package func message(_ words: String) -> String {
-        words.hasSuffix(optionLines) ? words : words + optionLines
-    }
-
-    /// The author's own text, without the options.
-    package func ownText(of message: String) -> String {
-        if !images.isEmpty, message == PostRules.wordlessMessage { return "" }
-        guard poll != nil, message.hasSuffix(optionLines) else { return message }
-        return String(message.dropLast(optionLines.count))
     }
 }

@@ -15,12 +15,12 @@ package struct Post: Hashable, Sendable, Identifiable {
 
     package var id: TupleID
     package var user: AccountName
-    package var topic: String
+    package var topic: PostTopic
     package var message: String
     /// Nil for a tuple in `blog`.
     package var limited: LimitedPost?
 
-    package init(id: TupleID, user: AccountName, topic: String, message: String) {
+    package init(id: TupleID, user: AccountName, topic: PostTopic, message: String) {
         self.id = id
         self.user = user
         self.topic = topic
@@ -33,7 +33,7 @@ package struct Post: Hashable, Sendable, Identifiable {
             case .string(let topic) = row[.topic],
             case .string(let message) = row[.message]
         else { return nil }
-        self.init(id: stored.id, user: user, topic: topic, message: message)
+        self.init(id: stored.id, user: user, topic: PostTopic(topic), message: message)
     }
 
     /// False for a post that was in another tuple before.
@@ -45,11 +45,13 @@ package struct Post: Hashable, Sendable, Identifiable {
     package var visibility: Visibility { limited?.visibility ?? .public }
 
     package var isMembersOnly: Bool { limited?.details.isMembersOnly ?? false }
+    /// Only servers write the posts of groups. A program's tuple is in none, whatever its topic says.
+    package var group: GroupID? { isMembersOnly ? topic.group : nil }
 
     /// Prepares a tuple for import. The message of a post becomes plain, as if its author had posted it here. Other tuples stay as they are.
     package static func plain(_ tuple: Tuple) -> Tuple {
         guard let post = Post(StoredTuple(id: .zero, tuple: tuple)) else { return tuple }
-        return Self.tuple(user: post.user.text, topic: post.topic, message: PostRules.plain(message: post.message))
+        return Self.tuple(user: post.user.text, topic: post.topic.text, message: PostRules.plain(message: post.message))
     }
 
     package static func tuple(user: String, topic: String, message: String) -> Tuple {
@@ -79,12 +81,9 @@ package struct Post: Hashable, Sendable, Identifiable {
 }
 
 extension Post {
-    /// The topic of posts without one. The author did not write this word, so searches do not find it.
-    package static let noTopic = "general"
-
     /// The topic of a post whose author chose none: its first `#word`, or else `general`.
     package static func defaultTopic(of message: String) -> String {
-        firstWord(of: message) ?? noTopic
+        firstWord(of: message) ?? PostTopic.none.text
     }
 
     /// The first `#word` of a message.

@@ -97,13 +97,8 @@ extension PostDetails {
 extension PostContent {
     package var body: FormattedText { details.body(of: ownText) }
 
-    /// The topic, unless the author chose none.
-    package var namedTopic: String? {
-        topic.isEmpty || topic == Post.noTopic || GroupID.isReserved(topic) ? nil : topic
-    }
-
     /// The topic as a hashtag; nil if the author neither wrote nor chose it.
-    var chosenTopic: String? { inheritsTopic ? nil : namedTopic }
+    var chosenTopic: String? { inheritsTopic ? nil : topic.hashtag }
 
     /// The hashtags that the author wrote or chose, each once.
     package func hashtags(in body: FormattedText) -> [String] {

@@ -10,8 +10,8 @@ package struct PostDetails: Hashable, Sendable {
     package var isSensitive = false
     /// An ISO 639 code.
     package var language: String?
-    package var images: [AttachedPicture] = []
-    package var poll: Poll?
+    package var attachments: [AttachedPicture] = []
+    package var question: PostQuestion?
     /// The application that sent the post; nil if unknown.
     package var application: String?
 
@@ -58,17 +58,19 @@ package struct PostDetails: Hashable, Sendable {
         isSensitive = entries["sensitive"] == .bool(true)
         language = entries["language"]?.text
         if case .list(let list)? = entries["images"] {
-            images = list.compactMap { $0.entries.flatMap(AttachedPicture.init) }
+            attachments = list.compactMap { $0.entries.flatMap(AttachedPicture.init) }
         }
-        poll = entries["poll"]?.entries.flatMap { Poll($0, isRemote: isRemote) }
-        if mayBeEvent, let plan = entries["event"]?.entries { event = EventPlan(plan) }
+        question = entries["poll"]?.entries.flatMap { Poll($0, isRemote: isRemote) }.map { .poll($0) }
+        if mayBeEvent, let plan = entries["event"]?.entries { question = EventPlan(plan).map { .event($0) } }
         // Long names are ignored: any program may write such a map, and every reader receives the name.
         application = entries["application"]?.text.flatMap { $0.utf8.count <= 800 ? $0 : nil }
     }
 
-    /// - Parameter image: one of the post's images. Otherwise, nothing changes.
+    /// - Parameter image: one of the post's attachments. Otherwise, nothing changes.
     package mutating func describe(_ image: TupleID, _ description: String) {
-        for index in images.indices where images[index].id == image { images[index].description = description }
+        for index in attachments.indices where attachments[index].id == image {
+            attachments[index].description = description
+        }
     }
 
     /// Checks the sizes of a local post's warning, language and pictures.
@@ -80,15 +82,16 @@ package struct PostDetails: Hashable, Sendable {
             throw BlogError(
                 .invalid, "A language is a code such as en, with at most \(BlogLimits.languageBytes) bytes.")
         }
-        guard images.count <= BlogLimits.picturesPerPost else {
+        guard attachments.count <= BlogLimits.picturesPerPost else {
             throw BlogError(
-                .invalid, "A post has at most \(BlogLimits.picturesPerPost) pictures; this one has \(images.count).")
+                .invalid,
+                "A post has at most \(BlogLimits.picturesPerPost) pictures; this one has \(attachments.count).")
         }
         let bytes = BlogLimits.pictureDescriptionLength * BlogLimits.bytesPerCharacter
-        guard images.allSatisfy({ $0.description.utf8.count <= bytes }) else {
+        guard attachments.allSatisfy({ $0.description.utf8.count <= bytes }) else {
             throw BlogError(.invalid, "A description has at most \(bytes) bytes.")
         }
-        guard images.allSatisfy({ $0.description.count <= BlogLimits.pictureDescriptionLength }) else {
+        guard attachments.allSatisfy({ $0.description.count <= BlogLimits.pictureDescriptionLength }) else {
             throw BlogError(.invalid, "A description has at most \(BlogLimits.pictureDescriptionLength) characters.")
         }
     }
@@ -112,8 +115,9 @@ package struct PostDetails: Hashable, Sendable {
             "seal": replySeal.map { .unsigned($0) }, "ruled": quoteRuleSince.map { .time($0) },
             "replies": replyRule.map { .string($0.text) }, "quotes": quoteRule.map { .string($0.text) },
             "warning": warning.isEmpty ? nil : .string(warning), "sensitive": isSensitive ? .bool(true) : nil,
-            "language": language.map { .string($0) }, "images": images.isEmpty ? nil : .list(images.map(\.value)),
-            "poll": event == nil ? poll?.value : nil, "event": event?.value,
+            "language": language.map { .string($0) },
+            "images": attachments.isEmpty ? nil : .list(attachments.map(\.value)),
+            "poll": poll?.value, "event": event?.value,
             "application": application.map { .string($0) },
             "local": isMembersOnly ? .bool(true) : nil, "boosters": boostRule.map { .string($0.text) },
         ])

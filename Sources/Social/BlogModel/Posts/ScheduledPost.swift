@@ -9,7 +9,7 @@ package struct ScheduledPost: Equatable, Sendable, Identifiable {
         // The poll will be open as long as before.
         didSet {
             let end = time + pollLength(from: oldValue)
-            draft.details.poll?.end = end
+            draft.details.endPoll(at: end)
         }
     }
     package var draft: Draft
@@ -53,7 +53,7 @@ extension ScheduledPost {
             let visibility = Visibility(rawValue: entries["visibility"]?.text ?? Visibility.public.rawValue)
         else { return nil }
         draft = Draft(
-            message: message, topic: entries["topic"]?.text, answers: entries["answers"]?.tupleID)
+            message: message, topic: entries["topic"]?.text, inReplyTo: entries["answers"]?.tupleID)
         draft.visibility = visibility
         draft.addressesParent = entries["only-named"] != .bool(true)
         draft.details = PostDetails(entries["details"]?.entries ?? [])
@@ -74,7 +74,7 @@ extension ScheduledPost {
         let isForAllServers = draft.quoted == nil && draft.quotePolicy == .everybody
         let post = Value.map([
             isForAllServers ? "message" : "text": .string(draft.message), "topic": draft.topic.map { .string($0) },
-            "answers": draft.answers.map { .id($0) }, "visibility": .string(draft.visibility.rawValue),
+            "answers": draft.inReplyTo.map { .id($0) }, "visibility": .string(draft.visibility.rawValue),
             "only-named": draft.addressesParent ? nil : .bool(true), "details": draft.details.value,
             "mark": .unsigned(mark), "audience": audience?.value,
             "held": isHeld ? .bool(true) : nil,

@@ -63,20 +63,20 @@ package struct Status: Equatable, Sendable, Identifiable {
 
 /// Everything about a post except its author.
 package struct PostContent: Equatable, Sendable {
-    package var topic: String
+    package var topic: PostTopic
     package var message: String
     /// Whether `message` is only the beginning. See `ResponseLimits`.
     package var isShortened = false
     package var visibility = Visibility.public
     package var details = PostDetails()
-    @Boxed package var poll: PollResults?
+    @Boxed package var results: QuestionResults?
     /// Nil unless the post is remote.
     @Boxed package var remote: RemoteOrigin?
     /// When the post was written, if that differs much from the time in its id; nil for
     /// local posts.
     package var written: WallTime?
-    /// The images, with addresses that the reader can open.
-    package var pictures: [ShownPicture] = []
+    /// The attachments, with addresses that the reader can open.
+    package var attachments: [ShownPicture] = []
     /// The preview of the post's first link.
     @Boxed package var card: PreviewCard?
     /// Whether that preview may come within seconds.
@@ -128,7 +128,7 @@ package struct PostContent: Equatable, Sendable {
     /// Whether the reader's boost counts only once the author has approved it.
     package var mustAskToBoost = false
 
-    package init(topic: String, message: String, visibility: Visibility = .public) {
+    package init(topic: PostTopic, message: String, visibility: Visibility = .public) {
         self.topic = topic
         self.message = message
         self.visibility = visibility
@@ -151,8 +151,8 @@ package struct PostContent: Equatable, Sendable {
     /// The content without everything that depends on the reader or the time. It is cached for all readers, so clear every such member here.
     package var common: PostContent {
         var content = self
-        content.poll = nil
-        content.pictures = []
+        content.results = nil
+        content.attachments = []
         content.parent = nil
         content.isParentGone = false
         content.isFavourite = false
@@ -184,7 +184,7 @@ package struct PostContent: Equatable, Sendable {
     /// The text that an app posts again. A reply gets its private topic from its parent.
     package var sourceForApps: String {
         if inheritsTopic, parent != nil { return ownText }
-        if let group, !group.id.isHashtag { return group.naming(in: ownText) }
+        if let group, topic.isGroup { return group.naming(in: ownText) }
         return audience.sourceForApps(ownText, details)
     }
 

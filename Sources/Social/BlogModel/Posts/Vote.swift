@@ -10,7 +10,7 @@ package struct Vote: Equatable, Sendable {
     package var post: TupleID
     /// The numbers of the chosen options, from 0.
     package var choices: [Int]
-    /// See `Poll.question`.
+    /// See `PostQuestion.digest`.
     package var question: UInt64
     /// When the user was reminded of the event, by an earlier answer.
     package var reminded: WallTime?

@@ -47,8 +47,8 @@ package final class SpamFilter: Sendable {
 
     /// All texts that readers of a post see. The message includes the options of a poll.
     package static func texts(of post: Post, _ details: PostDetails) -> [String] {
-        let topic = post.user.isRemote || post.topic == Post.noTopic || post.hasGroupTopic ? "" : "#\(post.topic)"
-        let texts = [post.message, details.warning, topic] + details.images.map(\.description)
+        let topic = post.user.isRemote ? "" : post.topic.hashtag.map { "#\($0)" } ?? ""
+        let texts = [post.message, details.warning, topic] + details.attachments.map(\.description)
         return (texts + details.furtherWords(of: post.message)).map(singleSpaced)
     }
 

@@ -200,10 +200,10 @@ extension Status {
         let (id, _, post) = original
         let topic = post.chosenTopic.map { "#\($0)" } ?? ""
         let further =
-            (post.details.poll.map { $0.event.map { [$0.place] } ?? $0.options } ?? [])
+            (post.details.question?.authorsWords ?? [])
             + post.details.furtherWords(of: post.ownText)
         let text = FilterText(
-            [post.details.warning, post.ownText, topic] + further + post.details.images.map(\.description))
+            [post.details.warning, post.ownText, topic] + further + post.details.attachments.map(\.description))
         return changed { $0.filters = filters.matches(text, [id, self.id]) }
     }
 }

@@ -70,7 +70,7 @@ extension PostContent {
         let matches = filters.reduce(0) {
             $1.words.reduce($0 + 200 + $1.filter.title.utf8.count) { $0 + $1.utf8.count }
         }
-        return details.renderedBytes(with: message) + matches + 3 * topic.utf8.count + preview + 300
+        return details.renderedBytes(with: message) + matches + 3 * topic.text.utf8.count + preview + 300
             * (mentioned.count + emoji.count)
     }
 }
@@ -79,8 +79,8 @@ extension PostDetails {
     /// The memory of all texts.
     package var textBytes: Int {
         var bytes = warning.utf8.count + (language?.utf8.count ?? 0) + (application?.utf8.count ?? 0)
-        for image in images { bytes += 200 + image.description.utf8.count + (image.remote?.url.utf8.count ?? 0) }
-        for option in poll?.options ?? [] { bytes += option.utf8.count }
+        for image in attachments { bytes += 200 + image.description.utf8.count + (image.remote?.url.utf8.count ?? 0) }
+        for option in question?.options ?? [] { bytes += option.utf8.count }
         for span in remote?.spans ?? [] { bytes += 40 + span.target.utf8.count }
         return bytes
     }
@@ -107,25 +107,27 @@ extension PostDetails {
     /// Whether a program has stored a field that no post can have. Earlier releases did not check them all.
     package var hasOversizedField: Bool {
         language?.utf8.count ?? 0 > ResponseLimits.languageBytes || warning.utf8.count > PostRules.messageBytes
-            || images.count > FederationLimits.attachments
-            || images.contains { $0.description.utf8.count > ResponseLimits.descriptionBytes }
+            || attachments.count > FederationLimits.attachments
+            || attachments.contains { $0.description.utf8.count > ResponseLimits.descriptionBytes }
     }
 
     /// Keeps the beginning of each text. A warning still hides the post, and all rules stay.
     package mutating func shorten() {
         if language?.utf8.count ?? 0 > ResponseLimits.languageBytes { language = nil }
         warning.shorten(toBytes: ResponseLimits.excerptBytes)
-        images = Array(images.prefix(FederationLimits.attachments))
-        for place in images.indices { images[place].description.shorten(toBytes: ResponseLimits.excerptBytes) }
+        attachments = Array(attachments.prefix(FederationLimits.attachments))
+        for place in attachments.indices {
+            attachments[place].description.shorten(toBytes: ResponseLimits.excerptBytes)
+        }
     }
 }
 
 extension PostContent {
     package mutating func shortenDetails() {
         details.shorten()
-        pictures = Array(pictures.prefix(details.images.count))
-        for place in pictures.indices {
-            pictures[place].image.description.shorten(toBytes: ResponseLimits.excerptBytes)
+        attachments = Array(attachments.prefix(details.attachments.count))
+        for place in attachments.indices {
+            attachments[place].image.description.shorten(toBytes: ResponseLimits.excerptBytes)
         }
     }
 

@@ -29,7 +29,7 @@ package struct MissedMails: BlogService {
 
     private func announce(to mailbox: Mailbox, olderThan time: WallTime) async throws {
         var selection = NotificationSelection()
-        selection.kinds = [.mention, .status, .addedToGroup, .announcement, .eventChange, .eventReminder]
+        selection.kinds = NotificationKind.all(with: .isMailed)
         // An index that is being built may know a mention, but not yet that it was read.
         guard index.isServing, index.read({ $0.accounts.isActive(mailbox.name) }) else { return }
         let all = try await unread.all(of: .member(mailbox.name), only: selection)

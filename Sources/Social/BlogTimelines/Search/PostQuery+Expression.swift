@@ -85,7 +85,8 @@ extension PostQuery.Condition {
         case .language(let code): "{traits claimed} : \"\(SearchWords.sign(ofLanguage: code))\""
         case .topic(let name):
             // The index leaves out the topic of posts without one.
-            TopicTable.key(name) == Post.noTopic ? nil : SearchWords.phrase(name).map { "{message topic} : (\($0))" }
+            TopicTable.key(name) == PostTopic.none.text
+                ? nil : SearchWords.phrase(name).map { "{message topic} : (\($0))" }
         case .from, .time, .library, .anywhere: nil
         }
     }

@@ -125,7 +125,7 @@ extension SearchIndex {
     ) async throws -> [Source] {
         let facts = index.read { state in ids.map { SearchRow.facts(of: $0, in: state) } }
         for case let details? in facts.map({ $0?.details }) {
-            bytes += details.images.reduce(details.warning.utf8.count) { $0 + $1.description.utf8.count }
+            bytes += details.attachments.reduce(details.warning.utf8.count) { $0 + $1.description.utf8.count }
             bytes += details.language?.utf8.count ?? 0
         }
         let known = zip(ids, facts).compactMap { id, facts in facts.map { (id: id, facts: $0) } }

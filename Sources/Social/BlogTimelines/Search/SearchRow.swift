@@ -46,7 +46,7 @@ extension SearchRow {
         ]
         self.init(
             message: message.joined(separator: " "),
-            topic: SearchWords.indexed(post.topic == Post.noTopic || post.hasGroupTopic ? "" : post.topic),
+            topic: SearchWords.indexed(post.topic.hashtag ?? ""),
             beside: (post.limited?.details ?? facts.details)?.searchWords(beside: words) ?? "",
             user: SearchWords.indexed(post.user.text),
             traits: traits.compactMap { $0 }.joined(separator: " "),
@@ -68,7 +68,7 @@ extension PostDetails {
     /// The words that people wrote beside the message, as they are in the index. The message itself has the options of a poll.
     fileprivate func searchWords(beside message: String) -> String {
         let texts: [String] =
-            [warning, wordsDividedByMarkup(in: message)] + images.map(\.description)
+            [warning, wordsDividedByMarkup(in: message)] + attachments.map(\.description)
             + (remote?.listedHashtags ?? []).map { "#\($0)" }
         return SearchWords.indexed(texts.filter { !$0.isEmpty }.joined(separator: "\n"))
     }
@@ -92,9 +92,9 @@ extension PostDetails {
 
     fileprivate var searchTraits: String {
         let traits: [PostTrait?] = [
-            images.contains { $0.kind == .video || $0.kind == .gifv } ? .video : nil,
-            images.contains { $0.kind == .audio } ? .audio : nil,
-            images.isEmpty ? nil : .media, poll == nil ? nil : .poll,
+            attachments.contains { $0.kind.traits.presentation == .videoPlayer } ? .video : nil,
+            attachments.contains { $0.kind.traits.presentation == .audioPlayer } ? .audio : nil,
+            attachments.isEmpty ? nil : .media, question == nil ? nil : .poll,
             isSensitive || !warning.isEmpty ? .sensitive : nil,
         ]
         let signs = traits.map { $0.map(SearchWords.sign(of:)) } + [language.map(SearchWords.sign(ofLanguage:))]

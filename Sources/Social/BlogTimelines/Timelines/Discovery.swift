@@ -74,7 +74,7 @@ struct Discovery {
             (offset: $0, people: people[$1]?.count ?? 0, topic: state.topicLists.topic($1))
         }
         // Most posts name no topic. They are in `general`, which is none that people choose.
-        .filter { $0.topic.name != Post.noTopic && state.topicRules.isVisible($0.topic.key, to: reader.name) }
+        .filter { $0.topic.name != PostTopic.none.text && state.topicRules.isVisible($0.topic.key, to: reader.name) }
         .sorted { ($1.people, $0.offset) < ($0.people, $1.offset) }.map(\.topic)
     }
 

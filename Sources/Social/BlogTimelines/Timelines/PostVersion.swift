@@ -45,7 +45,7 @@ extension TimelineService {
         ]
         // Apps get the author and the quoted post with each version.
         let repeated = author.renderedBytes + (post.quote?.status?.renderedBytes ?? 0)
-        let pictures = Set(post.details.images.map(\.id))
+        let pictures = Set(post.details.attachments.map(\.id))
         var (bytes, isComplete) = (0, true)
         for number in starts.indices.dropFirst().reversed() {
             guard case .edit(_, _, var message, var details)? = index.read({ $0.facts[starts[number]] }) else {
@@ -59,7 +59,7 @@ extension TimelineService {
                 isComplete = false
             }
             // If the author removed a picture from the post, it was deleted.
-            details.images.removeAll { !pictures.contains($0.id) }
+            details.attachments.removeAll { !pictures.contains($0.id) }
             bytes += repeated + details.renderedBytes(with: message)
             guard bytes <= ResponseLimits.historyBytes else {
                 isComplete = false

@@ -90,14 +90,17 @@ extension TimelineService {
         let status =
             post.user.text.utf8.count > ResponseLimits.nameBytes ? nil : state.statuses.status(post, for: reader)
         if case .post(let content)? = status?.content, !content.details.hasOversizedField, !isLong,
-            post.topic.utf8.count <= ResponseLimits.nameBytes
+            post.topic.text.utf8.count <= ResponseLimits.nameBytes
         {
             return status
         }
         log.leftOut.report("part of a post", of: post.user, id: post.id, from: .page)
         return status?.changed { content in
             content.isShortened = isLong
-            content.topic.shorten(toBytes: ResponseLimits.nameBytes)
+            if case .hashtag(var name) = content.topic {
+                name.shorten(toBytes: ResponseLimits.nameBytes)
+                content.topic = .hashtag(name)
+            }
             if content.details.hasOversizedField { content.shortenDetails() }
         }
     }

@@ -1,15 +1,6 @@
 import Foundation
 import TupleJSON
 
-/// The kind of an attachment, by its name in the Mastodon API.
-package enum MediaKind: String, Sendable {
-    case image, video, audio
-    /// A video without sound, which is played like a GIF.
-    case gifv
-    /// A file that browsers cannot show safely. People get a link to it.
-    case unknown
-}
-
 extension Note {
     package struct Attachment: Sendable {
         /// Empty if there is none.

@@ -167,13 +167,14 @@ extension CustomEmoji {
 extension OutgoingNote.Picture {
     var json: JSON {
         .members([
-            "type": .string(kind == .image ? "Image" : "Document"), "mediaType": .written(mediaType),
+            "type": .string(kind.isPicture ? "Image" : "Document"), "mediaType": .written(mediaType),
             "url": .string(url), "name": .written(description),
             "blurhash": blurhash.map(JSON.string),
             "focalPoint": focus.isEmpty ? .none : .array(focus.map { .double($0) }),
             "width": width > 0 ? .count(width) : .none, "height": height > 0 ? .count(height) : .none,
             "duration": milliseconds.map { .string("PT\(Double($0) / 1_000)S") },
-            "icon": poster.map { ["type": "Image", "url": .string($0)] }, "loop": kind == .gifv ? .bool(true) : .none,
+            "icon": poster.map { ["type": "Image", "url": .string($0)] },
+            "loop": kind.traits.loops ? .bool(true) : .none,
         ])
     }
 }

@@ -100,32 +100,34 @@ private struct SampleWriter {
 
     private func draft(of post: DemoSample.Post, replyingTo parent: TupleID?) async throws -> Draft {
         let author = try user(post.user)
-        var draft = Draft(message: post.message, answers: parent)
+        var draft = Draft(message: post.message, inReplyTo: parent)
         // The account's time is the same in every attempt, so a second attempt imports no post twice.
         draft.written = post.minutesAgo.map { service.clock.time(of: author.account.id) - .minutes($0) }
         draft.details.language = post.language ?? "en"
         if let picture = post.picture {
             let file = try service.pictures.uploads.file(of: DemoSample.file(picture.file))
-            draft.details.images = [
+            draft.details.attachments = [
                 try await service.pictures.upload(file, description: picture.description, as: author)
             ]
         }
         if let poll = post.poll {
-            draft.details.poll = try Poll(
-                options: poll.map(\.option), lasting: Self.pollSeconds, from: service.clock.now)
+            draft.details.question = .poll(
+                try Poll(
+                    options: poll.map(\.option), lasting: Self.pollSeconds, from: service.clock.now))
         }
         if let event = post.event {
             let start = WallTime.epoch + .days(service.clock.now.dayNumber + event.inDays) + .hours(event.hour)
-            draft.details.event = EventPlan(
+            let occasion = Occasion(
                 start: EventTime(start, offsetMinutes: 0), end: nil, zone: "UTC", place: event.place)
+            draft.details.question = .event(EventPlan(occasion))
         }
         return draft
     }
 
     private func vote(_ choice: Int, in id: TupleID, as voter: SignedInUser) async throws {
         // An interrupted attempt may have voted already.
-        let poll = try await service.timelines.status(id, for: .member(voter.name)).original.post.poll
-        guard let poll, poll.isOpenToReader, !poll.isOver(at: service.clock.now) else { return }
+        let results = try await service.timelines.status(id, for: .member(voter.name)).original.post.results
+        guard let results, results.isOpenToReader, !results.isOver(at: service.clock.now) else { return }
         _ = try await service.posts.vote([choice], in: id, as: voter)
     }
 

@@ -95,9 +95,9 @@ package final class ExportService: BlogService {
                     // Another instance may show the topic to everybody, and the text may name outsiders.
                     post.visibility = .direct
                     post.audience = [user.name]
-                    if post.topic.map(GroupID.isReserved) == true { post.topic = Post.noTopic }
+                    if later.draft.chosenTopic?.isGroup == true { post.topic = PostTopic.none.text }
                 }
-                if let answered = later.draft.answers {
+                if let answered = later.draft.inReplyTo {
                     // Apps may reply to a boost by the boost's own id.
                     let id = state.facts.original(of: answered)
                     if access.allows(id) {
@@ -171,25 +171,25 @@ package final class ExportService: BlogService {
             exported.pictures[place].focus = picture.id.flatMap { state.media[$0]?.files?.focus }
         }
         // Another instance may show the topic to everybody.
-        if !state.topicRules.isVisible(TopicTable.key(post.topic), to: nil) { exported.visibility = .direct }
-        if post.hasGroupTopic { (exported.visibility, exported.topic) = (.direct, Post.noTopic) }
-        return (exported, content.details.renderedBytes(with: post.message) + post.topic.utf8.count)
+        if !state.topicRules.isVisible(post.topic.key, to: nil) { exported.visibility = .direct }
+        if post.group != nil { (exported.visibility, exported.topic) = (.direct, PostTopic.none.text) }
+        return (exported, content.details.renderedBytes(with: post.message) + post.topic.text.utf8.count)
     }
 }
 
 extension AccountExport.Post {
     fileprivate init(_ post: Post, _ content: PostContent, at time: WallTime) {
         // The content lacks the address of a quoted post that its author has withdrawn.
-        self.init(time: time, topic: post.topic, message: content.message)
+        self.init(time: time, topic: post.topic.text, message: content.message)
         id = post.id.description
         visibility = post.visibility
         audience = post.limited?.audience ?? []
         details = content.details
-        details.images = []
-        details.poll = nil
+        details.attachments = []
+        details.question = nil
         // The message of an event has its time and place.
-        poll = content.details.event == nil ? content.poll : nil
-        pictures = content.details.images.map { .init(description: $0.description, id: $0.id) }
+        poll = content.details.poll == nil ? nil : content.results
+        pictures = content.details.attachments.map { .init(description: $0.description, id: $0.id) }
         answers = content.parent.map { .init(id: $0.post.description, user: $0.account.name) }
         quotes = content.quote.flatMap { $0.isReadable ? .init(id: $0.post.description, user: $0.author) : nil }
     }
@@ -203,9 +203,9 @@ extension AccountExport.Post {
         id = later.id.description
         visibility = draft.visibility
         details = draft.details
-        details.images = []
-        details.poll = nil
-        pictures = draft.details.images.map { .init(description: $0.description, id: $0.id) }
+        details.attachments = []
+        details.question = nil
+        pictures = draft.details.attachments.map { .init(description: $0.description, id: $0.id) }
     }
 }
 
@@ -216,9 +216,11 @@ extension ExportService {
         return records.compactMap { id, record in
             guard let vote = Vote(record, id: id), let author = state.author(ofPost: vote.post),
                 state.access(for: .member(name)).allows(vote.post),
-                let poll = state.details(of: vote.post)?.poll
+                let question = state.details(of: vote.post)?.question
             else { return nil }
-            let own = state.voteCounts.results(of: poll, in: vote.post, for: name).ownChoices.map { poll.options[$0] }
+            let own = state.voteCounts.results(of: question, in: vote.post, for: name).ownChoices.map {
+                question.options[$0]
+            }
             return own.isEmpty ? nil : .init(post: .init(id: vote.post.description, user: author), options: own)
         }
     }

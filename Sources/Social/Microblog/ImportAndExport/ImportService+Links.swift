@@ -8,7 +8,7 @@ import TupleSpace
 extension ImportService {
     /// The draft of a post, without its links.
     func draft(_ post: AccountExport.Post) -> Draft {
-        var draft = Draft(message: post.message, topic: post.topic, answers: nil)
+        var draft = Draft(message: post.message, topic: post.topic, inReplyTo: nil)
         draft.details = post.details
         draft.visibility = post.visibility
         draft.isTopicFinal = true
@@ -28,18 +28,18 @@ extension ImportService {
         _ write: (Draft) async throws -> Done
     ) async throws -> Done {
         var linked = draft
-        linked.answers = post.answers.flatMap { ids[$0.id] ?? localPost($0) }
+        linked.inReplyTo = post.answers.flatMap { ids[$0.id] ?? localPost($0) }
         if let quoted = post.quotes, let id = ids[quoted.id] { quote(id, knownAs: quoted.id, in: &linked) }
         let done: Done
         do {
             done = try await write(linked)
         } catch let problem as BlogError
-            where [.notFound, .notAllowed].contains(problem.kind) && (linked.answers != nil || linked.quoted != nil)
+            where [.notFound, .notAllowed].contains(problem.kind) && (linked.inReplyTo != nil || linked.quoted != nil)
         {
             linked = draft
             done = try await write(draft)
         }
-        if post.answers != nil, linked.answers == nil { leftOut.add("Links from replies to posts that are not here") }
+        if post.answers != nil, linked.inReplyTo == nil { leftOut.add("Links from replies to posts that are not here") }
         if post.quotes != nil, linked.quoted == nil { leftOut.add("Quoted posts, whose addresses stay as text") }
         return done
     }

@@ -28,7 +28,7 @@ extension ImportService {
                 try Task.checkCancellation()
                 try await self.pictures.checkProcessed([image.id])
                 if let focus = picture.focus { try await self.pictures.focus(image.id, on: focus, as: user) }
-                draft.details.images.append(image)
+                draft.details.attachments.append(image)
             } catch let problem as BlogError where problem.kind == .invalid {
                 let isSaid = draft.describe(picture)
                 leftOut.add("Pictures: \(problem.phrase)", isSaid ? path : "\(path): \(picture.description)")

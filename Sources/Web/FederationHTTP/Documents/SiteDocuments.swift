@@ -105,9 +105,10 @@ struct SiteDocuments: Sendable {
         note.hashtags = post.hashtags(in: body).map { word in
             .init(word, url: origin + (PagePath.topic(word) ?? PagePath.id(ofTopic: word)))
         }
-        for image in post.details.images { note.pictures.append(try await picture(image, of: author.name)) }
+        for image in post.details.attachments { note.pictures.append(try await picture(image, of: author.name)) }
         (note.emoji, note.poll, note.counts) = (
-            absolute(post.emoji), post.details.event == nil ? post.poll.map(poll) : nil, (post.favourites, post.boosts)
+            absolute(post.emoji), post.details.poll == nil ? nil : post.results.map(poll),
+            (post.favourites, post.boosts)
         )
         // A policy names the public, which a closed post must never do. The inbox still checks its replies.
         if !post.visibility.isClosed {
@@ -127,12 +128,12 @@ struct SiteDocuments: Sendable {
         picture.focus = shown.focus.map { [$0.x, $0.y] } ?? []
         picture.kind = shown.kind
         picture.milliseconds = shown.milliseconds
-        if shown.kind != .image { picture.poster = shown.small.map { origin + $0.address } }
+        if !shown.kind.isPicture { picture.poster = shown.small.map { origin + $0.address } }
         return picture
     }
 
-    private func poll(_ results: PollResults) -> NotePoll {
-        let (poll, now) = (results.poll, microblog.clock.now)
+    private func poll(_ results: QuestionResults) -> NotePoll {
+        let (poll, now) = (results.question, microblog.clock.now)
         return NotePoll(
             options: poll.options, votes: results.votes(at: now) ?? poll.options.map { _ in 0 }, voters: results.voters,
             isMultiple: poll.isMultiple, end: poll.end.milliseconds, isClosed: results.isOver(at: now))

@@ -68,12 +68,12 @@ final class PicturePrefetcher: Sendable {
             let secret = try? await microblog.secrets.first()
         else { return }
         if let avatar = author.remote?.avatar { begin(.init(url: avatar), of: author.id) }
-        for attachment in details.images.prefix(Self.attachmentLimit) {
+        for attachment in details.attachments.prefix(Self.attachmentLimit) {
             guard let file = attachment.remote, let shown = attachment.proxied(in: post.id, of: post.user, secret)
             else { continue }
             if let poster = file.poster {
                 begin(.init(url: poster), of: post.id)
-            } else if shown.kind == .image {
+            } else if shown.kind.isPicture {
                 begin(.init(url: file.url, isStill: shown.preview != nil), of: post.id)
             }
         }

@@ -17,9 +17,11 @@ extension Entities {
     func picture(_ shown: ShownPicture, isReady: Bool) -> JSON {
         let image = shown.image
         let duration: JSON = shown.milliseconds.map { ["duration": .double(Double($0) / 1_000)] } ?? [:]
-        let original = shown.kind == .audio ? duration : Self.size(image.width, image.height).adding(duration)
+        let original =
+            shown.kind.traits.presentation == .audioPlayer
+            ? duration : Self.size(image.width, image.height).adding(duration)
         let small = shown.preview
-        let preview = small?.address ?? (shown.kind == .image ? shown.address : BlurredPoster.path(shown.blurhash))
+        let preview = small?.address ?? (shown.kind.isPicture ? shown.address : BlurredPoster.path(shown.blurhash))
         var meta: JSON = [
             "original": original, "small": small.map { Self.size($0.width, $0.height) } ?? original,
         ]

@@ -26,7 +26,7 @@ extension Entities {
         {
             notification = notification.adding(["fallback": text])
         }
-        if notice.notification.kind.isAboutEvent {
+        if notice.notification.kind.has(.isAboutEvent) {
             notification = notification.adding(["reason": .string(notice.notification.kind.rawValue)])
         }
         if let report = notice.report { return notification.adding(["report": self.report(report)]) }

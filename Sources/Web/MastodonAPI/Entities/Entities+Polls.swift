@@ -6,30 +6,34 @@ import TupleSpace
 import WebBasics
 
 extension Entities {
-    static func options(of poll: Poll, _ details: PostDetails) -> [String] {
-        poll.event == nil ? poll.options : EventAnswer.titles(in: EventText.language(of: details))
+    static func options(of question: PostQuestion, _ details: PostDetails) -> [String] {
+        switch question {
+        case .poll(let poll): poll.options
+        case .event: EventAnswer.titles(in: EventText.language(of: details))
+        }
     }
 
     /// - Parameter post: the poll's post, whose id is also the id of the poll.
     func poll(
-        _ results: PollResults, of post: TupleID, by author: Account, _ details: PostDetails, emoji: [CustomEmoji] = []
+        _ results: QuestionResults, of post: TupleID, by author: Account, _ details: PostDetails,
+        emoji: [CustomEmoji] = []
     ) -> JSON {
-        let (poll, now) = (results.poll, sources.clock.now)
+        let (question, now) = (results.question, sources.clock.now)
         let votes = results.votes(at: now)
         let common: JSON = [
             "id": .string(post.description),
-            "expires_at": .text(poll.hasEnd ? Timestamp.precise(poll.end) : nil),
-            "expired": .bool(results.isOver(at: now)), "multiple": .bool(poll.isMultiple),
+            "expires_at": .text(question.hasEnd ? Timestamp.precise(question.end) : nil),
+            "expired": .bool(results.isOver(at: now)), "multiple": .bool(question.isMultiple),
             "votes_count": .count(results.voteCount), "voters_count": .count(results.voters),
             "options": .array(
-                Self.options(of: poll, details).enumerated().map { index, title in
+                Self.options(of: question, details).enumerated().map { index, title in
                     ["title": .string(title), "votes_count": votes.map { .count($0[index]) } ?? .null]
                 }), "emojis": self.emoji(emoji),
         ]
         guard let reader else { return common }
         // Apps show a form to users who have not voted. Authors cannot vote in a poll, so they count as if they had.
         return common.adding([
-            "voted": .bool(!results.ownChoices.isEmpty || reader.name == author.name && poll.event == nil),
+            "voted": .bool(!results.ownChoices.isEmpty || reader.name == author.name && details.poll != nil),
             "own_votes": .array(results.ownChoices.map { .count($0) }),
         ])
     }

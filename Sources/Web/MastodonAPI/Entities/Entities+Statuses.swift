@@ -97,7 +97,7 @@ extension Entities {
             // A quoted post takes the place of the preview.
             "card": post.quote == nil ? post.card.map(card) ?? .null : .null, "emojis": emoji(post.emoji),
             // Mastodon does not have these two: the post's topic, and the text in its tuple.
-            "topic": .string(post.topic), "message": .string(post.message),
+            "topic": .string(post.topic.text), "message": .string(post.message),
         ]
         return group.map { members.adding(["group": $0.json]) } ?? members
     }
@@ -156,8 +156,9 @@ extension Entities {
             }
         return [
             "media_attachments": .array(
-                post.remote == nil ? post.details.images.map { image($0, of: author) } : post.pictures.map(picture)),
-            "poll": post.poll.map { poll($0, of: id, by: author, post.details, emoji: post.emoji) } ?? .null,
+                post.remote == nil
+                    ? post.details.attachments.map { image($0, of: author) } : post.attachments.map(picture)),
+            "poll": post.results.map { poll($0, of: id, by: author, post.details, emoji: post.emoji) } ?? .null,
             "reblog": reblog,
             "quote": quote, "filtered": filtered(post.filters),
         ]
@@ -177,12 +178,12 @@ extension Entities {
         _ message: String, _ details: PostDetails, of post: TupleID, since: TupleID, written: WallTime?,
         by author: Account
     ) -> JSON {
-        let poll: JSON? = details.poll.map { poll in
+        let poll: JSON? = details.question.map { question in
             [
-                "options": .array(Self.options(of: poll, details).map { ["title": .string($0)] }),
+                "options": .array(Self.options(of: question, details).map { ["title": .string($0)] }),
                 // Mastodon sends only the options, but Tusky needs the members of a complete poll.
-                "id": .string(post.description), "expired": .bool(poll.end <= sources.clock.now),
-                "multiple": .bool(poll.isMultiple), "votes_count": 0,
+                "id": .string(post.description), "expired": .bool(question.end <= sources.clock.now),
+                "multiple": .bool(question.isMultiple), "votes_count": 0,
             ]
         }
         let words = details.ownText(of: message)
@@ -194,7 +195,7 @@ extension Entities {
             "spoiler_text": .string(details.warning), "sensitive": .bool(details.isSensitive),
             "created_at": .string(time(since, of: post, written: written)), "account": account(author),
             "poll": poll ?? .null,
-            "media_attachments": .array(details.images.map { image($0, of: author, in: post) }), "emojis": [],
+            "media_attachments": .array(details.attachments.map { image($0, of: author, in: post) }), "emojis": [],
         ]
     }
 
@@ -229,6 +230,6 @@ extension PostContent {
 
     /// Whether this is a post without pictures, a poll, a quote and filters that match it.
     fileprivate var isPlain: Bool {
-        details.images.isEmpty && poll == nil && quote == nil && filters.isEmpty
+        details.attachments.isEmpty && results == nil && quote == nil && filters.isEmpty
     }
 }

@@ -17,7 +17,7 @@ struct NotificationFallback: Sendable {
     )
         -> JSON?
     {
-        guard kind.traits.contains(.needsFallback), !known.contains(kind.apiName) else { return nil }
+        guard kind.has(.needsFallback), !known.contains(kind.apiName) else { return nil }
         let name = account.map { $0.withHandle($0.displayName ?? $0.handle.text) } ?? ""
         let label = news?.text ?? say("This app cannot show it. Open it on the web page.")
         let link: HTML = "<a href=\"\(page)\">\(label)</a>"

@@ -56,7 +56,7 @@ final class PushWriter: ServiceUser {
             endpoint: endpoint, key: subscription.key, secret: subscription.secret, isStandard: subscription.isStandard)
         let bytes = text.bytes
         let isAskedFor = subscription.alerts.contains(
-            notice.notification.kind.isGroupNotice ? NotificationKind.status.apiName : text.kind)
+            notice.notification.kind.has(.isGroupNotice) ? NotificationKind.status.apiName : text.kind)
         guard isAskedFor, bytes.count <= WebPush.textBytes,
             let message = try? keys.request(
                 bytes, named: "\(push.subscription) \(push.notification.sharedID)", to: receiver,
@@ -77,7 +77,7 @@ final class PushWriter: ServiceUser {
 
     private func isWanted(_ notice: ShownNotification, by name: AccountName, _ policy: PushSubscription.Policy) -> Bool
     {
-        if notice.notification.kind.traits.contains(.ignoresPushPolicy) { return policy != .none }
+        if notice.notification.kind.has(.ignoresPushPolicy) { return policy != .none }
         let relationship = relationships.relationship(of: name, to: notice.account.name)
         return switch policy {
         case .all: true

@@ -11,7 +11,9 @@ import WebPush
 package struct PushSubscriber: PushSubscribing, ServiceUser {
     /// All kinds of notifications that clients can ask for. `admin.sign_up` never occurs here.
     static let kinds =
-        NotificationKind.allCases.filter { !$0.isAboutEvent && !$0.isGroupNotice }.map(\.apiName) + ["admin.sign_up"]
+        NotificationKind.allCases.filter { !$0.has(.isAboutEvent) && !$0.has(.isGroupNotice) }.map(\.apiName) + [
+            "admin.sign_up"
+        ]
 
     let microblog: Microblog
 

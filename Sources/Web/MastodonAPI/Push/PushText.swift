@@ -50,7 +50,8 @@ struct PushText {
     /// A long text must not push out an event's time, or its cancellation.
     private static func summary(ofEventIn post: PostContent, _ say: Language) -> String? {
         guard let plan = post.details.event else { return nil }
-        let facts = plan.isCancelled ? [say("This event is cancelled.")] : [EventText(plan, say).time, plan.place]
+        let facts =
+            plan.isCancelled ? [say("This event is cancelled.")] : [EventText(plan, say).time, plan.occasion.place]
         return ([cut(post.details.eventTitle(in: post.ownText), to: 50)] + facts).joined(separator: "\n")
     }
 

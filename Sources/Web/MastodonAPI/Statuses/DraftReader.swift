@@ -19,7 +19,7 @@ struct DraftReader: APIPart {
             message: call.context.origin.withLocalNames(
                 parameters.text("status") ?? "", isMarkdown: try Self.isMarkdown(parameters)),
             topic: parameters["topic"],
-            answers: try parameters.id("in_reply_to_id"))
+            inReplyTo: try parameters.id("in_reply_to_id"))
         draft.addressesParent = false
         var isForMembers: Bool?
         if let name = parameters["visibility"], !name.isEmpty {
@@ -31,7 +31,7 @@ struct DraftReader: APIPart {
             }
             draft.visibility = visibility
         } else {
-            let visibility = try await posts.defaultVisibility(answering: draft.answers, as: user)
+            let visibility = try await posts.defaultVisibility(answering: draft.inReplyTo, as: user)
             if visibility == .private, !preferences.visibility.isClosed {
                 // Only the parent makes this a post for followers. It still reaches the parent's author, and keeps the site's default.
                 draft.addressesParent = true
@@ -45,7 +45,7 @@ struct DraftReader: APIPart {
         draft.details.isMembersOnly = Self.isLocalOnly(parameters) ?? isForMembers ?? posts.isForMembersByDefault(draft)
         try checkMentions(of: draft, call)
         // If there is a warning but no message, the warning is the message.
-        if draft.message.allSatisfy(\.isWhitespace), draft.details.images.isEmpty, draft.quoted == nil {
+        if draft.message.allSatisfy(\.isWhitespace), draft.details.attachments.isEmpty, draft.quoted == nil {
             draft.message = draft.details.warning
             draft.details.warning = ""
         }
@@ -76,8 +76,11 @@ struct DraftReader: APIPart {
         details.warning = call.parameters.text("spoiler_text") ?? ""
         details.isSensitive = call.parameters.flag("sensitive")
         details.language = call.parameters.language("language")
-        details.poll =
-            try await event(call.parameters, replacing: old, by: user) ?? poll(call.parameters, replacing: old?.poll)
+        if let plan = try await event(call.parameters, replacing: old, by: user) {
+            details.question = .event(plan)
+        } else {
+            details.question = try poll(call.parameters, replacing: old?.poll).map { .poll($0) }
+        }
         details.isMarkdown = try Self.isMarkdown(call.parameters)
         details.replyPolicy = try Self.replyPolicy(call.parameters)
         details.application = user.session.kind == .application ? user.session.application : nil
@@ -94,7 +97,7 @@ struct DraftReader: APIPart {
                 try await pictures.focus(id, on: try PictureFocus(focus), as: user)
             }
         }
-        if !ids.isEmpty { details.images = try await pictures.images(ids, of: user) }
+        if !ids.isEmpty { details.attachments = try await pictures.images(ids, of: user) }
         return details
     }
 
@@ -153,17 +156,17 @@ struct DraftReader: APIPart {
         return call.context.origin.address(ofQuoted: try await posts.quotable(id, by: user))
     }
 
-    /// The poll of an event that the app edits or re-drafts; nil for other posts. Apps offer only a few durations, so theirs is ignored.
+    /// The event that the app edits or re-drafts; nil for other posts. Apps offer only a few durations, so theirs is ignored.
     private func event(_ parameters: Parameters, replacing old: PostDetails?, by user: SignedInUser) async throws
-        -> Poll?
+        -> EventPlan?
     {
         let options = parameters.all("poll[options]").map(Parameters.line).filter { !$0.isEmpty }
-        guard let old else { return try await redrafts.plan(forOptions: options, by: user).map(Poll.init(of:)) }
-        guard old.event != nil else { return nil }
+        guard let old else { return try await redrafts.plan(forOptions: options, by: user) }
+        guard let plan = old.event else { return nil }
         guard options.isEmpty || EventAnswer.areTitles(options) && !parameters.flag("poll[multiple]") else {
             throw BlogError(.invalid, "The options of an event cannot change. Change its time or place on the site.")
         }
-        return old.poll
+        return plan
     }
 
     /// An app that edits a post sends the remaining time of its poll. An end that differs by fewer seconds than this is the same end.

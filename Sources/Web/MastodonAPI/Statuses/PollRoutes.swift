@@ -28,7 +28,7 @@ struct PollRoutes: APIArea {
 
     private func poll(_ status: Status, _ call: Call) throws -> Response {
         let (id, author, post) = status.original
-        guard let results = post.poll else { throw APIError.noRecord }
+        guard let results = post.results else { throw APIError.noRecord }
         return call.respond(call.entities.poll(results, of: id, by: author, post.details))
     }
 }

@@ -24,7 +24,8 @@ package struct EmbeddedPost: Sendable {
             $0 + 1 + $1.count / lineLength
         }
         let extras = [
-            post.pictures.isEmpty ? 0 : 250, post.card == nil ? 0 : 110, 60 * (post.details.poll?.options.count ?? 0),
+            post.attachments.isEmpty ? 0 : 250, post.card == nil ? 0 : 110,
+            60 * (post.details.question?.options.count ?? 0),
         ]
         self.height = max(1, min(170 + lines * 27 + extras.reduce(0, +), 800, height ?? .max))
         let address = "\(origin)\(PagePath.post(id, by: author.name))/embed"

@@ -25,7 +25,9 @@ package struct EventText {
 
     /// Such as `Berlin, UTC+2`. It has both offsets if the clocks change during the event.
     package var zone: String {
-        guard plan.zone.contains("/"), let city = plan.zone.split(separator: "/").last else { return plan.zone }
+        guard plan.occasion.zone.contains("/"), let city = plan.occasion.zone.split(separator: "/").last else {
+            return plan.occasion.zone
+        }
         let later = plan.end.flatMap { $0.offsetMinutes == plan.start.offsetMinutes ? nil : " → \($0.offsetText)" }
         return "\(city.replacing("_", with: " ")), \(plan.start.offsetText)\(later ?? "")"
     }
@@ -37,7 +39,7 @@ package struct EventText {
 
     private var html: HTML {
         let cancelled: HTML = plan.isCancelled ? "<strong>\(say("This event is cancelled."))</strong><br>" : ""
-        let place: HTML = plan.place.isEmpty ? "" : "<br>📍 \(plan.place)"
+        let place: HTML = plan.occasion.place.isEmpty ? "" : "<br>📍 \(plan.occasion.place)"
         return "<p>\(cancelled)📅 \(time) (\(zone))\(place)</p>"
     }
 

@@ -26,13 +26,13 @@ extension ShownPicture {
         let scale = min(1, (Double(ProcessedPicture.smallArea) / max(area, 1)).squareRoot())
         func side(_ length: Int) -> Int { max(min(length, 1), Int(Double(length) * scale)) }
         let (width, height) = (side(image.width), side(image.height))
-        switch kind {
-        case .image:
+        switch kind.traits.presentation {
+        case .picture:
             return area > 0 && scale == 1 ? nil : (ProxiedVersion.small.address(of: address), width, height)
-        case .video, .gifv:
+        case .videoPlayer:
             let blur = "&\(ProxiedVersion.blurParameter)=\(BlurredPoster.name(blurhash))"
             return (ProxiedVersion.still.address(of: address) + blur, width, height)
-        case .audio, .unknown: return nil
+        case .audioPlayer, .link: return nil
         }
     }
 }

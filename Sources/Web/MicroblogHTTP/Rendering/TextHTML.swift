@@ -107,7 +107,7 @@ extension TextHTML {
                 html = "<p class=\"quote-inline\">\(renderer.line(.quoteLink(to: address)))</p>\(html)"
             }
         }
-        guard !isReply, let topic = post.namedTopic, !body.hashtags.map(Spelling.key).contains(Spelling.key(topic))
+        guard !isReply, let topic = post.topic.hashtag, !body.hashtags.map(Spelling.key).contains(Spelling.key(topic))
         else { return html }
         return "\(html)<p>\(renderer.hashtag(topic))</p>"
     }

@@ -86,20 +86,20 @@ struct Feed: Sendable {
         let text = TextHTML(origin: origin, people: post.mentioned).html(of: body)
             .replacing("<p>", with: "<p dir=\"auto\"\(Self.language(of: status, "lang"))>")
         // Feed readers would show sensitive pictures at once, too.
-        let pictures = post.details.isSensitive ? [] : post.pictures
+        let pictures = post.details.isSensitive ? [] : post.attachments
         return "\(text)\(pictures.map(html).joined())"
     }
 
     private func html(of picture: ShownPicture) -> HTML {
         let (url, description) = (origin + picture.address, picture.image.description)
-        guard picture.kind == .image else {
-            // Feed readers without a player show the link.
-            let tag: HTML = picture.kind == .audio ? "audio" : "video"
-            let label = description.isEmpty ? url : description
-            return
-                "<p><\(tag) src=\"\(url)\" controls preload=\"none\"></\(tag)><br><a href=\"\(url)\">\(label)</a></p>"
+        // Feed readers without a player show the link.
+        let link: HTML = "<a href=\"\(url)\">\(description.isEmpty ? url : description)</a>"
+        return switch picture.kind.traits.presentation {
+        case .picture: "<p><img src=\"\(url)\" alt=\"\(description)\"></p>"
+        case .videoPlayer: "<p><video src=\"\(url)\" controls preload=\"none\"></video><br>\(link)</p>"
+        case .audioPlayer: "<p><audio src=\"\(url)\" controls preload=\"none\"></audio><br>\(link)</p>"
+        case .link: "<p>\(link)</p>"
         }
-        return "<p><img src=\"\(url)\" alt=\"\(description)\"></p>"
     }
 
     static func lastChange(_ status: Status) -> TupleID { status.original.post.edited ?? status.original.id }

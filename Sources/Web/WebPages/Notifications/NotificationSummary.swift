@@ -95,9 +95,7 @@ extension ShownNotificationGroup {
 
     /// The post, if it is new to the reader and no filter covers it.
     var wholePost: Status? {
-        [.mention, .quote, .status, .eventChange, .eventReminder].contains(latest.kind)
-            && status?.filterTitle(in: .notifications) == nil
-            ? status : nil
+        latest.kind.has(.showsWholePost) && status?.filterTitle(in: .notifications) == nil ? status : nil
     }
 
     /// The line above a whole post. A reply needs none, because it names its parent.

@@ -52,12 +52,12 @@ struct ComposePages: PageArea {
             let quotes = query["quote"].flatMap(TupleID.init)
             if let user = viewer.user, let quoted = try await postForms.quoted(quotes, by: user) {
                 form.quoted = postForms.quotedView(quoted, viewer)
-                form.topic = quoted.original.post.audience.privateTopic ?? form.topic
+                form.topic = quoted.original.post.audience.privateTopic?.text ?? form.topic
                 heading = viewer.say("Quote this post")
                 if quoted.original.post.visibility == .private { audience = audience ?? PostAudience(.private) }
                 staysHere = staysHere || quoted.original.post.details.isMembersOnly
             }
-            if GroupID.isReserved(form.topic) { audience = audience ?? .wholeGroup(viewer) }
+            if PostTopic(form.topic).isGroup { audience = audience ?? .wholeGroup(viewer) }
             form.audiences = (audience ?? PostAudience(of: viewer)).choices(
                 isPrivate: isPrivate, staysHere: staysHere, viewer)
             postForms.makePrivate(&form, unlessAllowedIn: parentGroup, viewer)

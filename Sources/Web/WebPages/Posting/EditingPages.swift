@@ -31,11 +31,11 @@ struct EditingPages: PageArea {
         var form = editForm(status, viewer, back: WayBack.target(sent), sent: sent)
         do {
             var details = Self.details(sent, of: status)
-            details.images = try await attachments(sent, of: status, shownIn: &form, as: user, viewer.say)
+            details.attachments = try await attachments(sent, of: status, shownIn: &form, as: user, viewer.say)
             guard form.problems.isEmpty else {
                 return await editPage(form, status, context, viewer, .unprocessableContent)
             }
-            if status.original.post.pictures.isEmpty, !details.images.isEmpty,
+            if status.original.post.attachments.isEmpty, !details.attachments.isEmpty,
                 accounts.preferences(of: user.name).isSensitive
             {
                 details.isSensitive = true
@@ -72,7 +72,7 @@ struct EditingPages: PageArea {
     ) async throws -> [AttachedPicture] {
         guard sent.flag("whole") else {
             // The forms of earlier versions do not list the attachments, and can only describe them.
-            var images = status.original.post.details.images
+            var images = status.original.post.details.attachments
             for (index, image) in images.enumerated() {
                 guard let text = sent["description\(index + 1)"], text != image.description else { continue }
                 images[index] = try await pictures.describe(image.id, text, as: user)
@@ -107,7 +107,7 @@ struct EditingPages: PageArea {
         form.hasWarning = !details.warning.isEmpty
         form.isMarkdown = details.isMarkdown
         form.languages = PostLanguage.options(chosen: details.language ?? "")
-        form.pictures = post.pictures.map { shown in
+        form.pictures = post.attachments.map { shown in
             var view = EnteredPicture(shown).view
             view.description = sent["about\(view.id)"] ?? view.description
             return view
@@ -162,7 +162,7 @@ struct EditingPages: PageArea {
                     warning: PostView.warning(of: details, say), language: details.language,
                     html: TextHTML(people: accounts.people(mentionedIn: words)).html(
                         of: details.body(of: words)),
-                    pictures: details.images.map {
+                    pictures: details.attachments.map {
                         PostView.Picture(
                             pictures.shown($0, of: author.name, in: status.original.id, for: reader?.name))
                     }, options: details.event?.lines ?? details.poll?.options ?? [])

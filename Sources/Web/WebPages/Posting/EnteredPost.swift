@@ -40,7 +40,7 @@ struct EnteredPost: Sendable {
     /// The number of earlier posts of the same form.
     private(set) var place = 0
     /// The post that it replies to, if any.
-    var answers: TupleID?
+    var inReplyTo: TupleID?
     var warning: String
     var visibility: Visibility
     var isMembersOnly: Bool
@@ -79,7 +79,7 @@ struct EnteredPost: Sendable {
         )
         message = PostRules.plain(message: value("message"))
         parts = (2...Self.threadLength).compactMap { Part($0, form) }
-        answers = TupleID(value("answers"))
+        inReplyTo = TupleID(value("answers"))
         let chosen = value("visibility")
         group = GroupOption.id(of: chosen)
         var audience = PostAudience(value: chosen) ?? PostAudience(of: viewer)
@@ -129,7 +129,7 @@ struct EnteredPost: Sendable {
         var rest = self
         let part = rest.parts.removeFirst()
         rest.message = part.text
-        rest.answers = id
+        rest.inReplyTo = id
         rest.place = place + 1
         rest.quotes = nil
         rest.quoted = nil
@@ -142,7 +142,7 @@ struct EnteredPost: Sendable {
 
     var idempotencyKey: IdempotencyKey? {
         guard FormKey.isValid(key) else { return nil }
-        var fields = [user, topic, message, answers?.description ?? "", warning]
+        var fields = [user, topic, message, inReplyTo?.description ?? "", warning]
         fields.append(visibility == .public ? "" : visibility.rawValue)
         // Most posts have none of the following. Servers of all versions compute the same digest for them.
         if let quoted { fields.append("quote \(quoted.original.id)") }

@@ -24,7 +24,7 @@ struct EnteredPicture: Sendable {
 
 extension ShownPicture {
     /// Nil for a sound, and for a video that has no poster yet.
-    var thumbnail: String? { small?.address ?? (kind == .image ? address : nil) }
+    var thumbnail: String? { small?.address ?? (kind.isPicture ? address : nil) }
 }
 
 /// Reads and stores the files that come with a post's form.

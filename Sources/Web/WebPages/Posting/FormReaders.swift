@@ -98,7 +98,7 @@ struct FormReaders: PagePart {
         let texts = ([first] + parts).map { origin?.withLocalNames($0, isMarkdown: form.isMarkdown) ?? $0 }
         var draft = Draft(
             message: texts[0], topic: form.topic.isEmpty ? nil : form.topic,
-            answers: form.inReplyTo.flatMap(TupleID.init))
+            inReplyTo: form.inReplyTo.flatMap(TupleID.init))
         draft.details.isMarkdown = form.isMarkdown
         draft.quoted = form.quoted.flatMap { TupleID($0.id) }.map { QuotedAddress($0, url: "") }
         do {
@@ -121,7 +121,7 @@ struct FormReaders: PagePart {
         var threads = outcomes.map { [$0] }
         for part in parts {
             let open = threads.indices.compactMap { index in (try? threads[index].last?.get()).map { (index, $0) } }
-            var draft = Draft(message: part, topic: open.first?.1.privateTopic ?? first.topic)
+            var draft = Draft(message: part, topic: open.first?.1.privateTopic?.text ?? first.topic)
             draft.details.isMarkdown = first.details.isMarkdown
             for ((index, _), outcome) in zip(
                 open, try await posts.audiences(of: draft, choosing: open.map(\.1), as: user))

@@ -157,14 +157,14 @@ package struct PostFormView: Encodable, Sendable {
         user = entered.user
         topic = entered.topic
         message = entered.message
-        inReplyTo = entered.answers?.description
+        inReplyTo = entered.inReplyTo?.description
         warning = entered.warning
         audiences = entered.audience.choices(viewer)
         offer(entered.group.map { [GroupOption(chosen: $0, viewer.say)] } ?? [])
         // An author who was signed out gets no new readers. The earlier ones still hold.
         readers = entered.shownReaders.map { ReadersView(shown: $0.text) }
         if let to = entered.to {
-            recipients = .init(names: to, isFixed: entered.answers != nil)
+            recipients = .init(names: to, isFixed: entered.inReplyTo != nil)
             question = viewer.say("Write a message")
         }
         if let language = entered.language { languages = PostLanguage.options(chosen: language) }
@@ -194,7 +194,7 @@ package struct PostFormView: Encodable, Sendable {
     mutating func offer(_ groups: [GroupOption]) {
         self.groups = groups
         hasGroups = !groups.isEmpty
-        isInGroup = GroupID.isReserved(topic)
+        isInGroup = PostTopic(topic).isGroup
         if isInGroup { hasOpenFollowers = false }
         guard chosenGroup != nil else { return }
         for index in audiences.indices { audiences[index].isChosen = false }

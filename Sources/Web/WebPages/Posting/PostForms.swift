@@ -21,11 +21,11 @@ package struct PostForms: PagePart {
     func replyForm(to status: Status, back: String, _ viewer: Viewer) async -> PostFormView? {
         let (id, author, post) = status.original
         guard post.mayReply, let user = viewer.user else { return nil }
-        let mayPost = site.rights(of: post.topic, for: user.name)?.mayPost(user) ?? true
+        let mayPost = site.rights(of: post.topic.text, for: user.name)?.mayPost(user) ?? true
         var form = PostFormView(back: back, viewer: viewer)
         // Do not repeat the topic of a closed post. It may be a word of that post, and other people may read the reply.
         form.inReplyTo = id.description
-        form.topic = mayPost && !post.visibility.isClosed ? post.topic : ""
+        form.topic = mayPost && !post.visibility.isClosed ? post.topic.text : ""
         form.audiences = PostAudience(answering: post, by: viewer).choices(
             isPrivate: post.visibility == .direct, staysHere: post.details.isMembersOnly, viewer)
         form.question = viewer.say("Reply to \(author.distinctName)")
@@ -55,7 +55,7 @@ package struct PostForms: PagePart {
     func continueConversation(of status: Status, in form: inout PostFormView, _ viewer: Viewer) {
         let (_, author, post) = status.original
         // The reply stays in a private topic even if its parent is deleted meanwhile.
-        form.topic = post.audience.privateTopic ?? form.topic
+        form.topic = post.audience.privateTopic?.text ?? form.topic
         if form.warning.isEmpty { form.warning = post.details.warning.clipped(to: BlogLimits.warningLength) }
         form.hasWarning = !form.warning.isEmpty
         guard form.message.isEmpty else { return }

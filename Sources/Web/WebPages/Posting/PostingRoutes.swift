@@ -20,7 +20,7 @@ struct PostingRoutes: PageArea {
         let (form, viewer) = try await readPostForm(context)
         var entered = EnteredPost(form, viewer, sentTo: context.origin)
         // Whatever the form says, nobody replies to a private message in public by accident.
-        let isPrivate = entered.to != nil || entered.answers.map(timelines.isDirect) ?? false
+        let isPrivate = entered.to != nil || entered.inReplyTo.map(timelines.isDirect) ?? false
         if isPrivate { entered.visibility = .direct }
         var pictureProblems: [String] = []
         if !viewer.choosesName {
@@ -42,16 +42,16 @@ struct PostingRoutes: PageArea {
         var recipientProblems: [String] = []
         if let to = entered.to {
             (entered.recipients, recipientProblems) = try await messageRecipients.recipients(to, context.origin, viewer)
-            if to.allSatisfy(\.isWhitespace), entered.answers == nil {
+            if to.allSatisfy(\.isWhitespace), entered.inReplyTo == nil {
                 recipientProblems = [viewer.say("Enter at least one name.")]
             }
-            if let answered = entered.answers, !timelines.isDirect(answered) {
+            if let answered = entered.inReplyTo, !timelines.isDirect(answered) {
                 // The first message was deleted while the user wrote. The conversation goes on.
-                entered.answers = await messageRecipients.firstMessage(onPage: entered.back, viewer) ?? answered
+                entered.inReplyTo = await messageRecipients.firstMessage(onPage: entered.back, viewer) ?? answered
             }
         }
         // The microblog chooses the topic for a signed-in user who names none: a reply may keep its parent's.
-        let topic = viewer.user != nil && entered.topic.isEmpty ? Post.noTopic : entered.usedTopic
+        let topic = viewer.user != nil && entered.topic.isEmpty ? PostTopic.none.text : entered.usedTopic
         // A post with pictures or a quote needs no text.
         let isBlank = entered.message.allSatisfy(\.isWhitespace)
         let hasWords = !isBlank || entered.pictures.isEmpty && entered.quoted == nil
@@ -92,9 +92,11 @@ struct PostingRoutes: PageArea {
         }
         return entered.parts.enumerated().flatMap { index, part in
             // A post with files needs no text.
-            PostRules.problems(user: entered.user, topic: Post.noTopic, message: part.text, limit: viewer.postLength)
-                .filter { $0.field != .message || part.pictures.isEmpty || !part.text.allSatisfy(\.isWhitespace) }
-                .map { say("Post \(index + 2): \(say($0))") }
+            PostRules.problems(
+                user: entered.user, topic: PostTopic.none.text, message: part.text, limit: viewer.postLength
+            )
+            .filter { $0.field != .message || part.pictures.isEmpty || !part.text.allSatisfy(\.isWhitespace) }
+            .map { say("Post \(index + 2): \(say($0))") }
         }
     }
 
@@ -120,7 +122,7 @@ struct PostingRoutes: PageArea {
         } catch let failure as Failure {
             return await refusedPosts.failed(entered, failure, viewer)
         } catch let problem as BlogError
-            where problem.kind == .notFound && entered.answers != nil && entered.quoted == nil
+            where problem.kind == .notFound && entered.inReplyTo != nil && entered.quoted == nil
         {
             return await refusedPosts.refused(lostAnswer: entered, viewer)
         } catch let problem as BlogError {
@@ -185,7 +187,7 @@ struct PostingRoutes: PageArea {
         var draft = Draft(
             message: origin.withLocalNames(entered.text, isMarkdown: entered.isMarkdown),
             topic: entered.group?.topic ?? (entered.topic.isEmpty ? nil : entered.topic),
-            answers: entered.answers)
+            inReplyTo: entered.inReplyTo)
         draft.visibility = entered.visibility
         draft.details.isMembersOnly = entered.audience.isMembersOnly
         draft.quoted = entered.quoted.map(origin.address)
@@ -193,11 +195,11 @@ struct PostingRoutes: PageArea {
         draft.details.replyPolicy = entered.replyPolicy
         draft.details.isMarkdown = entered.isMarkdown
         draft.details.warning = entered.warning
-        draft.details.images = entered.pictures.map(\.image)
+        draft.details.attachments = entered.pictures.map(\.image)
         let preferences = accounts.preferences(of: user.name)
         draft.details.language = entered.language ?? preferences.language
         draft.details.isSensitive = preferences.isSensitive && !entered.pictures.isEmpty
-        draft.details.poll = try entered.poll.poll(from: clock.now)
+        draft.details.question = try entered.poll.poll(from: clock.now).map { .poll($0) }
         return draft
     }
 
@@ -212,12 +214,12 @@ struct PostingRoutes: PageArea {
     private func continuingConversation(
         _ draft: Draft, with recipients: [AccountName], by user: SignedInUser
     ) async -> Draft? {
-        guard draft.answers == nil, let known = messageRecipients.conversation(with: recipients, of: user),
+        guard draft.inReplyTo == nil, let known = messageRecipients.conversation(with: recipients, of: user),
             let audience = try? await posts.audience(of: draft, as: user),
             audience.people.count(where: { $0 != user.name }) == 1
         else { return nil }
         var reply = draft
-        reply.answers = known.first
+        reply.inReplyTo = known.first
         // The first message may be the user's own, and the text names the recipient anyway.
         reply.addressesParent = false
         return (try? await posts.audience(of: reply, as: user)) == audience ? reply : nil
@@ -257,7 +259,8 @@ struct PostingRoutes: PageArea {
         _ id: TupleID, _ entered: EnteredPost, _ context: RequestContext, _ viewer: Viewer
     ) async throws -> Response {
         let fallback =
-            entered.answers.map { "/posts/\($0)#post-\(id)" } ?? (entered.visibility == .public ? "/" : "/posts/\(id)")
+            entered.inReplyTo.map { "/posts/\($0)#post-\(id)" }
+            ?? (entered.visibility == .public ? "/" : "/posts/\(id)")
         let back = WayBack.own(entered.back)
         // The front page has only public posts. Without the new post, people would not know whether it was posted.
         let isShown = !entered.back.isEmpty && (entered.visibility == .public || back != "/")

@@ -43,7 +43,7 @@ struct RefusedPosts: PagePart {
     /// The parent post was deleted while the user wrote.
     func refused(lostAnswer entered: EnteredPost, _ viewer: Viewer) async -> Response {
         var entered = entered
-        entered.answers = nil
+        entered.inReplyTo = nil
         var form = form(entered, key: entered.key, viewer)
         form.problemsTitle = viewer.say("The post that you replied to is gone")
         form.problems = [viewer.say("Your text is still here. Press Post to publish it as a new post.")]
@@ -93,7 +93,7 @@ struct RefusedPosts: PagePart {
     private func form(_ entered: EnteredPost, key: String, _ viewer: Viewer) -> PostFormView {
         var form = PostFormView(entered, viewer)
         form.key = key.isEmpty ? form.key : key
-        form.audiences = entered.audience.choices(isPrivate: entered.answers.map(timelines.isDirect) ?? false, viewer)
+        form.audiences = entered.audience.choices(isPrivate: entered.inReplyTo.map(timelines.isDirect) ?? false, viewer)
         if let quoted = entered.quoted { form.quoted = postForms.quotedView(quoted, viewer) }
         return form
     }

@@ -38,7 +38,7 @@ struct ScheduledPostPages: PageArea {
         var records: [TupleID: PictureRecord] = [:]
         for later in all {
             // A video or sound is its post's only attachment. The list is shown even if its state cannot be read.
-            guard let first = later.draft.details.images.first else { continue }
+            guard let first = later.draft.details.attachments.first else { continue }
             records[later.id] = try? await pictures.image(first.id)
         }
         let posts = all.sorted { ($0.time, $0.id) < ($1.time, $1.id) }.map { later in
@@ -55,7 +55,7 @@ struct ScheduledPostPages: PageArea {
                 warning: PostView.warning(of: details, say),
                 html: accounts.withLinks(draft.quoted?.added(to: draft.message) ?? draft.message),
                 beginning: draft.message.clipped(to: 40),
-                pictures: details.images.map {
+                pictures: details.attachments.map {
                     EnteredPicture(pictures.shown($0, of: user.name, for: user.name)).view
                 }, options: details.poll?.options ?? [])
         }

@@ -33,7 +33,7 @@ struct ShownReaders: Sendable {
     }
 
     private static func limits(_ audience: Audience) -> Substring {
-        let topic = audience.privateTopic.map { ":" + PercentCoding.encode($0) } ?? ""
+        let topic = audience.privateTopic.map { ":" + PercentCoding.encode($0.text) } ?? ""
         return ((audience.isMembersOnly ? "members-" : "") + audience.visibility.rawValue + topic)[...]
     }
 

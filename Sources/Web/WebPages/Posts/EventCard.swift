@@ -7,7 +7,7 @@ import TupleSpace
 /// An event's part of its post: the time, the place, the buttons for answers, and the first names.
 struct EventCard {
     let plan: EventPlan
-    let results: PollResults
+    let results: QuestionResults
     let post: TupleID
     let isOwn: Bool
     let now: WallTime
@@ -19,7 +19,7 @@ struct EventCard {
         let text = EventText(plan, say)
         let time: HTML = plan.isCancelled ? "<s>\(text.time)</s>" : "<strong>\(text.time)</strong>"
         let cancelled: HTML = plan.isCancelled ? "<p><strong>\(say("This event is cancelled."))</strong></p>" : ""
-        let place: HTML = plan.place.isEmpty ? "" : "<p><bdi>\(plan.place)</bdi></p>"
+        let place: HTML = plan.occasion.place.isEmpty ? "" : "<p><bdi>\(plan.occasion.place)</bdi></p>"
         return """
             <div class="poll event" lang="\(say.code)" dir="\(say.isRightToLeft ? "rtl" : "ltr")">\(cancelled)\
             <p>\(time) <bdi class="quiet">\(text.zone)</bdi></p>\(place)\(form)\(EventAnswer.allCases.map(people).joined())\

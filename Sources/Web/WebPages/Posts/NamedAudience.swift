@@ -15,14 +15,14 @@ package struct NamedAudience: Equatable, Sendable {
     /// - Parameter label: that of the audience's group, if the viewer may know it.
     init(_ audience: Audience, in label: GroupLabel?, by author: AccountName, handle: (AccountName) -> AccountName?) {
         self.audience = audience
-        group = audience.group.flatMap { $0.isHashtag ? nil : label ?? GroupLabel(id: $0) }
+        group = audience.privateTopic?.group.map { label ?? GroupLabel(id: $0) }
         handles = audience.people.filter { $0 != author }.map { handle($0) ?? $0 }
     }
 
     var isLimited: Bool { audience.visibility.isClosed || audience.isMembersOnly || audience.privateTopic != nil }
     var icon: String { isLimited ? GroupLabel.icon(isOpen: group?.isOpen == true) : "everyone" }
     /// The private topic, unless it is a group's id.
-    var hashtag: String? { group == nil ? audience.privateTopic : nil }
+    var hashtag: String? { group == nil ? audience.privateTopic?.text : nil }
 
     /// The text of an option in the post form.
     func shortLabel(_ say: Language) -> String { label(people: "", say) }
@@ -38,7 +38,7 @@ package struct NamedAudience: Equatable, Sendable {
     private func label(people: String, _ say: Language) -> String {
         if let group { return group.audience(say) }
         let label = PostAudience(audience.visibility, isMembersOnly: audience.isMembersOnly).label(say) + people
-        guard let topic = audience.privateTopic.map({ "#\($0)" }) else { return label }
+        guard let topic = audience.privateTopic.map({ "#\($0.text)" }) else { return label }
         return switch audience.visibility {
         case .public: say("Readers of \(topic)")
         case .unlisted: say("Readers of \(topic), but not in timelines")
@@ -50,7 +50,7 @@ package struct NamedAudience: Equatable, Sendable {
     /// - Parameter topicReaders: those of the private topic, if the author may know them.
     func sentence(topicReaders: [AccountName]?, isMessage: Bool, _ say: Language) -> String {
         if let group { return group.sentence(say) }
-        let topic = audience.privateTopic.map { "#\($0)" }
+        let topic = audience.privateTopic.map { "#\($0.text)" }
         guard audience.visibility.isClosed else {
             guard let topic else {
                 return audience.isMembersOnly

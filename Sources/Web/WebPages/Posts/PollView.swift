@@ -10,7 +10,7 @@ import WebBasics
 /// A post's poll as HTML: a form if the viewer can vote, otherwise the results. The bars are `<progress>`, because the page's policy forbids inline
 /// styles.
 struct PollView {
-    private let results: PollResults
+    private let results: QuestionResults
     /// The language of the options.
     private let language: String?
     private let emoji: [CustomEmoji]
@@ -20,7 +20,7 @@ struct PollView {
 
     /// - Parameter fields: nil if the reader is not signed in.
     init(
-        _ results: PollResults, of post: TupleID, language: String?, emoji: [CustomEmoji], now: WallTime,
+        _ results: QuestionResults, of post: TupleID, language: String?, emoji: [CustomEmoji], now: WallTime,
         fields: PostFormFields?, _ say: Language
     ) {
         self.emoji = emoji
@@ -38,7 +38,7 @@ struct PollView {
     }
 
     private func choices(_ form: (action: String, token: String, back: String)) -> HTML {
-        let poll = results.poll
+        let poll = results.question
         let kind: HTML = poll.isMultiple ? "type=\"checkbox\"" : "type=\"radio\" required"
         let options: [HTML] = poll.options.enumerated().map { number, option in
             "<label><input \(kind) name=\"choice\" value=\"\(number)\"> \(name(option))</label>"
@@ -58,7 +58,7 @@ struct PollView {
     private var standing: HTML {
         let votes = results.votes(at: now)
         let people = max(results.voters, 1)
-        return results.poll.options.enumerated().map { number, option -> HTML in
+        return results.question.options.enumerated().map { number, option -> HTML in
             let own: HTML =
                 results.ownChoices.contains(number) ? " <span class=\"count\">\(say("your vote"))</span>" : ""
             guard let votes else { return "<p>\(name(option))\(own)</p>" }
@@ -73,14 +73,14 @@ struct PollView {
     private var figures: HTML {
         let isSecret = results.votes(at: now) == nil
         let parts = [
-            HTML(text: say("\(results.voters) voters")), results.poll.hasEnd ? end : nil,
+            HTML(text: say("\(results.voters) voters")), results.question.hasEnd ? end : nil,
             isSecret ? HTML(text: say("results are shown at the end")) : nil,
         ]
         return parts.compactMap { $0 }.joined(separator: " · ")
     }
 
     private var end: HTML {
-        let end = results.poll.end
+        let end = results.question.end
         guard !results.isOver(at: now) else { return HTML(text: say("ended")) }
         let left = end.since(now).wholeMinutes
         let words: String =

@@ -50,7 +50,7 @@ struct PostSource: Equatable, Sendable {
             written = post.written.map { min($0, now) } ?? clock.time(of: id)
             age = say.time(written, now: now)
             edited = post.edited.map { clock.time(of: $0) }
-            pollTime = post.poll == nil ? .epoch : now
+            pollTime = post.results == nil ? .epoch : now
         }
     }
 

@@ -8,12 +8,12 @@ import RichText
 extension PostView {
     var gallery: HTML {
         guard !pictures.isEmpty else { return "" }
-        let images = pictures.filter { $0.kind == .image }
+        let images = pictures.filter { $0.kind.isPicture }
         var html: HTML =
             images.isEmpty
             ? ""
             : "<div class=\"pictures of-\(images.count > 4 ? "many" : String(images.count))\">\(images.map(image).joined())</div>\n"
-        html += pictures.filter { $0.kind != .image }.map(figure).joined()
+        html += pictures.filter { !$0.kind.isPicture }.map(figure).joined()
         guard coversPictures else { return html }
         let label =
             images.count == pictures.count ? say("\(pictures.count) sensitive pictures") : say("Sensitive attachments")
@@ -34,11 +34,11 @@ extension PostView {
         var source: HTML = "src=\"\(file.url)\" controls preload=\"none\""
         if let description = file.description { source += " aria-label=\"\(description)\"" }
         let player: HTML =
-            switch file.kind {
-            case .video, .gifv:
-                "<video \(source)\(file.kind == .gifv ? " class=\"gifv\" muted loop" : "") playsinline poster=\"\(file.smallURL)\" width=\"\(file.width)\" height=\"\(file.height)\"></video>"
-            case .audio: "<audio \(source)></audio>"
-            case .image, .unknown: ""
+            switch file.kind.traits.presentation {
+            case .videoPlayer:
+                "<video \(source)\(file.kind.traits.loops ? " class=\"gifv\" muted loop" : "") playsinline poster=\"\(file.smallURL)\" width=\"\(file.width)\" height=\"\(file.height)\"></video>"
+            case .audioPlayer: "<audio \(source)></audio>"
+            case .picture, .link: ""
             }
         let link =
             file.origin.map { HTMLRenderer(.preserved).link(to: $0, HTML(text: say("Open the file"))) } ?? ""

@@ -38,7 +38,7 @@ extension PostView {
                 "<details class=\"warned\"\(opensWarning ? " open" : "")><summary><bdi>\(HTMLRenderer.html(of: warning, with: emoji))</bdi></summary>"
         }
         // A long text that comes with a video or a sound only describes it.
-        let leadsWithPlayer = (isTall || hasTitle) && pictures.contains { $0.kind == .video || $0.kind == .audio }
+        let leadsWithPlayer = (isTall || hasTitle) && pictures.contains { $0.kind.traits.standsAlone }
         if leadsWithPlayer { html += gallery }
         html += message
         if isTall { html += "<p class=\"quiet\"\(pageLanguage)><a href=\"\(path)\">\(say("Read on"))</a></p>" }

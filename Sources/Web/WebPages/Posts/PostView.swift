@@ -60,7 +60,7 @@ package struct PostView: Sendable {
             kind = shown.kind
             origin = shown.origin
             blurredURL = BlurredPoster.path(shown.blurhash)
-            if kind != .image, preview == nil { smallURL = blurredURL }
+            if !kind.isPicture, preview == nil { smallURL = blurredURL }
         }
     }
 
@@ -233,8 +233,9 @@ package struct PostView: Sendable {
         opensWarning = reader.opensWarnings
         avatarHTML = Self.avatar(of: account, isInline: !reader.isSignedIn)
         // Most posts name their topic in the text, as in `#tea`.
-        let isNamed = source.surroundings.hidesTopic || Self.names(post.topic, in: words)
-        topic = isNamed ? nil : Link(name: post.topic.clipped(to: 64), url: PagePath.topic(post.topic))
+        if let hashtag = post.topic.hashtag, !source.surroundings.hidesTopic, !Self.names(hashtag, in: words) {
+            topic = Link(name: hashtag.clipped(to: 64), url: PagePath.topic(hashtag))
+        }
         let titled = (post.remote?.page).flatMap(body.linkingTitle)
         hasTitle = titled != nil
         messageHTML = TextHTML(people: post.mentioned).html(
@@ -245,7 +246,7 @@ package struct PostView: Sendable {
         isVerbatim = !body.hasBlocks && TextHTML.isVerbatim(shown)
         isShortened = post.isShortened
         if post.remote != nil {
-            let named = Set((whole.hashtags + [post.topic]).map(Spelling.key))
+            let named = Set((whole.hashtags + [post.topic.text]).map(Spelling.key))
             hashtags = post.hashtags(in: whole).filter { !named.contains(Spelling.key($0)) }
         }
         awaitsApproval = post.awaitsApproval
@@ -275,10 +276,10 @@ package struct PostView: Sendable {
         groupURL = post.group.flatMap { $0.title.isEmpty ? nil : PagePath.group($0.id) }
         warning = post.details.warning.isEmpty ? nil : post.details.warning
         filtered = filters.flatMap { status.filterTitle(in: $0) }.map { say("Filtered: \($0)") }
-        pictures = post.pictures.map(Picture.init)
+        pictures = post.attachments.map(Picture.init)
         let isBlurred = filters.flatMap { status.filter(.blur, in: $0) } != nil
         coversPictures = (post.details.isSensitive || isBlurred) && warning == nil && !pictures.isEmpty
-        poll = post.poll.map { Self.html(of: $0, source, reader.isSignedIn ? fields : nil) }
+        poll = post.results.map { Self.html(of: $0, source, reader.isSignedIn ? fields : nil) }
         isEvent = post.details.event != nil
         let hasCard = pictures.isEmpty && post.quote == nil
         card = hasCard ? post.card : nil
@@ -312,18 +313,20 @@ package struct PostView: Sendable {
         addMarks(of: post, for: reader)
     }
 
-    private static func html(of results: PollResults, _ source: PostSource, _ fields: PostFormFields?) -> HTML {
+    private static func html(of results: QuestionResults, _ source: PostSource, _ fields: PostFormFields?) -> HTML {
         let ((id, author, post), reader, now) = (source.status.original, source.reader, source.times.pollTime)
-        guard let plan = results.poll.event else {
+        switch results.question {
+        case .poll:
             return PollView(
                 results, of: id, language: post.details.language, emoji: reader.shown(post.emoji), now: now,
                 fields: fields, reader.say
             ).html
+        case .event(let plan):
+            return EventCard(
+                plan: plan, results: results, post: id, isOwn: reader.name == author.name, now: now, fields: fields,
+                say: reader.say
+            ).html
         }
-        return EventCard(
-            plan: plan, results: results, post: id, isOwn: reader.name == author.name, now: now, fields: fields,
-            say: reader.say
-        ).html
     }
 
     private mutating func addMarks(of post: PostContent, for reader: PostSource.Reader) {
@@ -361,9 +364,8 @@ package struct PostView: Sendable {
     /// Buttons in the menu.
     var more: [Mark] = []
 
-    /// Whether the text has the topic as a hashtag, or there is no topic to show.
+    /// Whether the text has the topic as a hashtag.
     private static func names(_ topic: String, in text: String) -> Bool {
-        guard !topic.isEmpty, topic != Post.noTopic, !GroupID.isReserved(topic) else { return true }
         guard let first = text.utf8.firstIndex(of: UInt8(ascii: "#")) else { return false }
         return text[first...].lowercased().contains("#\(topic.lowercased())")
     }
@@ -399,6 +401,7 @@ extension PostView {
     /// The warning that hides a version until the reader opens it.
     static func warning(of details: PostDetails, _ say: Language) -> String? {
         if !details.warning.isEmpty { return details.warning }
-        return details.isSensitive && !details.images.isEmpty ? say("\(details.images.count) sensitive pictures") : nil
+        return details.isSensitive && !details.attachments.isEmpty
+            ? say("\(details.attachments.count) sensitive pictures") : nil
     }
 }

@@ -15,12 +15,14 @@ extension PostContent {
         guard details.warning.isEmpty else { return say("Content warning: \(details.warning)") }
         let whole = details.withoutMarkup(ownText)
         let text = whole.utf8.count <= 200 ? whole : String(whole.prefix(200))
-        if text.isEmpty, pictures.isEmpty, let quoted = quote?.status?.original.post {
+        if text.isEmpty, attachments.isEmpty, let quoted = quote?.status?.original.post {
             return "“\(quoted.excerpt(say))”"
         }
-        if text.isEmpty, let kind = pictures.first?.kind, [.video, .gifv, .audio].contains(kind) {
-            return kind == .audio ? say("Audio") : say("Video")
+        guard text.isEmpty, let kind = attachments.first?.kind else { return text }
+        return switch kind.traits.presentation {
+        case .videoPlayer: say("Video")
+        case .audioPlayer: say("Audio")
+        case .picture, .link: say("\(attachments.count) pictures")
         }
-        return text.isEmpty && !pictures.isEmpty ? say("\(pictures.count) pictures") : text
     }
 }

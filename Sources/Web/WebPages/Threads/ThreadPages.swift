@@ -82,8 +82,8 @@ struct ThreadPages: PageArea {
         if !post.visibility.isClosed, !post.details.isMembersOnly {
             preview.embedding = "\(origin)/api/oembed?format=json&url=\(PercentCoding.encode(preview.url))"
         }
-        if post.details.warning.isEmpty, !post.details.isSensitive, let picture = post.pictures.first,
-            let address = picture.kind == .image ? picture.address : picture.small?.address
+        if post.details.warning.isEmpty, !post.details.isSensitive, let picture = post.attachments.first,
+            let address = picture.kind.isPicture ? picture.address : picture.small?.address
         {
             preview.image = origin + address
             preview.imageDescription = picture.image.description

@@ -57,8 +57,8 @@ struct TimelinePages: PageArea {
     private func timeline(_ timeline: Timeline, _ context: RequestContext, _ tab: PersonTab? = nil) async throws
         -> Response
     {
-        if case .topic(let topic) = timeline, GroupID.isReserved(topic) {
-            return .redirect(PagePath.group(GroupID(topic: topic)))
+        if case .topic(let topic) = timeline, case .group(let group) = PostTopic(topic) {
+            return .redirect(PagePath.group(group))
         }
         let wanted = try context.statusPage()
         let viewer = try await viewers.viewer(context)

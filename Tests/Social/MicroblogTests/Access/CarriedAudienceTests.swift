@@ -125,7 +125,7 @@ struct CarriedAudienceTests {
     @Test("A post that an earlier release scheduled goes to the private topic that it names")
     func earlierRelease() async throws {
         try await use { test, posts, bob async throws in
-            let draft = Draft(message: "for #2027", topic: Post.noTopic)
+            let draft = Draft(message: "for #2027", topic: .none)
             let later = ScheduledPost(by: "bob", draft, at: test.microblog.clock.now + 600_000)
             let id = try await posts.database.add(later.record(by: "bob"), as: bob)
             #expect(try await posts.publish(scheduled: id, as: bob).original.post.audience.privateTopic == "2027")

@@ -50,7 +50,7 @@ struct PostReaderTests {
         try await TestMicroblog.use { test in
             let parent = try await test.microblog.posts.post(
                 Draft(message: "a poem"), as: try await test.signIn("alice"))
-            var draft = Draft(message: message, answers: parent)
+            var draft = Draft(message: message, inReplyTo: parent)
             draft.visibility = visibility
             draft.addressesParent = false
             let (readers, post) = try await publish(draft, test)

@@ -49,7 +49,7 @@ struct GroupAudienceTests {
     func replies() async throws {
         try await TestChoir.use { (choir) async throws in
             let status = try await choir.blog.posts.publish(Draft(message: "hi", topic: choir.id.topic), as: choir.bob)
-            #expect(status.original.post.namedTopic == nil && status.original.post.group?.title == "Choir")
+            #expect(status.original.post.topic.hashtag == nil && status.original.post.group?.title == "Choir")
             #expect(
                 choir.readers(try await choir.post("#tea", .private, answers: status.id, as: choir.bob)) == "bob carol")
             #expect(

@@ -94,7 +94,7 @@ struct GroupDeliveryTests {
     func replies() async throws {
         try await withClub { club in
             let post = try await club.post(as: club.alice)
-            let reply = try await club.blog.posts.post(Draft(message: "When?", answers: post), as: club.carol)
+            let reply = try await club.blog.posts.post(Draft(message: "When?", inReplyTo: post), as: club.carol)
             #expect(try await club.home(of: "bob") == [post, reply])
             #expect(try await club.posts(toldTo: "bob") == [post])
             #expect(club.blog.index.read { $0.person("bob")?.notifications.count } == 1)

@@ -91,7 +91,7 @@ struct GroupMembershipTests {
             #expect(groups.groups(of: choir.bob).map(\.name) == ["!everybody", "#Board", "!choir"])
             try await groups.add(["carol"], to: board, by: .user(choir.alice))
             let post = try await choir.post("#board", as: choir.carol)
-            var reply = Draft(message: "from an app", answers: post)
+            var reply = Draft(message: "from an app", inReplyTo: post)
             reply.visibility = .private
             let answer = try await choir.blog.posts.redrafting(reply, as: choir.carol) {
                 try await choir.blog.posts.post($0, as: choir.carol)

@@ -34,7 +34,7 @@ struct TestChoir {
         _ text: String, _ visibility: Visibility = .public, topic: String? = nil, answers: TupleID? = nil,
         as user: SignedInUser
     ) async throws -> TupleID {
-        var draft = Draft(message: text, topic: topic, answers: answers)
+        var draft = Draft(message: text, topic: topic, inReplyTo: answers)
         draft.visibility = visibility
         return try await blog.posts.post(draft, as: user)
     }

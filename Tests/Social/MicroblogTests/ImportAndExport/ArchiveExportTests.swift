@@ -30,9 +30,9 @@ struct ArchiveExportTests: ArchiveSuite {
             (profile.displayName, profile.note) = ("Bob", "I build")
             profile.avatar = try await blog.pictures.upload(picture, description: "", as: bob).id
             let account = try await blog.accounts.update(profile, of: bob)
-            var draft = Draft(message: "look #tea", answers: liked)
+            var draft = Draft(message: "look #tea", inReplyTo: liked)
             (draft.visibility, draft.details.warning, draft.details.language) = (.unlisted, "bright", "en")
-            draft.details.images = [try await blog.pictures.upload(picture, description: "a dot", as: bob)]
+            draft.details.attachments = [try await blog.pictures.upload(picture, description: "a dot", as: bob)]
             let post = try await blog.posts.post(draft, as: bob)
             var direct = Draft(message: "@carol for you")
             direct.visibility = .direct
@@ -109,7 +109,7 @@ struct ArchiveExportTests: ArchiveSuite {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
             var draft = Draft(message: "look")
-            draft.details.images = [
+            draft.details.attachments = [
                 try await blog.pictures.upload(picture, description: "a dot", as: bob)
             ]
             _ = try await blog.posts.post(draft, as: bob)
@@ -132,14 +132,14 @@ struct ArchiveExportTests: ArchiveSuite {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
             var draft = Draft(message: "tomorrow")
-            draft.details.images = [try await blog.pictures.upload(picture, description: "a dot", as: bob)]
+            draft.details.attachments = [try await blog.pictures.upload(picture, description: "a dot", as: bob)]
             _ = try await blog.posts.schedule(draft, at: BlogClock().now + 86_400_000, as: bob)
             var (archive, bytes) = (try await blog.exports.archive(of: bob, Self.links), [UInt8]())
             while let piece = try await archive.next() { bytes += piece }
             for posts in [1, 0] { #expect(try await bring(bytes, to: blog, as: carol).posts == posts) }
             let later = blog.posts.scheduledPosts(StatusPage(), of: carol)
             #expect(later.map(\.draft.message) == ["tomorrow"])
-            let image = try #require(later.first?.draft.details.images.first)
+            let image = try #require(later.first?.draft.details.attachments.first)
             #expect(image.description == "a dot")
             #expect(try await blog.pictures.picture(image.id, key: nil, for: "carol")?.content.bytes() == picture)
             let mallory = try await test.signIn("mallory")

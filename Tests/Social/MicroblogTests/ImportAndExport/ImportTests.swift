@@ -95,7 +95,7 @@ struct ImportTests {
             draft.details.isSensitive = true
             draft.details.language = "en"
             let hidden = try await blog.posts.post(draft, as: bob)
-            draft = .init(message: "only for those who follow", answers: hidden)
+            draft = .init(message: "only for those who follow", inReplyTo: hidden)
             draft.visibility = .private
             _ = try await blog.posts.post(draft, as: bob)
             var own = try await blog.exports.export(of: bob)

@@ -35,12 +35,13 @@ struct IndexFileTests {
         let (blog, alice, bob) = (site.blog, site.alice, site.bob)
         var draft = Draft(message: "#thé\(number) for @alice and @bea@b.example at https://pages.example/\(number)")
         let gif = try TemporaryFile(Array(smallGIF(width: UInt8(number + 1)).utf8), in: "/tmp")
-        draft.details.images = [try await blog.pictures.upload(gif, description: "cup \(number)", as: bob)]
+        draft.details.attachments = [try await blog.pictures.upload(gif, description: "cup \(number)", as: bob)]
         draft.quotePolicy = .followers
         let post = try await blog.posts.post(draft, as: bob)
         for mark in [Mark.favourite, .boost, .bookmark] { try await blog.posts.mark(post, mark, true, as: alice) }
-        var reply = Draft(message: "Which, @bob?", answers: post)
-        reply.details.poll = try Poll(options: ["green", "black \(number)"], lasting: 3_000, from: blog.clock.now)
+        var reply = Draft(message: "Which, @bob?", inReplyTo: post)
+        reply.details.question = .poll(
+            try Poll(options: ["green", "black \(number)"], lasting: 3_000, from: blog.clock.now))
         let answer = try await blog.posts.post(reply, as: alice)
         let plain = try await site.post("plain \(number)")
         try await blog.posts.edit(plain, "edited \(number) @alice", PostDetails(), as: bob)
@@ -140,7 +141,7 @@ struct IndexFileTests {
                 test.microblog, try await test.signIn("alice"), try await test.signIn("mallory")
             )
             let own = try await blog.posts.post(Draft(message: "hello"), as: alice)
-            var draft = Draft(message: "formerwords #rarehashtag https://rarepage.example/ @alice", answers: own)
+            var draft = Draft(message: "formerwords #rarehashtag https://rarepage.example/ @alice", inReplyTo: own)
             draft.details.warning = "rarewarning"
             let post = try await blog.posts.post(draft, as: mallory)
             try await blog.posts.edit(post, "#rarehashtag https://rarepage.example/", draft.details, as: mallory)

@@ -103,9 +103,9 @@ struct FollowOptionsTests {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
             let first = try await blog.posts.post(.init(message: "hello"), as: bob)
-            let answer = try await blog.posts.post(.init(message: "hi", answers: first), as: carol)
+            let answer = try await blog.posts.post(.init(message: "hi", inReplyTo: first), as: carol)
             try await blog.relationships.muteConversation(of: answer, true, as: bob)
-            _ = try await blog.posts.post(.init(message: "are you there, @bob?", answers: answer), as: carol)
+            _ = try await blog.posts.post(.init(message: "are you there, @bob?", inReplyTo: answer), as: carol)
             try await blog.posts.mark(first, .favourite, true, as: carol)
             _ = try await blog.posts.post(.init(message: "something else, @bob"), as: carol)
             #expect(try await blog.notifications.notifications(of: bob, StatusPage()).count == 1)

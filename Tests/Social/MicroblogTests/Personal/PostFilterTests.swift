@@ -191,7 +191,7 @@ struct PostFilterTests {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
             let first = try await blog.posts.post(.init(message: "hello"), as: bob)
-            _ = try await blog.posts.post(.init(message: "spoiler: he dies", answers: first), as: carol)
+            _ = try await blog.posts.post(.init(message: "spoiler: he dies", inReplyTo: first), as: carol)
             func places(_ places: [PostFilter.Place]) async throws -> (notices: Int, answers: Int) {
                 for filter in blog.timelines.filters(of: "bob") {
                     try await blog.timelines.deleteFilter(filter.id, as: bob)
@@ -209,8 +209,8 @@ struct PostFilterTests {
             #expect(try await places([.thread]) == (1, 0))
             // Hidden posts leave no gap on a page.
             _ = try await places([.notifications])
-            let shown = try await blog.posts.post(.init(message: "well said", answers: first), as: carol)
-            _ = try await blog.posts.post(.init(message: "he dies, I say", answers: first), as: carol)
+            let shown = try await blog.posts.post(.init(message: "well said", inReplyTo: first), as: carol)
+            _ = try await blog.posts.post(.init(message: "he dies, I say", inReplyTo: first), as: carol)
             try await eventually("bob is told") {
                 try await blog.notifications.notifications(of: bob, StatusPage(limit: 1)).first?.status?.id == shown
             }

@@ -29,8 +29,8 @@ struct UserListTests {
             let theirs = try await blog.posts.post(.init(message: "by mallory"), as: mallory)
             let post = try await blog.posts.post(.init(message: "by carol"), as: carol)
             let boost = try #require(try await blog.posts.mark(theirs, .boost, true, as: carol))
-            let answer = try await blog.posts.post(.init(message: "to mallory", answers: theirs), as: carol)
-            let toSelf = try await blog.posts.post(.init(message: "to herself", answers: post), as: carol)
+            let answer = try await blog.posts.post(.init(message: "to mallory", inReplyTo: theirs), as: carol)
+            let toSelf = try await blog.posts.post(.init(message: "to herself", inReplyTo: post), as: carol)
             #expect(try await shown(blog, .list(list)) == [toSelf, boost, post])
             _ = try await blog.relationships.changeList(list, as: bob) { $0.replies = .followed }
             #expect(try await shown(blog, .list(list)) == [toSelf, answer, boost, post])

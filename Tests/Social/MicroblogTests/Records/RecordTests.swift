@@ -81,7 +81,7 @@ struct RecordTests {
         #expect(letter.clipped(to: 10).utf8.count <= 160 && "né👩‍👩‍👧‍👦s".clipped(to: 3) == "né👩‍👩‍👧‍👦")
         let parts: [(inout PostDetails, String) -> Void] = [
             { $0.language = $1 }, { $0.warning = $1 },
-            { $0.images = [AttachedPicture(id: TupleID(1), description: $1, width: 1, height: 1)] },
+            { $0.attachments = [AttachedPicture(id: TupleID(1), description: $1, width: 1, height: 1)] },
         ]
         for set in parts {
             var details = PostDetails()

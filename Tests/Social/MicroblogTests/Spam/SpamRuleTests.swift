@@ -26,7 +26,7 @@ struct SpamRuleTests {
         var (rules, details) = (SpamRules(), PostDetails())
         Self.rules(&rules)
         details.isMarkdown = true
-        let post = Post(id: TupleID(0), user: "bob", topic: Post.noTopic, message: text)
+        let post = Post(id: TupleID(0), user: "bob", topic: .none, message: text)
         #expect(try (SpamFilter(rules.checked()).reason(toRefuse: post, details) != nil) == isRefused)
     }
 

@@ -31,7 +31,7 @@ struct NotificationRetention {
             count += 1
             return count <= limit
         }
-        if item.kind.traits.contains(.hasOwnRoom) { return take(&notices) }
+        if item.kind.has(.hasOwnRoom) { return take(&notices) }
         guard shared < BlogLimits.notifications else { return false }
         if item.kind == .follow, !take(&follows, of: BlogLimits.followNotifications) { return false }
         let sender = item.from.index

@@ -37,13 +37,15 @@ extension PostDetails: StorableValue {
     }
 
     /// Whether many posts have the same details.
-    fileprivate var areCommon: Bool { images.allSatisfy { $0 == .placeholder } && poll == nil && warning.isEmpty }
+    fileprivate var areCommon: Bool {
+        attachments.allSatisfy { $0 == .placeholder } && question == nil && warning.isEmpty
+    }
 
     /// The details without the addresses and descriptions of pictures. The index does not need them for remote posts,
     /// of which there are many.
     var outline: PostDetails {
         var outline = self
-        outline.images = images.isEmpty ? [] : [.placeholder]
+        outline.attachments = attachments.isEmpty ? [] : [.placeholder]
         outline.remote = nil
         return outline
     }

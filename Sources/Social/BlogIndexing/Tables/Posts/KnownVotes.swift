@@ -8,7 +8,7 @@ import TupleSpace
 final class KnownVotes: Sendable {
     /// An entry has no text of the poll, so it takes at most about 300 bytes.
     private struct Entry {
-        var pollHash: Int
+        var questionHash: Int
         var author: AccountName?
         var votes: [Int]
         var voters: Int
@@ -19,9 +19,12 @@ final class KnownVotes: Sendable {
     private let entries = Mutex<[TupleID: Entry]>([:])
 
     /// - Parameter count: counts all votes, which is slow.
-    func results(of poll: Poll, in post: TupleID, by author: AccountName?, _ count: () -> PollResults) -> PollResults {
-        if let known = entries.withLock({ $0[post] }), known.pollHash == poll.hashValue, known.author == author {
-            var results = PollResults(poll)
+    func results(of question: PostQuestion, in post: TupleID, by author: AccountName?, _ count: () -> QuestionResults)
+        -> QuestionResults
+    {
+        if let known = entries.withLock({ $0[post] }), known.questionHash == question.hashValue, known.author == author
+        {
+            var results = QuestionResults(question)
             (results.votes, results.voters) = (known.votes, known.voters)
             return results
         }
@@ -29,7 +32,7 @@ final class KnownVotes: Sendable {
         entries.withLock { entries in
             if entries.count >= Self.limit { entries.removeAll() }
             entries[post] = Entry(
-                pollHash: poll.hashValue, author: author, votes: results.votes, voters: results.voters)
+                questionHash: question.hashValue, author: author, votes: results.votes, voters: results.voters)
         }
         return results
     }

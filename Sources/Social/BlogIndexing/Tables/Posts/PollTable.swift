@@ -63,9 +63,9 @@ package final class PollTable: IndexTable {
     }
 
     /// Adds the poll or the event of a limited post to the agendas, or removes it.
-    func schedule(_ poll: Poll, of post: TupleID, in topic: String, isPresent: Bool) {
-        for time in poll.dueTimes { schedule(end: time, of: post, isPresent: isPresent) }
-        if let plan = poll.event { events.set(plan, of: post, in: topic, isPresent: isPresent) }
+    func schedule(_ question: PostQuestion, of post: TupleID, in topic: String, isPresent: Bool) {
+        for time in question.dueTimes { schedule(end: time, of: post, isPresent: isPresent) }
+        if case .event(let plan) = question { events.set(plan, of: post, in: topic, isPresent: isPresent) }
     }
 
     /// Adds the end of a post's poll to the agenda, or removes it. Does nothing for a post without a poll.
@@ -76,9 +76,14 @@ package final class PollTable: IndexTable {
     }
 }
 
-extension Poll {
+extension PostQuestion {
     /// The times at which people are notified.
-    var dueTimes: [WallTime] { event?.reminderTimes ?? [end] }
+    var dueTimes: [WallTime] {
+        switch self {
+        case .poll(let poll): [poll.end]
+        case .event(let plan): plan.reminderTimes
+        }
+    }
 }
 
 /// Posts in the order in which their polls end.
