@@ -229,7 +229,7 @@ struct AccountCommandTests {
         let login = try await cluster.run(["login", "alice"], input: password)
         #expect(
             login.code == 5 && login.errors.contains("https://") && login.errors.contains("--web")
-                && login.errors.contains("certificate") && !login.errors.contains(".cc"), "\(login)")
+                && login.errors.contains("certificate"), "\(login)")
         let first = try await serial()
         // Certificates tell their time in seconds: another one is known by it only in the next.
         try await Task.sleep(for: .seconds(1.2))

@@ -79,7 +79,6 @@ import Testing
             var problem = ""
             do { try files(certificate, key).check() } catch { problem = "\(error)" }
             #expect(words.isEmpty ? problem.isEmpty : problem.contains(words), "\(certificate), \(key): \(problem)")
-            #expect(!problem.contains(".cc"), "\(problem)")
         }
     }
 

@@ -35,7 +35,9 @@ struct SharedCertificateTests {
         #expect(found.open(with: alice, members: both) == text && found.open(with: bob, members: both) == text)
         // Logs and backups have this tuple, but no secret key.
         let bytes = "\(found.fields(for: "starling.example"))"
-        #expect(!bytes.contains("PRIVATE"))
+        // The description has bytes as numbers.
+        #expect(bytes.contains("\(alice.publicKey)"))
+        #expect(!bytes.contains("PRIVATE") && !bytes.contains("\(Array(text.utf8))".dropFirst().dropLast()))
         var stranger = bob
         stranger.secretKey[5] ^= 1
         #expect(found.open(with: stranger, members: both) == nil)

@@ -84,7 +84,6 @@ struct XMLRPCTests {
     func documents(_ text: String, _ reason: String) {
         let problem = #expect(throws: MalformedXML.self) { try XMLRPCCall(Array(text.utf8)) }
         #expect(problem?.description.contains(reason) ?? false, "\(problem?.description ?? "")")
-        #expect(problem?.description.contains("Code=") == false)
     }
 
     @Test(

@@ -24,6 +24,8 @@ struct CachedPageTests {
             _ = try await alice.send(
                 "/admin/topics", [("topic", "tea"), ("reading", "some"), ("readers", "alice"), token])
             for path in ["/", "/tags/tea", "/@alice"] { #expect(try await !page(path).contains("Oolong"), "\(path)") }
+            _ = try await alice.send("/admin/topics", [("topic", "tea"), ("reading", "all"), token])
+            #expect(try await page("/@alice").contains("Oolong"))
             _ = try await alice.send("/posts/\(id)/delete", [token])
             #expect(try await !page("/@alice").contains("Oolong"))
             // A signed-in user never gets a cached page.

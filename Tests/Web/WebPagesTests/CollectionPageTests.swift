@@ -54,8 +54,11 @@ struct CollectionPageTests {
         try await withCollection { alice, bob, dave, path in
             let token = ("token", try await alice.token())
             #expect(try await bob.get("/collections").body.contains("Collections that include you"))
+            // The page's menu links to his profile, too.
+            let entry = "<a href=\"/@bob\"><bdi>"
+            #expect(try await bob.get(path).body.contains(entry))
             let left = try await bob.send("\(path)/leave", [("token", try await bob.token())]).body
-            #expect(left.contains("You are no longer in this collection.") && !left.contains("href=\"/users/bob\""))
+            #expect(left.contains("You are no longer in this collection.") && !left.contains(entry))
             #expect(try await !bob.get("/collections").body.contains("Collections that include you"))
             #expect(try await dave.get("\(path)/edit").status == 404)
             let foreign = [("title", "Mine"), ("token", try await dave.token())]

@@ -28,7 +28,8 @@ struct EmbeddingTests {
             let frame = try await client.get(address)
             #expect(frame.status == 200 && frame.body.contains("Earl &lt;Grey&gt;") && !frame.body.contains("<script"))
             #expect(frame.headers["content-security-policy"]?.contains("frame-ancestors *") == true)
-            #expect(page.contains("Earl") && !page.contains("frame-ancestors *"))
+            let policy = try await client.get("/@alice/\(open)").headers["content-security-policy"] ?? ""
+            #expect(page.contains("Earl") && policy.contains("frame-ancestors 'none'"))
             // The same holds for its author, who is signed in.
             let other = try await alice.get("/@alice/\(closed)/embed")
             #expect(other.status == 404 && other.body.contains("This post is gone") && !other.body.contains("secret"))

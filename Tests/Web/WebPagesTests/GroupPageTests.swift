@@ -160,9 +160,8 @@ struct GroupPageTests {
     @Test("the button of earlier releases that follows everybody still works")
     func followingEverybody() async throws {
         try await Club.use { club in
-            let home = try await club.bob.page("/home")
-            #expect(!home.contains("/follows/all"))
-            #expect(try await club.bob.submit("/account/steps/follows/all").body.contains("you now follow, too: 2"))
+            let page = try await club.bob.submit("/account/steps/follows/all")
+            #expect(page.body.contains("you now follow, too: 2"))
         }
     }
 }

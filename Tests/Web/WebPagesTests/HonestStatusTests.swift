@@ -22,7 +22,8 @@ struct HonestStatusTests {
             let backups = try await alice.get("/admin/backups").body
             #expect(backups.contains("loses nothing") == canLoseOne)
             #expect(backups.contains("There is one server.") == (reachable.count == 1))
-            #expect(try await !alice.get("/cluster").body.contains("nothing is lost"))
+            let servers = try await alice.get("/cluster").body
+            #expect(servers.contains("can fail, and everything keeps working") == canLoseOne)
             for path in ["/", "/about"] {
                 #expect(try await client.get(path).body.contains("no single machine") == (reachable.count == 3))
             }

@@ -71,14 +71,15 @@ struct LivePageTests {
 
     @Test("a visitor gets no event for a followers-only post")
     func privatePosts() async throws {
-        try await withPeople { alice, bob in
+        // A heartbeat would repeat the first event.
+        try await withPeople(heartbeat: .seconds(3_600)) { alice, bob in
             let stranger = try await open(alice.client, "/live?list=everyone")
             _ = try #require(await stranger.read(until: "data: {\"posts\":0}\n\n"))
             for number in 1...8 { try await post("for followers \(number)", [("visibility", "private")], by: alice) }
             try await post("for all", by: alice)
             let heard = try #require(await stranger.read(until: "data: {\"posts\":1}\n\n"))
             // Not even that something happened.
-            #expect(!heard.contains(":\n\n"), "\(heard)")
+            #expect(heard.ranges(of: "\n\n").count == 1, "\(heard)")
             #expect(try await alice.client.get("/live?list=home").status == 401)
             #expect(try await alice.client.get("/live?list=all").status == 400)
             #expect(try await alice.client.get("/live?list=home&topic=tea").status == 400)

@@ -181,6 +181,9 @@ struct MailTests {
             }
             let stored = try #require(try await site.queue.storedSettings())
             #expect(!"\(stored.tuple.fields)".contains("postman"))
+            // The description has bytes as numbers.
+            let password = Array("postman".utf8)
+            #expect(!"\(stored.tuple.fields)".contains("\(password)".dropFirst().dropLast()))
             try await site.send("/admin/mail/off", as: site.ada)
             #expect(try await !site.visitor.get("/login").body.contains("/forgot-password"))
             #expect(try await !site.bob.get("/account").body.contains("/account/email"))

@@ -367,9 +367,11 @@ struct PeoplePageTests {
             let matching = try await alice.get("/spaces/blog?template=%5B%22x%22,null,null%5D")
             #expect(matching.status == 200 && matching.body.contains("There is nothing that you may read."))
             #expect(try await alice.get("/spaces/blog?template=x").status == 422)
+            let name = "&quot;bob&quot;"
+            #expect(try await alice.get("/spaces/blog").body.contains(name))
             for secret in ["credentials", "sessions", "settings"] {
                 let page = try await alice.get("/spaces/\(secret)").body
-                #expect(!page.contains("scrypt") && !page.contains("\"bob\"") && !page.contains("base64"), "\(secret)")
+                for text in ["scrypt", name, "&quot;bytes&quot;"] { #expect(!page.contains(text), "\(secret)") }
             }
             for (act, words) in [("suspend", "bob is suspended,"), ("restore", "bob can sign in again.")] {
                 let page = try await alice.send("/admin/users/bob/\(act)", [token]).body

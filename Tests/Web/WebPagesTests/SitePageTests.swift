@@ -111,7 +111,7 @@ struct SitePageTests {
             #expect(try await bob.get("/admin/invitations").status == 403)
             let revoke = try #require(later.firstMatch(of: #/\/admin\/invitations\/\d+\/take-back/#)?.0)
             let revoked = try await alice.send(String(revoke), [token]).body
-            #expect(revoked.contains("Revoked.") && !revoked.contains(code))
+            #expect(revoked.contains("Revoked.") && !revoked.contains(revoke))
             let late = [("name", "carl"), ("password", TestBrowser.password), ("invitation", code)]
             #expect(try await TestBrowser(client, "carl").send("/signup", late).status == 403)
             for (field, value) in [("places", "x"), ("places", "0"), ("days", "1000"), ("role", "king")] {
