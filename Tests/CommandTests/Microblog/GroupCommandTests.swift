@@ -53,6 +53,7 @@ struct GroupCommandTests {
             try await run("group join choir")
             try await run("admin group remove choir bob")
             try await run("admin group show choir", says: "members: ada\n")
+            try await run("admin group list", says: "Choir")
             try await run("admin group delete choir", code: 2, says: "--yes")
             try await run("admin group delete choir --yes")
             #expect(try await !run("admin group list", says: "!board").contains("Choir"))

@@ -146,6 +146,7 @@ struct PassingOnTests {
                 try await both.submit("/admin/relays", [("address", "https://c.example/\(tag)/inbox")])
             }
             try await both.arrival("Follow", ["to": "null"], at: "c.example")
+            #expect(try await both.site.ada.get("/admin/relays").body.contains("birds"))
             try await both.submit("/admin/relays/remove", [("host", "https://c.example/birds/inbox")])
             let page = try await both.site.ada.get("/admin/relays").body
             #expect(page.contains("bikes") && !page.contains("birds"))

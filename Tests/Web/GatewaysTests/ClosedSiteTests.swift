@@ -41,6 +41,7 @@ struct ClosedSiteTests {
     func joining() async throws {
         try await Club.use { club in
             let old = try await club.post()
+            #expect(try await club.client.get("/about").body.contains("Everybody can see"))
             try await club.admin.setAccess(.closed)
             for path in ["/about", "/login", "/livez", "/api/v2/instance", "/manifest.webmanifest"] {
                 #expect(try await club.client.get(path).status == 200, "\(path)")

@@ -16,6 +16,7 @@ struct AppProfileTests {
             let app = try await alice.application()
             let empty = try await app.ask("GET", "/api/v1/profile")
             #expect(empty.status == 200 && empty.body.contains(#""avatar":null,"avatar_static":null"#), "\(empty)")
+            #expect(try await client.get("/@alice").body.contains(#"href="/@alice/media""#))
             let form = """
                 --xyz\r\nContent-Disposition: form-data; name="avatar_description"\r\n\r\nAlice with a hat\r\n\
                 --xyz\r\nContent-Disposition: form-data; name="show_media"\r\n\r\nfalse\r\n\

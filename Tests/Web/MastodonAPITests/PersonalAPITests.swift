@@ -121,6 +121,7 @@ struct PersonalAPITests {
             #expect(try await !bob.ask("GET", "v1/timelines/home").contains(post))
             try await bob.ask("PUT", "v2/filters/keywords/\(keyword)", #"{"keyword":"cup"}"#)
             #expect(try await bob.ask("GET", "v1/timelines/home").contains(post))
+            #expect(try await bob.ask("GET", "v1/timelines/public").contains(post))
             let entry = try await PersonalAPITests.first(
                 in: bob.ask("POST", "v2/filters/\(id)/statuses", #"{"status_id":"\#(post)"}"#))
             #expect(try await !bob.ask("GET", "v1/timelines/public").contains(post))
@@ -209,6 +210,7 @@ struct PersonalAPITests {
     @Test("preferences are stored and serve as defaults for posts, and unsupported ones are refused")
     func preferences() async throws {
         try await withPeople { alice, _ in
+            #expect(try await alice.ask("GET", "v1/directory").contains(#""username":"alice""#))
             let path = "v1/accounts/update_credentials"
             let source = #"{"source":{"privacy":"unlisted","sensitive":true,"language":"de"},"discoverable":false}"#
             #expect(
@@ -227,6 +229,7 @@ struct PersonalAPITests {
             #expect(try await alice.ask("PATCH", path, #"{"locked":false}"#).contains(#""display_name":"alice""#))
             // As Mastodon for Android clears them.
             let written = try await alice.ask("PATCH", path, #"{"fields_attributes":[{"name":"a","value":"b"}]}"#)
+            #expect(written.contains(#""name":"a""#))
             // Apps show it in a line, and a paragraph would have its own.
             #expect(!written.contains("<p>b</p>"))
             let fields = ["name", "value"].map {

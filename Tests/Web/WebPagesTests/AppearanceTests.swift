@@ -84,6 +84,7 @@ struct AppearanceTests {
                     "/admin", "/admin/site", "/admin/appearance", "/admin/access", "/admin/announcements",
                     "/account/security", "/admin/mail", "/cluster",
                 ])
+            #expect(try await club.alice.page("/account/security").contains("First steps"))
             #expect(try await !club.bob.page("/account/security").contains("First steps"))
         }
     }
@@ -134,6 +135,7 @@ struct AppearanceTests {
             #expect(try await app.ask("GET", api).body.contains(#""count":2,"me":true"#))
             #expect(try await app.ask("DELETE", thumb).status == 200)
             _ = try #require(await socket.text(with: #"\"count\":1"#))
+            for member in [club.bob, club.carol] { #expect(try await member.page("/home").contains("Picnic")) }
             #expect(try await app.ask("POST", "\(api)/\(id)/dismiss").status == 200)
             try await send(club.carol, "/announcements", ("id", id))
             for member in [club.bob, club.carol] {

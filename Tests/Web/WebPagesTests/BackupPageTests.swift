@@ -65,6 +65,7 @@ struct BackupPageTests {
             let mute = Tuple(["mute", "alice", String(repeating: "x", count: 600_000)].map { Value.string($0) })
             _ = try await store.acting(as: .user(BlogSpaces.server)).write(mute, to: BlogSpaces.own, key: nil)
             try await eventually("the page names it") { try await alice.get("/admin").body.contains("mute (@alice)") }
+            #expect(try await alice.get("/admin").body.contains("Left out"))
         }
     }
 

@@ -19,7 +19,9 @@ struct CachedPageTests {
             #expect(try await page("/tags/tea").contains(">Earl Grey</p>"))
             let id = try #require(shown.firstMatch(of: /id="post-(\d+)"/)?.1)
             _ = try await alice.send("/posts/\(id)/edit", [("message", "Oolong"), token])
-            #expect(try await page().contains(">Oolong</p>"))
+            for path in ["/", "/tags/tea", "/@alice"] {
+                #expect(try await page(path).contains(">Oolong</p>"), "\(path)")
+            }
             // A topic that is for some from now on.
             _ = try await alice.send(
                 "/admin/topics", [("topic", "tea"), ("reading", "some"), ("readers", "alice"), token])

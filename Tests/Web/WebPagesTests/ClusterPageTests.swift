@@ -256,6 +256,7 @@ struct ClusterPageTests {
 
                 let form = try await alice.get(path)
                 #expect(form.status == 200 && form.body.contains(page), "\(form)")
+                #expect(form.body.contains("type=\"password\""))
                 let reply = try await alice.send(path, [token, password, ("key", key)])
                 let location = try #require(reply.headers["location"], "\(reply)")
                 #expect(location.hasPrefix("/cluster?done=\(action.kind.rawValue)&server=\(done)&seal="), "\(location)")
@@ -272,6 +273,7 @@ struct ClusterPageTests {
                 try await alice.send("/cluster/promote/3", [("token", try await alice.token()), password])
                     .headers["location"])
             #expect(try await alice.get(promoted).body.contains("c gets a vote as soon as"))
+            #expect(try await alice.get(promoted).body.contains("class=\"notice\""))
             let seal = promoted.split(separator: "seal=").last ?? ""
             for address in [
                 "/cluster?done=promote&server=c", "/cluster?done=remove&server=b%20", "/cluster?done=lead&server=b",

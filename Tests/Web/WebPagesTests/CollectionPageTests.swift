@@ -36,6 +36,7 @@ struct CollectionPageTests {
             #expect(try await dave.get("/@alice/collections").body.contains("href=\"\(path)\""))
 
             let token = ("token", try await dave.token())
+            #expect(try await dave.get(path).body.contains("Follow all"))
             let followed = try await dave.send("\(path)/follow", [token]).body
             #expect(followed.contains("You now follow 2 more people.") && !followed.contains("Follow all"))
             #expect(try await dave.get("/@dave/following").body.contains("href=\"/@bob\""))
@@ -72,6 +73,7 @@ struct CollectionPageTests {
 
             let refused = try await alice.send("\(path)/edit", [("title", " "), ("description", "kept"), token])
             #expect(refused.status == 422 && refused.body.contains("value=\"kept\""), "\(refused)")
+            #expect(try await dave.get("/@alice/collections").body.contains("Bakers"))
             let change = [("title", "Cooks"), ("discoverable", "no"), ("sensitive", "yes"), token]
             #expect(try await alice.send("\(path)/edit", change).body.contains("Collection saved."))
             let seen = try await dave.get(path).body

@@ -45,6 +45,7 @@ struct FilterPageTests {
             }
             #expect(try await !alice.get("/notifications").body.contains("AI is everywhere"))
 
+            #expect(try await alice.get("/").body.contains("post-\(id)"))
             let form = try await alice.get(path).body
             let word = try #require(form.firstMatch(of: #/\[0\]\[id\]" value="(\d+)"/#)?.1, "\(form)")
             #expect(form.contains("value=\"AI\"") && form.contains("value=\"home\" checked"))

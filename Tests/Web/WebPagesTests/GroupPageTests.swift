@@ -107,6 +107,7 @@ struct GroupPageTests {
             #expect(try await club.bob.submit("/groups/new", ["title": "Chess"]).status == 422)
             #expect(try await club.bob.submit("/admin/groups", ["members": "yes"]).status == 403)
             try await club.alice.submit("/admin/groups", ["members": "yes"])
+            #expect(try await club.bob.page("/groups").contains("/groups/new"))
             let path = try await club.bob.found("Chess", access: "open")
             #expect(try await club.bob.found("Chess", access: "open") == path)
             try await club.bob.post("!chess e4")
@@ -123,6 +124,7 @@ struct GroupPageTests {
         try await Club.use { club in
             let path = try await club.alice.found("Choir", with: "bob")
             try await club.alice.post("!choir Rehearsal")
+            #expect(try await club.bob.page(path).contains("Rehearsal"))
             try await club.bob.submit(path + "/leave")
             #expect(try await club.alice.submit(path + "/add", ["names": "bob"]).body.contains("Invited back: @bob"))
             let page = try await club.bob.page(path)
@@ -135,6 +137,8 @@ struct GroupPageTests {
     func ownersOnly() async throws {
         try await Club.use { club in
             let path = try await club.alice.found("News", with: "bob")
+            #expect(try await club.bob.page(path).contains("Write to the group"))
+            #expect(try await club.bob.page("/home").contains(option(of: path)))
             try await club.alice.submit(path + "/settings", ["posting": "owners"])
             let id = try await club.alice.post("!news Fees are due")
             #expect(try await !club.bob.page(path).contains("Write to the group"))
@@ -150,6 +154,7 @@ struct GroupPageTests {
     @Test("the list of members can be searched, and begins at any place")
     func members() async throws {
         try await Club.use { club in
+            #expect(try await club.bob.page("/groups/everybody/members").contains(">@alice<"))
             for query in ["q=%40CAR", "offset=2"] {
                 let page = try await club.bob.page("/groups/everybody/members?\(query)")
                 #expect(page.contains(">@carol<") && !page.contains(">@alice<") && !page.contains("Add people"))

@@ -35,6 +35,7 @@ struct ListPageTests {
             #expect(page.contains("I am bob") && !page.contains("I am carol"))
             #expect(page.contains("href=\"\(list)/edit\"") && page.contains("data-stream=\"/live?list="))
 
+            #expect(try await alice.get("/home").body.contains("I am bob"))
             let change = [("title", "Best friends"), ("exclusive", "no"), ("exclusive", "yes"), token]
             let changed = try await alice.send("\(list)/edit", change).body
             #expect(changed.contains("Best friends") && changed.contains("name=\"exclusive\" value=\"yes\" checked"))

@@ -184,6 +184,8 @@ struct MailTests {
             // The description has bytes as numbers.
             let password = Array("postman".utf8)
             #expect(!"\(stored.tuple.fields)".contains("\(password)".dropFirst().dropLast()))
+            #expect(try await site.visitor.get("/login").body.contains("/forgot-password"))
+            #expect(try await site.bob.get("/account").body.contains("/account/email"))
             try await site.send("/admin/mail/off", as: site.ada)
             #expect(try await !site.visitor.get("/login").body.contains("/forgot-password"))
             #expect(try await !site.bob.get("/account").body.contains("/account/email"))

@@ -105,11 +105,13 @@ struct MessagePageTests {
                 let reply = try await bob.send("/messages/\(action)", more + [("token", try await bob.token())])
                 return reply.status == 303 ? try await bob.get("/messages").body : reply.body
             }
+            #expect(try await bob.get("/messages").body.contains(#"<li class="new">"#))
             #expect(try await !press("read").contains(#"<li class="new">"#))
             #expect(try await press("\(id)/unread").contains(#"<li class="new">"#))
             for action in ["remove", "leave"] {
                 let removed = try await press("\(id)/\(action)")
                 #expect(removed.contains("/messages/\(id)/restore") && !removed.contains("#post-"), "\(removed)")
+                #expect(removed.contains(#"name="left""#) == (action == "leave"))
                 let left = action == "leave" ? [("left", "yes")] : []
                 #expect(try await press("\(id)/restore", left).contains("#post-\(sent.post)"))
             }

@@ -37,6 +37,7 @@ struct ModerationPageTests {
             let page = try await alice.client.get("/admin/people/bob", headers: headers)
             #expect(
                 page.body.contains("bob is suspended,") && page.body.contains("action=\"/admin/users/bob/restore\""))
+            #expect(page.body.contains("notice news"))
             #expect(page.cookies.contains { $0.hasSuffix("-notice=") })
             #expect(try await !alice.get("/admin/people/bob").body.contains("bob is suspended,"))
             // Nobody makes up what a page says.
@@ -232,6 +233,7 @@ struct ModerationPageTests {
                 return try await carol.send("/posts/\(id)/report", form)
             }
             _ = try await report(id)
+            #expect(try await alice.get("/moderation").body.contains("/moderation/posts/\(id)/delete"))
             _ = try await bob.send("/posts/\(id)/delete", [("token", try await bob.token())])
             let page = try await alice.get("/moderation").body
             #expect(page.contains("You pumpkin") && page.contains("Deleted since then."), "\(page)")
@@ -325,6 +327,7 @@ struct ModerationPageTests {
             let report = [("category", "other"), ("comment", "he threatens us"), ("token", try await carol.token())]
             _ = try await carol.send("/posts/\(id)/report", report)
             #expect(try await alice.get("/moderation").body.contains("he threatens us"))
+            #expect(try await alice.get("/moderation").body.contains("class=\"badge\""))
             for path in ["/moderation", "/notifications", "/admin/people/bob"] {
                 let page = try await bob.get(path)
                 #expect(

@@ -32,6 +32,7 @@ struct NotificationPageTests {
             #expect(page.contains("href=\"\(path)?reply=\(post)#compose\""))
             let form = try await club.alice.page("\(path)?reply=\(post)")
             #expect(form.contains("name=\"answers\" value=\"\(post)\""))
+            #expect(form.contains("<textarea"))
             #expect(form.contains("name=\"back\" value=\"\(path)?replied=\(post)\""))
             let reply = try await club.alice.post("Yes", replyingTo: post)
             #expect(Club.posts(on: try await club.alice.page("\(path)?replied=\(post)")) == [post, reply])

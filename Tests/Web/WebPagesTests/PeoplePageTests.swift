@@ -163,6 +163,7 @@ struct PeoplePageTests {
             let page = try await alice.client.get("/signup?invitation=none&fbclid=x").body
             #expect(page.contains("<li>Be kind.</li>") && !page.contains("You are invited"), "\(page)")
             #expect(page.contains("role=\"alert\""))
+            #expect(try await alice.client.get("/signup").body.contains("It is in the link that somebody sent you."))
             let good = try await alice.client.get("/signup?invitation=\(try await alice.invitation())").body
             #expect(good.contains("You are invited") && !good.contains("It is in the link that somebody sent you."))
             // An app may have sent them, and waits.
@@ -341,6 +342,7 @@ struct PeoplePageTests {
                 some.body.contains("board: only bob can read it, and only alice and bob can post there.")
                     && some.body.contains("value=\"alice bob\""))
             #expect(try await alice.send("/admin/topics", rights + [("readers", "nobody")]).status == 422)
+            #expect(try await bob.client.get("/signup").body.contains("name=\"invitation\""))
             #expect(try await alice.send("/admin/sign-up", [("rule", "open"), token]).status == 200)
             // A user who needs no invitation is not asked for one.
             let form = try await TestBrowser(bob.client, "x").get("/signup")
@@ -417,6 +419,7 @@ struct PeoplePageTests {
                 #expect(try await app.ask("POST", "/api/v1/statuses/\(id)/bookmark").status == 200)
                 ids.append(id)
             }
+            #expect(try await alice.get("/bookmarks").body.contains("post-\(ids[9])"))
             #expect(try await app.ask("DELETE", "/api/v1/statuses/\(ids[9])").status == 200)
             let page = try await alice.get("/bookmarks").body
             #expect(page.contains("post-\(ids[10])") && !page.contains("post-\(ids[9])"))

@@ -45,6 +45,7 @@ struct PostMenuTests {
     @Test("mute somebody where their post is, and Undo leads back to it")
     func mute() async throws {
         try await withPosts { alice, _, posts in
+            #expect(try await alice.get("/").body.contains("Black tea"))
             let form = [("set", "yes"), ("back", "/"), ("posts", "\(posts.bob)-\(posts.carol)")]
             let page = try await press("/users/bob/mute", form, by: alice)
             #expect(alice.ledTo == "/#post-\(posts.carol)")

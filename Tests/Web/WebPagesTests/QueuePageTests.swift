@@ -20,6 +20,7 @@ struct QueuePageTests {
             #expect(try await alice.get("/admin/queues").body.contains("href=\"\(path)\""))
             let page = try await alice.get(path).body
             #expect(page.contains("cat.png") && page.contains("no &lt;such&gt; file"), "\(page)")
+            #expect(page.contains("dog.png"))
 
             func press(_ button: String) async throws -> String {
                 #expect(try await alice.get(path).body.contains("action=\"\(path)/\(button)\""), "\(button)")

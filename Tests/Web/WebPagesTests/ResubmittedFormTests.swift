@@ -99,6 +99,7 @@ struct ResubmittedFormTests {
                 page.matches(of: #/\[id\]" value="(\d*)"/#).map { String($0.1) }
             }
             let known = ids(try await alice.get(path).body)
+            #expect(try await alice.get(path).body.contains("[keyword]\" value=\"tea\""))
             // She removes the first word, and forgets to say where the filter applies.
             let refused = try await alice.send(path, word(0, "", known[0]) + word(1, "rain", known[1]) + [token])
             #expect(refused.status == 422 && ids(refused.body) == known, "\(refused)")

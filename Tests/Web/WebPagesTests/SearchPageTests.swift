@@ -98,6 +98,7 @@ struct SearchPageTests {
             #expect(page.contains("href=\"/@tea3\"") && !page.contains("href=\"/@tea4\""))
             #expect(page.contains("<a href=\"/search?q=tea&amp;only=people\">More people</a>"), "\(page)")
             #expect(try await alice.get("/search?q=tea&only=people").body.contains("href=\"/@tea4\""))
+            #expect(try await others[0].get("/search?q=alice").body.contains("href=\"/@alice\""))
             let form = [("set", "yes"), ("token", try await alice.token())]
             #expect(try await alice.send("/users/tea1/block", form).body.contains("You blocked @tea1."))
             #expect(try await alice.get("/search?q=tea1").body.contains("action=\"/users/tea1/block\""))

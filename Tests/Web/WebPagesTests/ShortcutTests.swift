@@ -18,6 +18,7 @@ struct ShortcutTests {
         try await Club.use { club in
             #expect(try await !club.bob.page("/home").contains("class=\"tabs\""))
             #expect(try await club.bob.app.ask("POST", "/api/v1/lists", #"{"title":"Rowers"}"#).status == 200)
+            #expect(try await club.bob.page("/home").contains("class=\"tabs\""))
             let path = try #require(try await club.bob.page("/home").firstMatch(of: #/href="([^"]+)">Rowers</#)?.1)
             let page = try await club.bob.page(String(path))
             #expect(page.contains("<a href=\"/home\">Home</a>") && page.contains("aria-current=\"page\">Rowers<"))

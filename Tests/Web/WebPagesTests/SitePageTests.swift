@@ -79,6 +79,7 @@ struct SitePageTests {
             try await Microblog(store: store).site.remember(Backup(file: "/backups/<one>", machine: "atlas"))
             let second = try await alice.get("/admin").body
             #expect(second.contains("/admin/steps/servers/skip") && !second.contains("/admin/steps/name/skip"))
+            #expect(second.contains("First steps"))
             #expect(second.contains("Within the last 24 hours"))
             let backups = try await alice.get("/admin/backups").body
             #expect(backups.contains("/backups/&lt;one&gt;") && backups.contains("atlas"))

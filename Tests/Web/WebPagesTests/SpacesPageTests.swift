@@ -23,6 +23,7 @@ struct SpacesPageTests {
             #expect(page.contains("<code>[null]</code></td><td>–</td><td class=\"n\">for ever"))
             // It has English words in every language, so screen readers must be told that they are English.
             #expect(page.contains("<div class=\"columns\" lang=\"en\" dir=\"ltr\">"))
+            #expect(page.contains("Waiting for tuples"))
             #expect(try await !alice.get("/spaces/blog").body.contains("Waiting for tuples"))
         }
     }

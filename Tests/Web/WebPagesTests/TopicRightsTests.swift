@@ -54,6 +54,7 @@ struct TopicRightsTests {
                     let closed = try await save(posters: names.posters, readers: names.readers, by: alice)
                     #expect(closed.contains("only alice and bob can read it, and only alice can post there."))
                     #expect(closed.contains("name=\"readers-shown\" value=\"alice bob\""))
+                    #expect(closed.contains("<bdi>vorstand</bdi>"))
                 }
                 // The same names stand there when somebody chooses `Everybody`.
                 let open = try await save(posters: names.posters, readers: names.readers, shown: names, by: alice)

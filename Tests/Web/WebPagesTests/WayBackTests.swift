@@ -88,6 +88,7 @@ struct WayBackTests {
                 try await post("one", by: alice), try await post("two", by: alice), try await post("three", by: alice),
             ]
             _ = try await bob.send("/posts/\(posts[1])/favourite", [("set", "yes"), ("token", try await bob.token())])
+            #expect(try await alice.get("/@alice").body.contains(">two</p>"))
             let form = [("back", "/@alice"), ("token", try await alice.token())]
             let page = try await alice.send("/posts/\(posts[1])/delete", form).body
             let places = page.matches(of: #/id="post-(\d+)"/#).map { String($0.1) }

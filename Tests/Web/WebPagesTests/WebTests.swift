@@ -24,6 +24,7 @@ struct WebTests {
             #expect(all.status == 200 && all.headers["content-type"] == "text/html; charset=utf-8")
             #expect(all.body.contains("Earl &amp; Grey\nsecond line") && all.body.contains(">wet</p>"))
             #expect(all.body.contains(#"href="/tags/tea""#) && all.body.contains(#"href="/@bob""#))
+            #expect(all.body.contains("id=\"message\""))
             let topic = try await client.get("/topics/tea")
             #expect(
                 topic.body.contains("Earl") && !topic.body.contains(">wet</p>") && topic.body.contains(#"value="tea""#))
