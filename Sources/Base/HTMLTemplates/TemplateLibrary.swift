@@ -11,21 +11,34 @@
 /// | `{{<name}}{{$block}}…{{/block}}{{/name}}` | another template, with new content for its `{{$block}}…{{/block}}` |
 ///
 /// A name that is missing or nil in a section's value comes from the enclosing sections, and finally from the view.
+/// Templates may be indented freely: `TemplateCondenser` joins their lines.
 package struct TemplateLibrary: Sendable {
     /// How deep sections, blocks and included templates may be nested.
     static let maximumDepth = 64
 
     private let templates: [String: [Instruction]]
 
-    /// - Parameter sources: maps template names to Mustache source code.
-    package init(_ sources: [String: String]) throws(TemplateError) {
+    /// - Parameters:
+    ///   - sources: maps template names to Mustache source code.
+    ///   - expand: changes each source after its lines are joined, for example to translate it.
+    package init(_ sources: [String: String], expand: (String) -> String = { $0 }) throws(TemplateError) {
+        do {
+            templates = try Self.compile(sources.mapValues { expand(TemplateCondenser.condense($0)) })
+        } catch {
+            // Only the original sources can tell the line of a mistake. If they have none, `expand` made it.
+            _ = try Self.compile(sources)
+            throw error
+        }
+    }
+
+    private static func compile(_ sources: [String: String]) throws(TemplateError) -> [String: [Instruction]] {
         // The order decides which mistake is reported.
         let sources = sources.sorted { $0.key < $1.key }
         var trees: [String: [TemplatePart]] = [:]
         for (name, source) in sources { trees[name] = try TemplateParser.parse(source, of: name) }
         var templates: [String: [Instruction]] = [:]
         for (name, _) in sources { templates[name] = try TemplateInliner.instructions(of: name, in: trees) }
-        self.templates = templates
+        return templates
     }
 
     /// Returns the template's output as UTF-8.

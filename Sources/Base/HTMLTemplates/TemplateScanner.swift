@@ -12,7 +12,7 @@ struct TemplateTag {
 
 /// Splits a template into tags and text.
 struct TemplateScanner {
-    private static let kinds: [UInt8: TemplateTag.Kind] = [
+    static let kinds: [UInt8: TemplateTag.Kind] = [
         UInt8(ascii: "{"): .raw, UInt8(ascii: "#"): .section, UInt8(ascii: "^"): .invertedSection,
         UInt8(ascii: ">"): .partial, UInt8(ascii: "<"): .parent, UInt8(ascii: "$"): .block, UInt8(ascii: "/"): .end,
     ]
@@ -30,9 +30,7 @@ struct TemplateScanner {
         var scanner = TemplateScanner(template: template, source: Array(source.utf8))
         var tags: [TemplateTag] = []
         while let tag = try scanner.nextTag() { tags.append(tag) }
-        var rest = scanner.source[scanner.position...]
-        removeStandaloneLines(&tags, &rest, in: scanner.source)
-        return (tags, rest)
+        return (tags, scanner.source[scanner.position...])
     }
 
     private mutating func nextTag() throws(TemplateError) -> TemplateTag? {
@@ -83,35 +81,5 @@ struct TemplateScanner {
                         }
                     }
             }
-    }
-
-    /// Removes the blanks and the line break around each tag that is alone in its line, unless the tag writes a value.
-    ///
-    /// A parent's tags count as one with the adjacent tags of its blocks: `{{<layout}}{{$main}}`, and `{{/main}}{{/layout}}`.
-    private static func removeStandaloneLines(
-        _ tags: inout [TemplateTag], _ rest: inout ArraySlice<UInt8>, in source: [UInt8]
-    ) {
-        let parents = Set(tags.lazy.filter { $0.kind == .parent }.map(\.name))
-        func isBlank(_ byte: UInt8) -> Bool { byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
-        var next = 0
-        while next < tags.count {
-            let first = next
-            next += 1
-            if next < tags.count, tags[next].textBefore.isEmpty {
-                let (one, other) = (tags[first], tags[next])
-                let opens = one.kind == .parent && other.kind == .block
-                if opens || one.kind == .end && other.kind == .end && parents.contains(other.name) { next += 1 }
-            }
-            guard tags[first].kind != .escaped, tags[first].kind != .raw else { continue }
-            let (before, after) = (tags[first].textBefore, next < tags.count ? tags[next].textBefore : rest)
-            let lineStart = source[..<before.endIndex].lastIndex { !isBlank($0) }.map { $0 + 1 } ?? 0
-            let lineEnd = source[after.startIndex...].firstIndex { !isBlank($0) } ?? source.count
-            guard lineStart == 0 || source[lineStart - 1] == newline,
-                lineEnd == source.count || source[lineEnd] == newline
-            else { continue }
-            tags[first].textBefore = before[..<lineStart]
-            let remaining = after[min(lineEnd + 1, after.endIndex)...]
-            if next < tags.count { tags[next].textBefore = remaining } else { rest = remaining }
-        }
     }
 }

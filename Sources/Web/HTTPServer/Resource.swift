@@ -7,6 +7,9 @@ package enum Resource {
     package static let templates: [String] = {
         var names: [String] = []
         while let resource = web_resource_at(names.count)?.pointee { names.append(String(cString: resource.name)) }
+        if let drafts, let files = try? FileManager.default.contentsOfDirectory(atPath: "\(drafts)/Templates") {
+            names = Set(names).union(files.filter { !$0.hasPrefix(".") }).sorted()
+        }
         return names.filter { $0.hasSuffix(".mustache") }.map { String($0.dropLast(".mustache".count)) }
     }()
 
@@ -16,7 +19,7 @@ package enum Resource {
     package static func bytes(_ name: String) -> [UInt8] {
         if let drafts, let draft = draft(of: name, in: drafts) { return draft }
         guard let resource = web_resource(name)?.pointee else {
-            preconditionFailure("\(name) is not in a table of Sources/Social/WebResources")
+            preconditionFailure("\(name) is not in a table of Sources/Social/WebResources: run script/format")
         }
         return Array(UnsafeBufferPointer(start: resource.bytes, count: resource.count))
     }

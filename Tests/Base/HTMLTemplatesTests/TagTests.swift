@@ -96,17 +96,4 @@ import Testing
         #expect(try render(source, View(), others: others) == "head|Ada|narrow foot")
         #expect(try render("{{>layout}}", View(), others: others) == "head|main|foot")
     }
-
-    @Test(
-        "A tag that is alone in its line removes the line, unless it writes a value",
-        arguments: [
-            ("a\n \t{{#yes}} \nb\n{{/yes}}\nc", "a\nb\nc"), ("{{#yes}}\n{{#yes}}\na\n{{/yes}}\n {{/yes}} ", "a\n"),
-            ("a {{#yes}}\nb\n{{/yes}} c", "a \nb\n c"), ("{{#yes}}{{/yes}}\n", "\n"), (" {{empty}} \n", "  \n"),
-            ("{{>line}}\nb", "line\nb"), ("{{#yes}} {{/yes}}\n", " \n"),
-            ("{{<layout}}{{$main}}\na\n{{/main}}{{/layout}}\n", "<main>a\n</main>\n"),
-        ])
-    func standaloneLines(source: String, expected: String) throws {
-        let others = ["line": "line\n", "layout": "<main>{{$main}}{{/main}}</main>\n"]
-        #expect(try render(source, View(), others: others) == expected)
-    }
 }

@@ -61,7 +61,7 @@ struct RenderingTests {
     func namedLinks() {
         for name in Resource.templates {
             let text = String(decoding: Resource.bytes("\(name).mustache"), as: UTF8.self)
-            let unnamed = text.matches(of: #/<a (?![^>]*aria-)[^>]*><img [^>]*alt=""[^>]*></a>/#)
+            let unnamed = text.matches(of: #/<a (?![^>]*aria-)[^>]*>\s*<img [^>]*alt=""[^>]*>\s*</a>/#)
             #expect(unnamed.isEmpty, "\(name).mustache")
         }
     }

@@ -119,7 +119,7 @@ struct WayBackTests {
 
     @Test("the line stands between the neighbours of the deleted post, in lists and in conversations")
     func placing() {
-        let line = "<div class=\"notice news\" id=\"x\"><p>Deleted.</p></div>\n"
+        let line = "<div class=\"notice news\" id=\"x\"><p>Deleted.</p></div>"
         let notice = FlashMessage("Deleted.", undo: .init(action: "/posts/5/restore"))
         func page(_ ids: [[Int]], lineAt place: Int? = nil) -> String {
             var items = ids.map { group in

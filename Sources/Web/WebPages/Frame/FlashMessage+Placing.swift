@@ -4,8 +4,9 @@ import TupleSpace
 extension FlashMessage {
     /// Moves the notice about a deleted post to where the post was. Pages without a list of posts keep it at their beginning.
     func placed(in html: String) -> String {
+        // Only a notice with a secret contains another `div`, and this one has none.
         guard let post = undo?.deletedPost.flatMap(TupleID.init),
-            let notice = html.firstRange(of: #/<div class="notice news" [^\n]*\n/#)
+            let notice = html.firstRange(of: #/<div class="notice news" .*?</div>/#)
         else { return html }
         let items = html.ranges(of: #/<li[^>]*><article /#).map(\.lowerBound)
         let ids = zip(items, items.dropFirst() + [html.endIndex]).map { begin, end in

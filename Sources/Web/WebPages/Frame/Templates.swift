@@ -31,10 +31,9 @@ final class Templates: Sendable {
             if let known = libraries[language.code] { return known }
             var sources: [String: String] = [:]
             for name in Resource.templates {
-                sources[name] = Self.fill(
-                    String(decoding: Resource.bytes("\(name).mustache"), as: UTF8.self), in: language)
+                sources[name] = String(decoding: Resource.bytes("\(name).mustache"), as: UTF8.self)
             }
-            let library = try TemplateLibrary(sources)
+            let library = try TemplateLibrary(sources) { Self.fill($0, in: language) }
             libraries[language.code] = library
             return library
         }
