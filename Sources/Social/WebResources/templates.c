@@ -124,6 +124,15 @@ static const unsigned char file_explore_mustache[] = {
 static const unsigned char file_federation_mustache[] = {
 #embed "Templates/federation.mustache"
 };
+static const unsigned char file_field_mustache[] = {
+#embed "Templates/field.mustache"
+};
+static const unsigned char file_fieldstate_mustache[] = {
+#embed "Templates/fieldstate.mustache"
+};
+static const unsigned char file_fieldtyping_mustache[] = {
+#embed "Templates/fieldtyping.mustache"
+};
 static const unsigned char file_filter_mustache[] = {
 #embed "Templates/filter.mustache"
 };
@@ -368,6 +377,9 @@ const struct web_resource web_templates[] = {
     {"eventform.mustache", file_eventform_mustache, sizeof file_eventform_mustache},
     {"explore.mustache", file_explore_mustache, sizeof file_explore_mustache},
     {"federation.mustache", file_federation_mustache, sizeof file_federation_mustache},
+    {"field.mustache", file_field_mustache, sizeof file_field_mustache},
+    {"fieldstate.mustache", file_fieldstate_mustache, sizeof file_fieldstate_mustache},
+    {"fieldtyping.mustache", file_fieldtyping_mustache, sizeof file_fieldtyping_mustache},
     {"filter.mustache", file_filter_mustache, sizeof file_filter_mustache},
     {"filters.mustache", file_filters_mustache, sizeof file_filters_mustache},
     {"follows.mustache", file_follows_mustache, sizeof file_follows_mustache},

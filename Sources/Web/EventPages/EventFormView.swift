@@ -1,4 +1,3 @@
-import HTMLTemplates
 import Localization
 import Microblog
 import MicroblogHTTP
@@ -7,17 +6,7 @@ import ZoneInfo
 
 /// The page on which an event is made or changed.
 struct EventFormView: FramedView {
-    struct Field: Encodable, Sendable {
-        var name: String
-        var label: String
-        var value: String
-        var error: String?
-        /// The type of an `input`; nil for a list and for a text with several lines.
-        var type: String?
-        var options: HTML?
-        var isLong: Bool
-        var isRequired: Bool
-    }
+    typealias Field = FormPage.Field
 
     struct Cancelling: Encodable, Sendable {
         var url: String
@@ -41,17 +30,20 @@ struct EventFormView: FramedView {
     static func fields(_ entered: EnteredEvent, audiences: [(value: String, label: String)]?, _ say: Language)
         -> [Field]
     {
-        func field(_ name: EnteredEvent.Field, _ label: String, _ type: String? = nil, options: HTML? = nil) -> Field {
+        func field(_ name: EnteredEvent.Field, _ label: String, _ type: String = "text") -> Field {
             Field(
-                name: name.rawValue, label: label, value: entered[name], error: entered.problems[name].map { say($0) },
-                type: type, options: options, isLong: name == .description,
-                isRequired: ![.end, .place, .description].contains(name))
+                name: name.rawValue, label: label, type: type, value: entered[name],
+                isRequired: ![.end, .place, .description].contains(name), isProse: true,
+                rows: name == .description ? 4 : nil, error: entered.problems[name].map { say($0) })
         }
         func list(_ name: EnteredEvent.Field, _ label: String, _ choices: [(value: String, label: String)]) -> Field {
-            let options: [HTML] = ([("", say("Choose one"))] + choices).map { value, label in
-                "<option value=\"\(value)\"\(value == entered[name] ? " selected" : "")>\(label)</option>"
+            let chosen = entered[name]
+            var menu = field(name, label)
+            menu.needsChoice = true
+            menu.choices = ([("", say("Choose one"))] + choices).map { value, label in
+                Choice(value: value, label: label, isChosen: value == chosen)
             }
-            return field(name, label, options: options.joined())
+            return menu
         }
         func repeated(_ time: EnteredEvent.Field, _ name: EnteredEvent.Field, _ label: String) -> Field? {
             guard let times = entered.times(time), times.count == 2 else { return nil }
@@ -64,10 +56,10 @@ struct EventFormView: FramedView {
         }
         let all: [Field?] = [
             audiences.map { list(.audience, say("Who can read it"), $0) },
-            field(.title, say("Title"), "text"), field(.start, say("Begins"), "datetime-local"),
+            field(.title, say("Title")), field(.start, say("Begins"), "datetime-local"),
             repeated(.start, .startOffset, say("Which beginning?")),
             field(.end, say("Ends (optional)"), "datetime-local"), repeated(.end, .endOffset, say("Which end?")),
-            list(.zone, say("Time zone"), zones), field(.place, say("Place (optional)"), "text"),
+            list(.zone, say("Time zone"), zones), field(.place, say("Place (optional)")),
             field(.description, say("Description (optional)")),
         ]
         return all.compactMap { $0 }

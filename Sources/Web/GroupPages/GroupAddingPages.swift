@@ -61,11 +61,17 @@ struct GroupAddingPages: PageArea {
             : timelines.accounts(like: window.sought, limit: limit, for: user.reader)
         // Members stay in the list, so that no button moves while the owner goes through it.
         let people = window.shown(of: found).filter { $0.remote == nil && $0.name != user.name }
+        var names = FormPage.Field(
+            name: "names", label: viewer.say("User names"),
+            hint: viewer.say("Separate them with spaces, commas or new lines."), rows: 2, error: outcome.problem,
+            isFocused: outcome.problem != nil)
+        names.id = "user-names"
         let view = GroupPeopleView(
             frame: await heads.frame(of: group, on: .adding, viewer),
             head: heads.head(of: group, on: .adding, viewer.say),
-            problem: outcome.problem, mayChange: true, sought: window.sought, back: window.address,
-            people: people.map { .init($0, as: members[$0.name], for: user) }, pager: window.pager(count: found.count))
+            mayChange: true, sought: window.sought, back: window.address,
+            people: people.map { .init($0, as: members[$0.name], for: user) }, pager: window.pager(count: found.count),
+            names: names)
         return .page(view, template: "groupadding", status: outcome.status)
     }
 }

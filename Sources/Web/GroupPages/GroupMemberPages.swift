@@ -91,4 +91,6 @@ struct GroupPeopleView: FramedView {
     var back: String
     var people: [Person]
     var pager: ListWindow.Pager?
+    /// The field for adding many people at once.
+    var names: FormPage.Field?
 }

@@ -91,12 +91,12 @@ struct GroupPageTests {
                     address, ["title": " ", "description": long, "posting": "owners"])
                 #expect(reply.status == 422 && reply.body.contains(long + "</textarea>"))
                 #expect(
-                    reply.body.contains("id=\"title-problem\"") && reply.body.contains("id=\"description-problem\""))
+                    reply.body.contains("id=\"title-error\"") && reply.body.contains("id=\"description-error\""))
                 #expect(reply.body.contains("name=\"posting\" value=\"owners\" checked"))
             }
             let reply = try await club.alice.submit(path + "/add", ["names": "bob nobody"])
             #expect(reply.status == 422 && reply.body.contains("bob nobody</textarea>"))
-            #expect(reply.body.contains("id=\"names-hint\" role=\"alert\""))
+            #expect(reply.body.contains("id=\"names-error\" role=\"alert\""))
         }
     }
 

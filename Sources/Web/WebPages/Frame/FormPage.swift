@@ -6,7 +6,10 @@ import MicroblogHTTP
 
 /// A page with one form, such as the one where people sign in.
 package struct FormPage: FramedView {
+    /// The view for `field.mustache`, which other pages use, too.
     package struct Field: Encodable, Sendable {
+        /// The element's ID, by default its name.
+        package var id: String
         var name: String
         var label: String
         var type = "text"
@@ -14,23 +17,28 @@ package struct FormPage: FramedView {
         /// The HTML `autocomplete` value, by which browsers and password managers recognize the field.
         var autocomplete = "off"
         var hint: String?
+        /// Why the value was refused. It replaces the hint.
+        var error: String?
+        var isFocused = false
         var isRequired = true
         /// Whether the field holds sentences, and not a name or an address.
         var isProse = false
-        /// Whether the field has several lines.
-        var isLong = false
+        /// The height of a field with several lines; nil for one line.
+        var rows: Int?
         /// The address of a picture that the field is about.
         package var picture: String?
         /// The options of a list. If there are none, the field is for text.
         package var choices: [Choice] = [] { didSet { hasChoices = !choices.isEmpty } }
         private(set) var hasChoices = false
         /// Whether the first option is empty, and the form cannot be sent with it.
-        var needsChoice = false
+        package var needsChoice = false
 
         package init(
             name: String, label: String, type: String = "text", value: String = "", autocomplete: String = "off",
-            hint: String? = nil, isRequired: Bool = true, isProse: Bool = false, isLong: Bool = false
+            hint: String? = nil, isRequired: Bool = true, isProse: Bool = false, rows: Int? = nil,
+            error: String? = nil, isFocused: Bool = false
         ) {
+            id = name
             self.name = name
             self.label = label
             self.type = type
@@ -39,7 +47,9 @@ package struct FormPage: FramedView {
             self.hint = hint
             self.isRequired = isRequired
             self.isProse = isProse
-            self.isLong = isLong
+            self.rows = rows
+            self.error = error
+            self.isFocused = isFocused
         }
     }
 

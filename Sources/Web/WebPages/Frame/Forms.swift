@@ -89,7 +89,11 @@ package struct Forms: PagePart {
         let rest = sent.values.filter { !left.contains($0.name) }.map { ($0.name, $0.value) }
         var page = await frames.form(
             say("Send it again?"), viewer, action: context.path, button: say("Send it again"),
-            fields: typed.map { .init(name: $0, label: say("What you wrote"), value: sent[$0] ?? "", isLong: true) },
+            fields: typed.map {
+                .init(
+                    name: $0, label: say("What you wrote"), value: sent[$0] ?? "", isRequired: false, isProse: true,
+                    rows: 6)
+            },
             hidden: rest)
         if let user = viewer.user {
             page.problem = say("You have signed in as \(user.name) since this form was made.")

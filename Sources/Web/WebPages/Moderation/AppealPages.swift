@@ -56,7 +56,7 @@ struct AppealPages: PageArea {
                 .init(name: "password", label: say("Password"), type: "password", autocomplete: "current-password"),
                 .init(
                     name: "comment", label: say("Why should the moderators take this back?"),
-                    hint: say("You can appeal each decision once."), isLong: true),
+                    hint: say("You can appeal each decision once."), isRequired: false, isProse: true, rows: 6),
             ])
     }
 

@@ -102,7 +102,8 @@ struct ReportingPages: PageArea {
                     name: "comment", label: say("What should the moderators know?"),
                     hint: seesReport
                         ? say("Moderators see who reported this, and \(name) is one of them.")
-                        : say("Moderators see who reported this; \(name) does not."), isRequired: false, isLong: true),
+                        : say("Moderators see who reported this; \(name) does not."), isRequired: false, isProse: true,
+                    rows: 6),
             ], hidden: [("back", back ?? "")])
         var rule = FormPage.Field(name: "rule_ids", label: say("Which rule does it break?"))
         rule.choices = site.ruleChoices(say)

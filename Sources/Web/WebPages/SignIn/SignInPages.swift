@@ -242,6 +242,6 @@ extension FormPage {
         fields.append(
             .init(
                 name: "reason", label: say("Why do you want to join?"), hint: say("Only moderators read this."),
-                isRequired: false, isLong: true))
+                isRequired: false, isProse: true, rows: 6))
     }
 }
