@@ -49,7 +49,7 @@ struct ScheduledPageTests {
             #expect(try await bob.application().ask("POST", "/api/v2/filters", filter).status == 200)
             func hasBadge() async throws -> Bool {
                 let page = try await bob.get("/home").body
-                return try #require(page.firstMatch(of: #/id="news"[^\n]*/#)).0.contains("badge")
+                return try #require(page.firstMatch(of: #/id="news".*?</a>/#)).0.contains("badge")
             }
             let app = try await alice.application()
             _ = try await app.ask("POST", "/api/v1/statuses", #"{"status":"a spoiler for @bob"}"#)
