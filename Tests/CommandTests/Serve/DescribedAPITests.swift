@@ -137,10 +137,13 @@ import Testing
             // Keep this number low: a high one would acknowledge all later requests.
             "Starling-Acknowledged": ["type": "integer", "minimum": 0, "maximum": 9],
         ]
+        let shared = try #require(components["parameters"] as? [String: [String: Any]])
         for (path, operations) in paths {
             for (method, operation) in operations {
                 let parameters = operation["parameters"] as? [[String: Any]]
-                paths[path]?[method]?["parameters"] = parameters?.compactMap { parameter -> [String: Any]? in
+                paths[path]?[method]?["parameters"] = parameters?.compactMap { given -> [String: Any]? in
+                    let reference = given["$ref"] as? String ?? ""
+                    let parameter = shared[String(reference.dropFirst("#/components/parameters/".count))] ?? given
                     guard parameter["in"] as? String == "header" else { return parameter }
                     if isPlain, parameter["required"] as? Bool != true { return nil }
                     let schema = (parameter["name"] as? String).flatMap { narrower[$0] }

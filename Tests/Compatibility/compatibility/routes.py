@@ -2,6 +2,7 @@
 
 import re
 import urllib.parse
+from typing import Any
 
 from . import recorded
 from .cluster import Cluster
@@ -87,7 +88,21 @@ def description(program, folder):
     """OpenAPI without what it says for people."""
     with Cluster(folder, program) as cluster:
         cluster.run()
-        return plain(without(cluster.ask("GET", "/openapi.json")[1], PROSE))
+        return plain(without(resolved(cluster.ask("GET", "/openapi.json")[1]), PROSE))
+
+
+def resolved(document: dict[str, Any]) -> Any:
+    """Writes out the shared responses, parameters and headers wherever they are used. Their names are no part of the API."""
+    components = dict(document["components"])
+    kinds = ("responses", "parameters", "headers")
+    shared = {f"#/components/{kind}/{name}": part for kind in kinds for name, part in components.pop(kind, {}).items()}
+
+    def written_out(value: Any) -> Any:
+        if isinstance(value, dict):
+            return {key: written_out(item) for key, item in shared.get(value.get("$ref"), value).items()}
+        return [written_out(item) for item in value] if isinstance(value, list) else value
+
+    return written_out(document | {"components": components})
 
 
 def plain(value):

@@ -3,7 +3,7 @@
 import unittest
 
 from compatibility.comparison import GONE, Difference, differences, short, without
-from compatibility.routes import plain
+from compatibility.routes import plain, resolved
 from compatibility.shapes import misfits, shape
 
 
@@ -50,6 +50,12 @@ class Answers(unittest.TestCase):
         now = {"Value": {"description": "any", "if": True, "then": {"anyOf": [{"if": True, "then": {"type": "string"}}]}}}
         self.assertEqual(self.found({"Value": {"anyOf": [{"type": "string"}]}}, plain(now)), [])
         self.assertEqual(len(self.found({"Value": {"anyOf": [{"type": "number"}]}}, plain(now))), 1)
+
+    def test_shared_responses_are_written_out_but_schemas_keep_their_names(self) -> None:
+        header, schemas = {"schema": {"$ref": "#/components/schemas/ID"}}, {"schemas": {"ID": {"type": "string"}}}
+        shared = {"responses": {"Done": {"headers": {"ID": {"$ref": "#/components/headers/ID"}}}}, "headers": {"ID": header}}
+        now = {"paths": [{"$ref": "#/components/responses/Done"}], "components": schemas | shared}
+        self.assertEqual(resolved(now), {"paths": [{"headers": {"ID": header}}], "components": schemas})
 
     def test_another_order_is_one(self):
         self.assertEqual(len(self.found([1, 2], [2, 1])), 2)

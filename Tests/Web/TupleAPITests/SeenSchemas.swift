@@ -1,6 +1,7 @@
 /// The parts of an API description that client generators see. They do not look under `then`, so the parts that they
 /// cannot handle are there.
 struct SeenSchemas {
+    private static let prefix = "#/components/schemas/"
     private let schemas: [String: Any]
 
     init(_ schemas: [String: Any]) { self.schemas = schemas }
@@ -10,7 +11,9 @@ struct SeenSchemas {
     func problems(of part: Any, in names: [String] = []) -> [String] {
         if let items = part as? [Any] { return items.flatMap { problems(of: $0, in: names) } }
         guard let members = part as? [String: Any] else { return [] }
-        if let name = (members["$ref"] as? String)?.split(separator: "/").last.map(String.init) {
+        // Shared responses, parameters and headers are checked where the document declares them.
+        if let reference = members["$ref"] as? String, reference.hasPrefix(Self.prefix) {
+            let name = String(reference.dropFirst(Self.prefix.count))
             if names.contains(name) { return ["\(name) refers to itself"] }
             return schemas[name].map { problems(of: $0, in: names + [name]) } ?? ["\(name) is not there"]
         }
