@@ -22,9 +22,10 @@ compatibility with each earlier release. No job needs root once its packages are
 VERIFY = """The slow checks that script/test does not run: the tests marked .thorough, thousands of seeds, a search for each planted fault,
 chaos, sanitizers, the demo, the packages in clean systems, and upgrades from earlier releases. It first says what it must leave out.
 
-  sudo --preserve-env=PATH script/verify   with the checks that need root
-  script/verify --continue                 goes on after an interruption
-  SEEDS=5000 script/verify simulations     one group, with more seeds"""
+  sudo --preserve-env=PATH,STARLING_RELEASES script/verify   with the checks that need root
+  STARLING_RELEASES=FOLDER script/verify upgrade             one group, with the programs of earlier releases
+  script/verify --continue                                   goes on after an interruption
+  SEEDS=5000 script/verify simulations                       one group, with more seeds"""
 
 name = sys.argv.pop(1)
 test, short = Plan(full_plan.jobs, ["script/bootstrap", "test"]), Plan(short_plan.jobs, ["script/bootstrap", "short"])

@@ -13,14 +13,15 @@ class Requirement:
     text: str
 
 
-ROOT = Requirement(os.geteuid() == 0, "root: run sudo --preserve-env=PATH script/verify")
+ROOT = Requirement(os.geteuid() == 0, "root: run sudo --preserve-env=PATH,STARLING_RELEASES script/verify")
 
 
 def released_program(commit: str) -> Requirement:
     """Looks where Tests/Compatibility/released-program does."""
-    packed = Path(os.environ.get("STARLING_RELEASES") or "../shared/compat", f"{commit}-starling.xz")
-    is_there = os.access(packed, os.R_OK) or Path(".build-released", commit, "starling").exists()
-    return Requirement(is_there, "the programs of earlier releases: see Tests/Compatibility/README.md")
+    folder = os.environ.get("STARLING_RELEASES", "")
+    is_packed = bool(folder) and os.access(Path(folder, f"{commit}-starling.xz"), os.R_OK)
+    text = "the programs of earlier releases: set STARLING_RELEASES to their folder (see Tests/Compatibility/README.md)"
+    return Requirement(is_packed or Path(".build-released", commit, "starling").exists(), text)
 
 
 def conda_program(name: str) -> Requirement:

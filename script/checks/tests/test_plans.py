@@ -1,8 +1,12 @@
 """The plans, and the census that checks them."""
 
+import contextlib
+import os
 import re
+import tempfile
 import unittest
 from pathlib import Path, PurePath
+from unittest import mock
 
 import builds
 import census
@@ -12,6 +16,7 @@ import short_plan
 import slow_plan
 import swift_tests
 import tally
+from requirements import released_program
 
 REPORT = """<testsuites><testsuite><testcase classname="ATests.Suite" name="ran(_:)"><failure message="&#27;" /></testcase>
 <testcase classname="ATests.Suite" name="off()"><skipped /></testcase></testsuite></testsuites>"""
@@ -45,6 +50,15 @@ class PlanTests(unittest.TestCase):
 
     def test_script_test_leaves_nothing_out_on_any_machine(self):
         self.assertEqual([job.name for job in self.full if job.requires or job.downloads], [])
+
+    def test_a_packed_release_is_found_only_through_its_variable(self) -> None:
+        with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder), mock.patch.dict(os.environ, STARLING_RELEASES=folder):
+            Path("abc-starling.xz").touch()
+            self.assertTrue(released_program("abc").is_met)
+            self.assertFalse(released_program("def").is_met)
+            del os.environ["STARLING_RELEASES"]
+            self.assertFalse(released_program("abc").is_met)
+            self.assertIn("set STARLING_RELEASES", released_program("abc").text)
 
     def test_traits_are_found_only_in_attributes(self):
         source = """import TestPlan
