@@ -1,19 +1,19 @@
 """Uses a site's pages as its admin would in a browser, and its API as an app would."""
 
-import html
-import http.client
 import json
 import re
 import struct
 import time
-import urllib.error
 import urllib.parse
-import urllib.request
 import zlib
+from functools import partial
 from http import HTTPStatus
 
 from engine import wait
 from machines import require
+from servers.browser import Browser
+from servers.forms import MULTIPART, URL_ENCODED, multipart
+from servers.server import BROKEN, request
 
 ADMIN, PASSWORD = "ada", "wet paper boats 77"
 
@@ -27,17 +27,15 @@ def picture() -> bytes:
 class Visitor:
     def __init__(self, host: str) -> None:
         self.origin = f"http://{host}"
-        self.opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor())
+        self.browser = Browser(partial(request, self.origin, timeout=30), {"Origin": self.origin})
 
     def request(self, path: str, body: bytes | None = None, headers: dict[str, str] | None = None) -> tuple[int, str]:
         """The status is 0 if there is no response."""
         try:
-            with self.opener.open(urllib.request.Request(self.origin + path, body, headers or {}), timeout=30) as response:
-                return response.status, response.read().decode(errors="replace")
-        except urllib.error.HTTPError as error:
-            return error.code, error.read().decode()
-        except (OSError, http.client.HTTPException) as error:
+            response = self.browser.follow(self.browser.request("GET" if body is None else "POST", path, body, headers))
+        except BROKEN as error:
             return 0, str(error)
+        return response.status, response.text
 
     def page(self, path: str, body: bytes | None = None, headers: dict[str, str] | None = None) -> str:
         status, text = self.request(path, body, headers)
@@ -45,22 +43,23 @@ class Visitor:
         return text
 
     def submit(self, path: str, action: str, **fields: str) -> None:
-        """Sends a form of a page, with its hidden fields."""
-        form = self.page(path).partition(f'action="{action}"')[2].partition("</form>")[0]
-        hidden = {name: html.unescape(value) for name, value in re.findall(r'type="hidden" name="(\w+)" value="([^"]*)"', form)}
-        self.page(action, urllib.parse.urlencode(hidden | fields).encode(), {"Origin": self.origin})
+        """The page after the form must load, too."""
+        self.browser.open(path)
+        self.browser.require(self.browser.follow(self.browser.submit(action, **fields)), HTTPStatus.OK)
 
     def sign_in(self) -> None:
-        self.submit("/login", "/login", name=ADMIN, password=PASSWORD)
+        """Begins a new session, also if the last one is still valid."""
+        self.browser.cookies.clear()
+        self.browser.sign_in(ADMIN, PASSWORD)
 
     def post(self, text: str) -> None:
         """Posts a text with a picture."""
-        key = json.loads(self.page("/api/starling/keys", urllib.parse.urlencode({"name": ADMIN, "password": PASSWORD}).encode()))
+        key = json.loads(
+            self.page("/api/starling/keys", urllib.parse.urlencode({"name": ADMIN, "password": PASSWORD}).encode(), URL_ENCODED)
+        )
         headers = {"Authorization": f"Bearer {key['token']}"}
-        head = b'--part\r\nContent-Disposition: form-data; name="file"; filename="grey.png"\r\nContent-Type: image/png\r\n\r\n'
-        upload = headers | {"Content-Type": "multipart/form-data; boundary=part"}
-        media = json.loads(self.page("/api/v1/media", head + picture() + b"\r\n--part--\r\n", upload))
-        self.page("/api/v1/statuses", urllib.parse.urlencode({"status": text, "media_ids[]": media["id"]}).encode(), headers)
+        media = json.loads(self.page("/api/v1/media", multipart({"file": picture()}), headers | MULTIPART))
+        self.page("/api/v1/statuses", urllib.parse.urlencode({"status": text, "media_ids[]": media["id"]}).encode(), headers | URL_ENCODED)
 
     def posts(self) -> list[str]:
         """Returns the texts of the posts whose pictures load."""

@@ -7,9 +7,8 @@ from typing import Any
 
 import idle
 from cluster import Cluster
-from microblog import DOOR, MESSAGE, PASSWORD, REST, ask
+from microblog import DOOR, MESSAGE, PASSWORD, REST, ask, sign_in
 from processes import Processes, Say, pin
-from timelines import sign_in
 
 GROUPS_PATH = "/api/starling/groups"
 OWNER, MEMBER, LONER = "alice", "member", "loner"

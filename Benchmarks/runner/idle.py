@@ -8,7 +8,6 @@ import shlex
 import statistics
 import sys
 import time
-import urllib.parse
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
@@ -17,7 +16,7 @@ import machine
 import report
 from cluster import Cluster
 from failure import Failure
-from microblog import PASSWORD, account, ask
+from microblog import account, ask, sign_in
 from options import add_usual, positive
 from paired import fingerprint
 from processes import Processes, Say
@@ -64,7 +63,7 @@ class Side:
         token = account(argparse.Namespace(**{**vars(options), "starling": program}), self.cluster, url)
         for number in range(10):
             ask(f"{url}/api/v1/statuses", {"status": f"Good morning, number {number}"}, token)
-        self.pages = [open_page(port, sign_in(port) if number % 2 else None) for port in ports for number in range(options.pages)]
+        self.pages = [open_page(port, sign_in(port, "alice") if number % 2 else None) for port in ports for number in range(options.pages)]
 
     def threads(self) -> list[dict[int, Thread]]:
         return [threads(process.pid) for process in self.cluster.servers.values()]
@@ -72,20 +71,6 @@ class Side:
     def close(self) -> None:
         for page in self.pages:
             page.close()
-
-
-def sign_in(port: int) -> str:
-    """The cookie of a new session."""
-    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=60)
-    form = urllib.parse.urlencode({"name": "alice", "password": PASSWORD})
-    connection.request("POST", "/login", form, {"Content-Type": "application/x-www-form-urlencoded"})
-    answer = connection.getresponse()
-    answer.read()
-    connection.close()
-    cookie = answer.headers.get("Set-Cookie")
-    if cookie is None:
-        raise Failure(f"signing in was answered {answer.status}, without a cookie")
-    return cookie.partition(";")[0]
 
 
 def open_page(port: int, cookie: str | None) -> http.client.HTTPConnection:

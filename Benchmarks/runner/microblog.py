@@ -24,6 +24,7 @@ from failure import Failure
 from options import add_usual, positive
 from processes import Processes, Say, pin
 from report import Figure, exit_status, figures_table, footer, missed_rows, table, write_files
+from servers.browser import Browser
 from streams import Streams
 
 DESCRIPTION = """Measures posts over HTTP at the leader of three servers, in turn with nginx, which only confirms them; how much
@@ -67,6 +68,13 @@ def ask(url: str, fields: dict[str, Any] | None = None, token: str | None = None
     data = json.dumps(fields).encode() if fields is not None else None
     with urllib.request.urlopen(urllib.request.Request(url, data, headers), timeout=60) as reply:
         return json.load(reply)
+
+
+def sign_in(port: int, name: str) -> str:
+    """The cookies of a new session."""
+    browser = Browser(f"http://127.0.0.1:{port}")
+    browser.sign_in(name, PASSWORD)
+    return browser.cookie_header
 
 
 def account(options: argparse.Namespace, cluster: Cluster, url: str) -> str:

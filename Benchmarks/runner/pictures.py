@@ -2,8 +2,6 @@
 
 import argparse
 import datetime
-import http.client
-import json
 import math
 import shlex
 import sys
@@ -25,6 +23,8 @@ from processes import Processes, Say
 from report import Figure, exit_status, figures_table, footer, missed_rows, table, write_files
 from samples import Samples
 from servers import NAMES
+from servers.forms import MULTIPART, multipart
+from servers.server import request
 
 DESCRIPTION = """Uploads animated GIFs of nearly 16 MiB, each different, to three servers in turn, while somebody writes tuples over HTTP
 at a steady pace. Compares each server's private memory and the time of those writes with before. The disk needs three times as much room
@@ -66,26 +66,14 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
 
 def upload(port: int, token: str, picture: bytes) -> dict[str, str]:
     """What the Mastodon API says of it."""
-    boundary = "a-picture-of-noise"
-    head = f'--{boundary}\r\nContent-Disposition: form-data; name="file"; filename="a.gif"\r\nContent-Type: image/gif\r\n\r\n'
-    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=120)
-    try:
-        connection.request(
-            "POST",
-            "/api/v2/media",
-            head.encode() + picture + f"\r\n--{boundary}--\r\n".encode(),
-            {"Content-Type": f"multipart/form-data; boundary={boundary}", "Authorization": f"Bearer {token}"},
-        )
-        answer = connection.getresponse()
-        said = answer.read()
-        if answer.status != 200:
-            raise Failure(f"a picture was answered {answer.status}: {said.decode(errors='replace')}")
-        image: dict[str, str] = json.loads(said)
-        if image["type"] not in ("gifv", "image"):
-            raise Failure(f"a picture was taken for something else: {said.decode(errors='replace')}")
-        return image
-    finally:
-        connection.close()
+    headers = MULTIPART | {"Authorization": f"Bearer {token}"}
+    answer = request(f"http://127.0.0.1:{port}", "POST", "/api/v2/media", multipart({"file": picture}, ".gif"), headers, timeout=120)
+    if answer.status != 200:
+        raise Failure(f"a picture was answered {answer.status}: {answer.text}")
+    image: dict[str, str] = answer.json()
+    if image["type"] not in ("gifv", "image"):
+        raise Failure(f"a picture was taken for something else: {answer.text}")
+    return image
 
 
 def private(cluster: Cluster) -> dict[str, int]:

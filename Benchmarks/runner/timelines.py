@@ -2,7 +2,6 @@
 
 import argparse
 import datetime
-import http.client
 import json
 import shlex
 import statistics
@@ -19,8 +18,7 @@ import peer_nginx
 import report
 import wrk
 from cluster import Cluster
-from failure import Failure
-from microblog import DOOR, MESSAGE, PASSWORD, REST, SCRIPT, account, ask, load
+from microblog import DOOR, MESSAGE, REST, SCRIPT, account, ask, load, sign_in
 from options import add_usual, positive
 from paired import fingerprint
 from processes import Processes, Say, pin
@@ -57,18 +55,6 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     add("--posts", type=positive(int), default=100_000, help="posts that are there (100000)")
     add_usual(add, "timelines")
     return parser.parse_args(arguments)
-
-
-def sign_in(port: int, name: str) -> str:
-    """The reader's cookies."""
-    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=30)
-    form = urllib.parse.urlencode({"name": name, "password": PASSWORD})
-    connection.request("POST", "/login", form, {"Content-Type": "application/x-www-form-urlencoded"})
-    response = connection.getresponse()
-    connection.close()
-    if response.status != http.HTTPStatus.SEE_OTHER:
-        raise Failure(f"signing in failed with status {response.status}")
-    return "; ".join(cookie.partition(";")[0] for cookie in response.headers.get_all("Set-Cookie", []))
 
 
 class Side:

@@ -1,12 +1,8 @@
 """The admin, who gives the servers a reason for snapshots, moves and backups."""
 
-import html
-import re
-from urllib.parse import urlencode
-
 from community import ADMIN, PASSWORD, Community
 from server_process import Server
-from servers import Response
+from servers.browser import Browser
 
 BALLAST = "." * (128 << 10)
 # So much ballast exceeds the 2 MiB of posts that a server keeps in memory.
@@ -52,20 +48,15 @@ class Admin:
 
     def is_idle(self, server: Server) -> bool:
         """The page reloads itself while a backup is being made."""
-        page = self.browse(server, "GET", "/admin/backups")
+        page = self.browser(server).request("GET", "/admin/backups")
         return page.status == 200 and "Refresh" not in page.headers
 
     def submit(self, server: Server, page: str, action: str, **fields: str) -> bool:
-        if not (form := re.search(rf'action="{action}".*?</form>', self.browse(server, "GET", page).body.decode(), re.DOTALL)):
-            return False
-        hidden = {name: html.unescape(value) for name, value in re.findall(r'type="hidden" name="(.*?)" value="(.*?)"', form[0])}
-        return self.browse(server, "POST", action, urlencode(hidden | fields).encode()).status == 303
+        browser = self.browser(server)
+        browser.request("GET", page)
+        return browser.page.has_form(action) and browser.send(browser.page.form(action), **fields).status == 303
 
-    def browse(self, server: Server, method: str, path: str, form: bytes | None = None) -> Response:
-        cookies = self.community.cookies
-        headers = {"Cookie": "; ".join(map("=".join, cookies.items())), "Content-Type": "application/x-www-form-urlencoded"}
-        response = server.ask(method, path, None, form, headers)
-        for cookie in response.headers.get_all("Set-Cookie", []):
-            name, _, value = cookie.partition(";")[0].partition("=")
-            cookies[name] = value
-        return response
+    def browser(self, server: Server) -> Browser:
+        browser = Browser(lambda method, path, body, headers: server.ask(method, path, None, body, headers))
+        browser.cookies = self.community.cookies
+        return browser

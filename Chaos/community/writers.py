@@ -14,6 +14,7 @@ from model import AUTHORS, FOLLOWER, GROUP, Floor, Kind, Post
 from readers import Readers
 from server_process import Server
 from servers import Response
+from servers.forms import MULTIPART, multipart
 
 VISIBILITIES = ("public", "private", "direct", "group")
 
@@ -50,9 +51,7 @@ class Writers:
             return True
 
     def upload(self, server: Server, token: str) -> Picture | None:
-        head = b'--boundary\r\nContent-Disposition: form-data; name="file"; filename="a.png"\r\nContent-Type: image/png\r\n\r\n'
-        form = head + random_picture(self.dice) + b"\r\n--boundary--\r\n"
-        response = server.ask("POST", "/api/v1/media", token, form, {"Content-Type": "multipart/form-data; boundary=boundary"})
+        response = server.ask("POST", "/api/v1/media", token, multipart({"file": random_picture(self.dice)}), MULTIPART)
         if response.status != 200:
             return None
         path = urlsplit(response.json()["url"])._replace(scheme="", netloc="").geturl()

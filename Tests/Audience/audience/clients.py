@@ -4,9 +4,11 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 from urllib.parse import quote
 
-from .forms import Form
+from servers.browser import Refused
+from servers.forms import Form
+from servers.person import Person
+
 from .model import GROUPS
-from .person import Person, Refused
 from .texts import Writing
 
 
@@ -57,7 +59,7 @@ class Pages:
         try:
             self.person.submit(form)
         except Refused as refusal:
-            self.person.submit(Form(refusal.page, form.action))
+            self.person.submit(refusal.page.form(form.action))
 
     def post(self, writing: Writing, **more: str) -> None:
         form = self.compose(writing)
@@ -70,7 +72,7 @@ class Pages:
         try:
             self.person.submit(form)
         except Refused as refusal:
-            form = Form(refusal.page, form.action)
+            form = refusal.page.form(form.action)
             form.fill(option1="")
             self.send(form)
 
@@ -83,14 +85,14 @@ class Pages:
         self.send(form)
 
     def boost(self, post: str) -> None:
-        self.person.press(f"/posts/{post}", f"/posts/{post}/boost")
+        self.person.fill_in(f"/posts/{post}", f"/posts/{post}/boost")
 
     def delete_and_undo(self, post: str) -> None:
-        self.person.press(f"/posts/{post}/edit", f"/posts/{post}/delete")
-        self.person.press(f"/posts/{post}/deleted", f"/posts/{post}/restore")
+        self.person.fill_in(f"/posts/{post}/edit", f"/posts/{post}/delete")
+        self.person.fill_in(f"/posts/{post}/deleted", f"/posts/{post}/restore")
 
     def publish(self, scheduled: str) -> None:
-        self.person.press("/scheduled", f"/scheduled/{scheduled}/publish")
+        self.person.fill_in("/scheduled", f"/scheduled/{scheduled}/publish")
 
 
 class App:

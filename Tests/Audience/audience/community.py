@@ -1,12 +1,12 @@
 """Sets up a server with the model's people, topics, groups and follows."""
 
-import json
 from collections.abc import Iterable, Sequence
 from urllib.parse import quote
 
 from servers import Cluster, wait_until
+from servers.instances import CONTEXT, HOST, Instances, actor_id
+from servers.person import PASSWORD, Person
 
-from .instances import CONTEXT, HOST, Instances, actor_of
 from .model import (
     BUILT_IN_GROUP,
     FOLLOWERS,
@@ -20,7 +20,6 @@ from .model import (
     VISITOR,
     WRITERS,
 )
-from .person import PASSWORD, Person
 
 
 class Community:
@@ -70,11 +69,10 @@ class Community:
         # A server announces its public address a moment after its start.
         self.cluster.program.must("admin", "federation", "on", *files)
         wait_until(lambda: self.server.request("GET", "/actor", headers={"Host": HOST}).status == 200, "the site has a key")
-        actor = actor_of(REMOTE_FOLLOWER)
+        actor = actor_id(REMOTE_FOLLOWER)
         for name in WRITERS:
             follow = CONTEXT | {"id": f"{actor}/{name}", "type": "Follow", "actor": actor, "object": f"https://{HOST}/users/{name}"}
-            body = json.dumps(follow).encode()
-            self.server.request("POST", "/inbox", body, instances.signed(REMOTE_FOLLOWER, "/inbox", body))
+            instances.deliver(self.server, follow)
         wait_until(lambda: instances.received(REMOTE_FOLLOWER).count('"Accept"') >= len(WRITERS), "the follows are accepted", 60)
         for person in sorted(REMOTE):
             self.admin.api("GET", f"/api/v2/search?resolve=true&q={quote('@' + person)}")

@@ -7,10 +7,11 @@ from playwright.sync_api import Error, Page, sync_playwright
 
 from browsing import PATIENCE, launch
 from servers import Failed
+from servers.browser import Refused
+from servers.person import Person
 
 from .clients import page_of
 from .model import OPEN_TOPIC, TOPIC_READER, Choice
-from .person import Person, Refused
 from .story import Story
 from .texts import WRITABLE_TOPICS, Writing
 
@@ -21,8 +22,7 @@ def tab_of(person: Person) -> Iterator[Page]:
     with sync_playwright() as playwright:
         context = launch(playwright).new_context(base_url=address, service_workers="block", reduced_motion="reduce")
         context.set_default_timeout(PATIENCE)
-        cookies = (cookie.split("=", 1) for cookie in person.cookie["Cookie"].split("; "))
-        context.add_cookies([{"name": name, "value": value, "url": address} for name, value in cookies])
+        context.add_cookies([{"name": name, "value": value, "url": address} for name, value in person.cookies.items()])
         try:
             yield context.new_page()
         except Error as error:

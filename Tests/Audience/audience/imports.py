@@ -4,10 +4,11 @@ import io
 import zipfile
 from random import Random
 
+from servers.person import Person
+
 from .community import Community
 from .ledger import Ledger
 from .model import AUTHOR
-from .person import Person
 from .readers import pages_of
 
 

@@ -8,13 +8,13 @@ from pathlib import Path
 from random import Random
 
 from servers import BROKEN, Cluster, Failed, Program, finish
+from servers.instances import Instances
+from servers.person import Person
 
 from . import imports, readers
 from .community import Community
-from .instances import Instances
 from .ledger import Ledger, Post
-from .model import AUTHOR, FOLLOWER, MEMBERS, TOPIC_READER
-from .person import Person
+from .model import AUTHOR, FOLLOWER, MEMBERS, REMOTE, TOPIC_READER
 from .story import Ended, Story
 from .texts import AUDIENCES
 
@@ -75,7 +75,7 @@ def import_posts(program: Program, community: Community, ledger: Ledger, seed: i
 
 def run(program: Program, seed: int, ledger: Ledger, part: str | None) -> None:
     random = Random(seed)
-    with Instances(program.home) as instances, Cluster(program, program.home / "site", ["a"]) as cluster:
+    with Instances(program.home / "instances.pem", people=REMOTE) as instances, Cluster(program, program.home / "site", ["a"]) as cluster:
         community = Community(cluster, MEMBERS, instances.options)
         community.add_topics()
         community.add_groups()

@@ -8,12 +8,12 @@ from random import Random
 from urllib.parse import quote
 
 from servers import Failed, wait_until
+from servers.instances import Instances, host_of
+from servers.person import Person
 
 from .community import Community
-from .instances import Instances, host_of
 from .ledger import Ledger
 from .model import AUTHOR, OPEN_TOPIC, REMOTE, REMOTE_FOLLOWER, TOPICS, WRITERS
-from .person import Person
 
 # Seconds for a delivery that is still missing when a later one has arrived.
 DELIVERY_PATIENCE = 30
@@ -56,14 +56,14 @@ def read_deliveries(community: Community, instances: Instances, ledger: Ledger) 
     markers = {post.id: post.marker for post in ledger.posts.values()}
     for person in sorted(REMOTE):
         ledger.saw(person, "delivered", instances.received(person))
-        for activity in map(json.loads, instances.inboxes[person]):
+        for activity in map(json.loads, instances.inbox(person)):
             if activity["type"] == "Announce" and isinstance(activity["object"], str):
                 ledger.saw(person, "its address, in a boost", markers.get(activity["object"].rpartition("/")[2], ""))
 
 
 def fetch_remotely(community: Community, instances: Instances, ledger: Ledger, random: Random) -> None:
     def fetch(person: str, path: str) -> str:
-        return community.server.request("GET", path, headers=instances.signed(person, path)).body.decode()
+        return instances.fetch(community.server, person, path).text
 
     for post in ledger.posts.values():
         path, outsiders = f"/posts/{post.id}", sorted(REMOTE - post.choice.readers)

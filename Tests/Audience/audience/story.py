@@ -6,12 +6,12 @@ from dataclasses import replace
 from random import Random
 
 from servers import Failed
+from servers.browser import Refused
 
 from .clients import App, Pages
 from .community import Community
 from .ledger import Ledger, Post
 from .model import ADDRESSEES, AUTHOR, FOLLOWERS, FRIEND, MEMBERS, OPEN_TOPIC, REMOTE, Choice
-from .person import Refused
 from .texts import Writing, draw_choice, draw_writing
 
 

@@ -110,7 +110,8 @@ struct BrowserTests {
             [
                 Repository.url("Tests/CommandTests/Browser/\(script)").path, String(secret),
                 "http://\(cluster.httpAddress("a"))",
-            ] + arguments(cluster), in: cluster.directory, within: 900)
+            ] + arguments(cluster), in: cluster.directory,
+            environment: ["PYTHONPATH": PythonEnvironment.supportFolder], within: 900)
         #expect(result.code == 0 && result.output.contains("all is well"), "\(result.output)\n\(result.errors)")
     }
 }

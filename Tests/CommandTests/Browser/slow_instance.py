@@ -1,24 +1,20 @@
 """A reader likes a post while another instance holds back its pictures. Arguments: the setup secret, the server, and a free port."""
 
 import base64
-import contextlib
-import json
-import subprocess
 import sys
 import threading
 import time
 from collections import defaultdict
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
 
 from playwright.sync_api import expect, sync_playwright
 
 from browsing import PATIENCE, app_of, launch, set_up
+from servers.instances import Instances, actor_id
 
 SECRET, HERE, PORT = sys.argv[1:]
 GIF = base64.b64decode("R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7")
-PRIVATE_KEY = subprocess.check_output(["openssl", "genrsa", "2048"])
-KEY = subprocess.check_output(["openssl", "pkey", "-pubout"], input=PRIVATE_KEY).decode()
-BEA = "https://b.example/bea"
+BEA, OUTBOX = "bea@b.example", "https://b.example/outbox"
 PICTURES = 12
 # By the first part of a path.
 released = defaultdict(threading.Event)
@@ -26,47 +22,19 @@ released = defaultdict(threading.Event)
 
 def note(name, pictures=0):
     files = [{"mediaType": "image/gif", "url": f"https://b.example/{name}/{n}.gif", "width": 1, "height": 1} for n in range(pictures)]
-    author = {"attributedTo": BEA, "to": "as:Public", "published": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())}
+    author = {"attributedTo": actor_id(BEA), "to": "as:Public", "published": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())}
     return {"id": f"https://b.example/{name}", "type": "Note", "content": name, "attachment": files, **author}
 
 
-DOCUMENTS = {
-    "/.well-known/webfinger": {
-        "subject": "acct:bea@b.example",
-        "links": [{"rel": "self", "type": "application/activity+json", "href": BEA}],
-    },
-    "/bea": {
-        "id": BEA,
-        "type": "Person",
-        "preferredUsername": "bea",
-        "inbox": f"{BEA}/inbox",
-        "outbox": "https://b.example/outbox",
-        "publicKey": {"id": f"{BEA}#key", "owner": BEA, "publicKeyPem": KEY},
-    },
-    "/outbox": {"type": "OrderedCollection", "orderedItems": [{"type": "Create", "object": note("latecomer")}]},
-    "/scripted": note("scripted", PICTURES),
-    "/plain": note("plain", PICTURES),
-}
-
-
-class Instance(BaseHTTPRequestHandler):
-    def do_GET(self):
-        path = self.path.split("?")[0]
-        is_picture = path.endswith(".gif")
-        body = GIF if is_picture else json.dumps({"@context": "https://www.w3.org/ns/activitystreams", **DOCUMENTS.get(path, {})}).encode()
-        with contextlib.suppress(OSError):
-            self.send_response(200)
-            self.send_header("Content-Type", "image/gif" if is_picture else "application/activity+json")
-            self.send_header("Content-Length", str(len(body)))
-            self.end_headers()
-            # A byte each second keeps the server from giving up on a silent host.
-            while (is_picture or path == "/outbox") and body and not released[path.split("/")[1]].wait(1):
-                self.wfile.write(body[:1])
-                body = body[1:]
-            self.wfile.write(body)
-
-    def log_message(self, *_):
-        pass
+def publish(instance: Instances) -> None:
+    instance.publish(instance.actor(BEA) | {"outbox": OUTBOX})
+    instance.publish({"id": OUTBOX, "type": "OrderedCollection", "orderedItems": [{"type": "Create", "object": note("latecomer")}]})
+    instance.held[OUTBOX] = released["outbox"]
+    for name in ("scripted", "plain"):
+        instance.publish(post := note(name, PICTURES))
+        for file in post["attachment"]:
+            instance.documents[file["url"]] = GIF, "image/gif"
+            instance.held[file["url"]] = released[name]
 
 
 def wait_until(what, page, condition):
@@ -107,8 +75,8 @@ def open_a_profile(page):
     expect(page.locator("#coming")).to_have_count(0)
 
 
-threading.Thread(target=ThreadingHTTPServer(("127.0.0.1", int(PORT)), Instance).serve_forever, daemon=True).start()
-with sync_playwright() as playwright:
+with Instances(Path("instance.pem"), people=[BEA], port=int(PORT)) as instance, sync_playwright() as playwright:
+    publish(instance)
     browser = launch(playwright)
     alice = browser.new_context().new_page()
     set_up(alice, HERE, SECRET, "alice")

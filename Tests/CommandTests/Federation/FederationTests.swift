@@ -35,12 +35,12 @@ struct FederationTests {
         -> RunningProgram
     {
         let ports = try cluster.names.map { String(try cluster.httpPort($0)) }
+        let folders = "\(Self.scripts)/Microblog:\(PythonEnvironment.supportFolder)"
         return try RunningProgram(
             at: PythonEnvironment.program(of: "federation"),
             ["\(Self.scripts)/Federation/\(script)", "\(cluster.directory.path)/peer", String(port)] + ports,
             in: cluster.directory,
-            environment: ["PYTHONPATH": "\(Self.scripts)/Microblog", "PASSWORD": AppUser.password].merging(environment)
-            { $1 },
+            environment: ["PYTHONPATH": folders, "PASSWORD": AppUser.password].merging(environment) { $1 },
             input: input)
     }
 

@@ -7,7 +7,6 @@ Ada and Bob have accounts with the password in the variable PASSWORD, and Ada is
 
 import logging
 import os
-import re
 import sys
 
 import requests
@@ -24,7 +23,7 @@ stay_on_loopback(ports)
 
 def client(name):
     person, scopes = Person(SITE, name, os.environ["PASSWORD"]), ["read", "write", "follow"]
-    person.sign_in()
+    person.sign_in(name, person.password)
     session = patient(requests.Session())
     app = Mastodon.create_app("a test", api_base_url=SITE, scopes=scopes, session=session)
     api = Mastodon(client_id=app[0], client_secret=app[1], api_base_url=SITE, ratelimit_method="throw", session=session)
@@ -88,7 +87,7 @@ ada.status_post("secret", visibility="direct")
 brief = ada.status_post("brief")
 arrive("Create", 3)
 ada.status_delete(brief)
-admin.send(f"/posts/{brief['id']}/deleted", f"/posts/{brief['id']}/restore", {})
+admin.fill_in(f"/posts/{brief['id']}/deleted", f"/posts/{brief['id']}/restore")
 later = ada.status_post("later", visibility="unlisted")
 assert arrive("Create", 4)["object"]["id"] == later["uri"]
 assert "Delete" not in kinds() and "secret" not in str(peer.arrivals)
@@ -122,9 +121,7 @@ bob.status_post("nor this")
 peer.send("Follow", me)
 assert ada.account_followers(ada.me()) == []
 ada.account_unblock(followers[0])
-page = admin.get("/admin/federation").text
-token = re.search(r'name="token" value="([^"]+)"', page).group(1)
-admin.session.post(f"{SITE}/admin/federation/block", data={"token": token, "host": "b.example"}, timeout=30)
+admin.post("/admin/federation/block", token=admin.form("/admin/federation", "/admin/federation/block").fields["token"], host="b.example")
 
 
 def is_refused():

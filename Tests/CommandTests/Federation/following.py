@@ -24,7 +24,7 @@ stay_on_loopback(ports)
 
 def client(name):
     person, scopes = Person(SITE, name, os.environ["PASSWORD"]), ["read", "write", "follow"]
-    person.sign_in()
+    person.sign_in(name, person.password)
     session = patient(requests.Session())
     app = Mastodon.create_app("a test", api_base_url=SITE, scopes=scopes, session=session)
     api = Mastodon(client_id=app[0], client_secret=app[1], api_base_url=SITE, ratelimit_method="throw", session=session)
@@ -166,8 +166,7 @@ bob.account_follow(names[0])
 asked = arrive("Follow", lambda follow: follow["object"] == former)
 peer.send("Accept", asked, person=former)
 eventually("Bob follows the old account", lambda: bob.account_relationships(names[0])[0]["following"])
-answer = page.send("/account/moving", "/account/moving/aliases", {"alias": "@ada@b.example"})
-assert answer.status_code < 400, answer.text[-800:]
+page.fill_in("/account/moving", "/account/moving/aliases", alias="@ada@b.example")
 document = eventually(
     "her document names the old account",
     lambda: requests.get(me, headers={"Accept": "application/activity+json"}, timeout=30).json().get("alsoKnownAs"),

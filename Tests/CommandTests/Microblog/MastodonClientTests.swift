@@ -26,10 +26,12 @@ struct MastodonClientTests {
         try await cluster.waitUntil("a", says: "secret=")
         let secret = try #require(cluster.log("a").firstMatch(of: #/secret=([\w-]+)/#)?.1)
         let addresses = ["http://\(cluster.httpAddress("a"))"]
+        var variables = ["PYTHONPATH": PythonEnvironment.supportFolder]
+        if killsServer { variables["SERVERS_DIE"] = "1" }
         let result = try await Program.run(
             at: PythonEnvironment.program(of: environment),
             ["\(Self.scripts)/\(script)", String(secret)] + addresses + more(cluster), in: cluster.directory,
-            environment: killsServer ? ["SERVERS_DIE": "1"] : [:], within: 600)
+            environment: variables, within: 600)
         noteRetries(in: result.errors)
         #expect(result.code == 0 && result.output.contains("all is well"), "\(result.output)\n\(result.errors)")
     }
@@ -110,6 +112,7 @@ struct MastodonClientTests {
             in: cluster.directory,
             environment: [
                 "REQUESTS_CA_BUNDLE": certificate, "WEBSOCKET_CLIENT_CA_BUNDLE": certificate, "SERVERS_DIE": "1",
+                "PYTHONPATH": PythonEnvironment.supportFolder,
             ])
         defer { people.kill() }
         while people.isRunning {

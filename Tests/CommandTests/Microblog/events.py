@@ -10,7 +10,6 @@ import mastodon
 import requests
 
 from conversation import a, alice, b, base, bob, function, try_all
-from people import problem
 
 YEAR = datetime.now(UTC).year + 2
 # Europe's clocks change on the last Sundays of March and October.
@@ -19,17 +18,17 @@ FORM = {"title": "Regatta", "start": f"{YEAR}-07-01T19:00", "zone": "Europe/Berl
 
 
 def send(path, **fields):
-    return alice.send(path, path, FORM | fields)
+    return alice.send(alice.form(path, path), **FORM | fields)
 
 
 def post(**fields):
     reply = send("/events/new", **fields)
-    assert reply.status_code == 303, problem(reply)
+    alice.require(reply, 303)
     return reply.headers["Location"].rpartition("/")[2]
 
 
 def entry(event):
-    file = bob.get(f"/events/{event}/calendar.ics").content
+    file = bob.require(bob.get(f"/events/{event}/calendar.ics"), 200).body
     assert all(len(line) <= 75 and "\n" not in line.decode() for line in file.split(b"\r\n"))
     (found,) = icalendar.Calendar.from_ical(file).walk("VEVENT")
     assert not found.errors
@@ -63,19 +62,19 @@ def bad_input():
     others = {"title": " ", "end": FORM["start"], "zone": "", "place": "x" * 201, "audience": "group-unknown"}
     for field, value in [*(("start", start) for start in starts), *others.items()]:
         reply = send("/events/new", description="Bring oars", **{field: value})
-        assert reply.status_code == 422 and f'id="{field}-error"' in reply.text and "Bring oars" in reply.text, (field, value)
+        assert reply.status == 422 and f'id="{field}-error"' in reply.text and "Bring oars" in reply.text, (field, value)
 
 
 @function
 def moving_and_cancelling():
     event = post()
-    assert bob.send(f"/events/{event}", f"/posts/{event}/vote", {"choice": "0"}).status_code == 303
+    assert bob.send(bob.form(f"/events/{event}", f"/posts/{event}/vote"), choice="0").status == 303
     first = entry(event)
-    assert send(f"/events/{event}/edit", start=f"{YEAR}-12-01T19:00").status_code == 303
+    assert send(f"/events/{event}/edit", start=f"{YEAR}-12-01T19:00").status == 303
     moved = entry(event)
     assert (first.start.hour, moved.start.hour) == (17, 18) and moved["UID"] == first["UID"] and moved["SEQUENCE"] > first["SEQUENCE"]
     assert b.notifications(types=["update"])[0]["status"]["id"] == event
-    alice.send(f"/events/{event}/edit", f"/events/{event}/cancel", {"cancelled": "yes"})
+    alice.fill_in(f"/events/{event}/edit", f"/events/{event}/cancel")
     assert entry(event)["STATUS"] == "CANCELLED" and b.poll(event)["expired"]
     assert "cancelled an event" in bob.get("/notifications").text
 

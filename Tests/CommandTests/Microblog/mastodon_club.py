@@ -9,7 +9,7 @@ import mastodon
 import requests
 
 from conversation import a, alice, b, base, client, function, him, ids, me, try_all
-from people import Person, problem
+from people import Person
 from support import eventually
 
 
@@ -87,8 +87,7 @@ def carol_wants_fewer_notifications():
 def they_plan_a_concert():
     day = datetime.datetime.now(datetime.UTC).date() + datetime.timedelta(days=6)
     fields = {"title": "Concert", "start": f"{day}T19:00", "zone": "Europe/Berlin", "place": "Boathouse"}
-    sent = alice.send("/events/new", "/events/new", fields | {"audience": f"group-{choir['topic']}"})
-    assert sent.status_code == 303, problem(sent)
+    assert alice.fill_in("/events/new", "/events/new", **fields, audience=f"group-{choir['topic']}").status == 303
     event = b.timeline_home()[0]
     assert all(words in event["content"] for words in ("Choir", "Concert", "Boathouse", "Answers show names")), event["content"]
     for app, choice in ((b, 1), (b, 0), (carol, 2)):
@@ -97,7 +96,7 @@ def they_plan_a_concert():
     assert counts == {"Coming": 1, "Maybe": 0, "Not coming": 1}, counts
     assert refusal(outsider.poll_vote, event["poll"], 0) == 404
     form = f"/events/{event['id']}/edit"
-    assert alice.send(form, form, fields | {"place": "Town hall"}).status_code == 303
+    assert alice.fill_in(form, form, place="Town hall").status == 303
     eventually("bob hears of the change", lambda: "update" in notified(b, event))
     assert "Town hall" in b.status(event)["content"] and "update" not in notified(carol, event)
 

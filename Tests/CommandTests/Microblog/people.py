@@ -1,20 +1,14 @@
 """People at browsers, without a browser: they sign up and in by the pages' own forms, and let applications act for them."""
 
-import html
-import re
-import urllib.parse
 from typing import Any
 
 import requests
 from requests.adapters import HTTPAdapter
 from urllib3.util import Retry
 
+from servers import Response
+from servers.browser import Browser
 from support import SERVERS_DIE, note_retry
-
-
-def problem(reply):
-    """The error message on a page."""
-    return reply.status_code, re.findall(r'role="alert".*?</div>', reply.text, re.S)
 
 
 class NotedRetry(Retry):
@@ -33,49 +27,27 @@ def patient(session):
     return session
 
 
-class Person:
-    def __init__(self, base, name, password="correct horse battery staple"):
+class Person(Browser):
+    """Connects through `requests`, like the apps, so that both have the same retries, trusted certificates and routes."""
+
+    def __init__(self, base: str, name: str, password: str = "correct horse battery staple") -> None:
+        super().__init__(self.exchange)
         self.base, self.name, self.password = base, name, password
         self.session = patient(requests.Session())
 
-    def get(self, path, **more):
-        reply = self.session.get(self.base + path, timeout=30, **more)
-        assert reply.status_code < 400, (path, reply.status_code, reply.text[-800:])
-        return reply
+    def exchange(self, method: str, path: str, body: bytes | None, headers: dict[str, str]) -> Response:
+        reply = self.session.request(method, self.base + path, data=body, headers=headers, allow_redirects=False, timeout=30)
+        response = Response(reply.status_code, reply.content)
+        for name, value in reply.raw.headers.items():
+            response.headers[name] = value
+        return response
 
-    def send(self, page, action, fields):
-        """Sends a form of a page, with what that page has hidden in it."""
-        reply = self.get(page)
-        form = re.search(rf'<form[^>]*action="{re.escape(action)}".*?</form>', reply.text, re.S).group(0)
-        hidden = re.findall(r'<input type="hidden" name="([^"]+)" value="([^"]*)"', form)
-        data = {name: html.unescape(value) for name, value in hidden} | fields
-        return self.session.post(self.base + action, data=data, allow_redirects=False, timeout=30)
+    def set_up(self, secret: str) -> None:
+        self.require(self.fill_in(f"/setup?secret={secret}", "/setup", name=self.name, password=self.password), 303)
 
-    def set_up(self, secret):
-        reply = self.send(f"/setup?secret={secret}", "/setup", {"secret": secret, "name": self.name, "password": self.password})
-        assert reply.status_code == 303, problem(reply)
+    def invite(self) -> str:
+        self.follow(self.fill_in("/account/password", "/account/invite"))
+        return self.page.search(r"invitation=([\w-]+)")
 
-    def invite(self):
-        token = re.search(r'name="token" value="([^"]+)"', self.get("/account").text).group(1)
-        reply = self.session.post(f"{self.base}/account/invite", data={"token": token}, timeout=30)
-        return re.search(r"invitation=([\w-]+)", reply.text).group(1)
-
-    def sign_up(self, invitation):
-        reply = self.send(
-            f"/signup?invitation={invitation}", "/signup", {"name": self.name, "password": self.password, "invitation": invitation}
-        )
-        assert reply.status_code == 303, problem(reply)
-
-    def sign_in(self):
-        reply = self.send("/login", "/login", {"name": self.name, "password": self.password})
-        assert reply.status_code == 303, problem(reply)
-
-    def authorize(self, url):
-        """Lets an application in, and returns the code that it is given."""
-        page = url.removeprefix(self.base)
-        reply = self.send(page, "/oauth/authorize", {})
-        if reply.status_code == 302:
-            query = urllib.parse.urlparse(reply.headers["Location"]).query
-            return urllib.parse.parse_qs(query)["code"][0]
-        assert reply.status_code == 200, (reply.status_code, reply.text[-800:])
-        return re.search(r'id="code">([^<]+)<', reply.text).group(1)
+    def sign_up(self, invitation: str) -> None:
+        self.require(self.fill_in(f"/signup?invitation={invitation}", "/signup", name=self.name, password=self.password), 303)

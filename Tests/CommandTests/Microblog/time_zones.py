@@ -13,7 +13,7 @@ from pathlib import Path
 
 import requests
 
-from people import Person, problem
+from people import Person
 
 secret, a = sys.argv[1:3]
 ZONE = "America/Vancouver"
@@ -64,13 +64,12 @@ wait(lambda: due_hours() == [14])
 
 alice = Person(a, "alice")
 alice.set_up(secret)
-reply = alice.send("/events/new", "/events/new", FORM)
-assert reply.status_code == 303, problem(reply)
+reply = alice.require(alice.fill_in("/events/new", "/events/new", **FORM), 303)
 event = "/events/" + reply.headers["Location"].rpartition("/")[2]
 wait(lambda: calendar("DTSTART").endswith("T190000Z"))
 assert calendar("SEQUENCE") != "0"
 assert "UTC-7" in alice.get(event).text
 # An edit at the server with the old rules does not move it back.
-assert alice.send(f"{event}/edit", f"{event}/edit", FORM | {"title": "Big regatta"}).status_code == 303
+assert alice.send(alice.form(f"{event}/edit", f"{event}/edit"), **FORM | {"title": "Big regatta"}).status == 303
 assert calendar("DTSTART").endswith("T190000Z")
 print("all is well")

@@ -5,6 +5,8 @@ import json
 
 import servers
 from servers import Failed, wait_until
+from servers.browser import Browser
+from servers.instances import HOST
 
 # Seconds for a response, on a busy machine.
 ANSWERING = 60
@@ -39,6 +41,10 @@ class Cluster(servers.Cluster):
         """Files that servers could not read and set aside. They get what was in them from others: nobody else would notice."""
         found = {name: [file.name for file in (self.folder / name).iterdir() if file.suffix == ".damaged"] for name in self.names}
         return [f"{name}/{file}" for name, files in found.items() for file in sorted(files)]
+
+    def browser(self) -> Browser:
+        """A new visitor of the site's public address."""
+        return Browser(self.servers[self.names[0]].request, {"Host": HOST})
 
     def ask(self, method, path, body=None, headers=None, server=None, timeout=ANSWERING):
         """Sends one request, and returns the response's status, parsed body and headers."""

@@ -5,15 +5,16 @@ import signal
 import subprocess
 import urllib.parse
 
+from servers.forms import MULTIPART, multipart
+from servers.instances import ACTIVITY, Document
+
 from . import mail, second_factors
-from .browser import signed_in
 from .cluster import Cluster
 from .federating import ADA, BEA, CARL, PUBLIC, Federating, activity, admin, note, summary, to_ada, until
-from .filling import PASSWORD, Filling
+from .filling import PASSWORD, Filling, signed_in
 from .mail_server import MailServer
-from .peer import ACTIVITY, CONTEXT, Document, Peer
-from .personal import MULTIPART
-from .pictures import form_with_pictures, square
+from .peer import Peer
+from .pictures import square
 
 ROLES = {"ada": "admin", "cleo": "moderator"} | dict.fromkeys(("ben", "dan", "eve", "fay", "gus"), "user")
 RELAY, HELD, APPLICANT = "relay@relay.example", "nina@c.example", "hal"
@@ -48,8 +49,9 @@ class Community(Federating):
         self.operator("site", *texts, "--accent", "#7a2e8e", "--post-length", "2000")
         self.operator("announcement", "add", "We meet on **Friday**.", "--days", "7")
         browser = signed_in(self.cluster, "ada", "/admin/emoji")
-        form = form_with_pictures({"file": square()}, code="fern", **browser.hidden("/admin/emoji"))
-        browser.request("POST", "/admin/emoji", form, MULTIPART["Content-Type"])
+        form = browser.page.form("/admin/emoji")
+        form.files["file"] = square()
+        browser.submit(form, code="fern")
         self.ask_file("a custom emoji", until("the emoji is there", lambda: self.must("GET", "/api/v1/custom_emojis"))[0]["url"])
         announcement = self.must("GET", "/api/v1/announcements", who="ben")[0]["id"]
         self.must("PUT", f"/api/v1/announcements/{announcement}/reactions/fern", who="ben")
@@ -93,7 +95,7 @@ class Community(Federating):
         file = self.cluster.program.home / name
         subprocess.run(["ffmpeg", "-nostdin", "-v", "error", *RECORDINGS[name].split(), file], check=True)
         # The site tells the type of an upload from its content. This route waits for the conversion.
-        upload = self.must("POST", "/api/v1/media", form_with_pictures({"file": file.read_bytes()}, description=name), "ada", MULTIPART)
+        upload = self.must("POST", "/api/v1/media", multipart({"file": file.read_bytes()}, description=name), "ada", MULTIPART)
         post = self.post("ada", status=name, **{"media_ids[]": upload["id"]})
         self.get(f"the post with {name}", f"/api/v1/statuses/{post['id']}", "ben")
         attachment = post["media_attachments"][0]
@@ -140,7 +142,7 @@ class Community(Federating):
     def relayed(self, label: str) -> Document:
         """Lets the relay announce a post of an account that nobody follows. Returns the post from the federated timeline."""
         made = note(CARL, label, f"the {label} relayed post", self.peer.clock)
-        self.peer.documents[made["id"]] = json.dumps(CONTEXT | made), ACTIVITY
+        self.peer.publish(made)
         announcement = activity(RELAY, "Announce", made["id"], label) | {"to": [PUBLIC]}
         until("the site accepts the relay's activity", lambda: self.peer.send(announcement) == 202)
 
@@ -151,7 +153,7 @@ class Community(Federating):
 
     def spam_rules(self) -> None:
         """Each kind of rule, a refused post, a held account, and a shared blocklist."""
-        self.peer.documents[BLOCKLIST] = "#domain,#severity\nlisted.example,suspend\n", "text/csv"
+        self.peer.documents[BLOCKLIST] = b"#domain,#severity\nlisted.example,suspend\n", "text/csv"
         self.operator("federation", "blocklist", "subscribe", BLOCKLIST, "--yes")
         self.operator("spam", "rules", "--word", "free coins", "--link", "pills.example", "--mentions", "2", "--hold", "young")
         until("the rules apply", lambda: self.attempt("ben", status="free coins for all")[0] == 422)

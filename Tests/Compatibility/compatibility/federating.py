@@ -8,11 +8,12 @@ from collections.abc import Callable
 from typing import Any, TypeVar
 
 from servers import wait_until
+from servers.instances import ACTIVITY, CONTEXT, SITE, Delivery, Document, actor_id, is_signed
 
 from .clock import Clock
 from .cluster import ANSWERING, Cluster
 from .filling import Filling
-from .peer import ACTIVITY, CONTEXT, SITE, Delivery, Document, Peer, actor_id, is_signed
+from .peer import Peer
 from .personal import PUSH_KEYS
 
 PUBLIC = "https://www.w3.org/ns/activitystreams#Public"

@@ -8,10 +8,12 @@ import time
 import urllib.parse
 
 from servers import Failed
+from servers.browser import Browser
+from servers.forms import MULTIPART, URL_ENCODED, multipart
 
-from .cluster import ANSWERING
-from .personal import MULTIPART, NO_POLLS, Personal
-from .pictures import form_with_pictures, square
+from .cluster import ANSWERING, Cluster
+from .personal import NO_POLLS, Personal
+from .pictures import square
 
 # One of each type, and those at the ends.
 VALUES = [
@@ -23,6 +25,14 @@ MONTH, YEAR = 30 * 86_400, 366 * 86_400
 PASSWORD = "a password of many words for {}"
 ROLES = {"ada": "admin", "ben": "user", "cleo": "moderator", "dan": "user"}
 SESSION_LISTS = ("bookmarks", "favourites", "mutes", "blocks", "followed_tags")
+
+
+def signed_in(cluster: Cluster, name: str, path: str) -> Browser:
+    """A browser that shows a page to a user who has no second factor."""
+    browser = cluster.browser()
+    browser.sign_in(name, PASSWORD.format(name))
+    browser.open(path)
+    return browser
 
 
 class Filling:
@@ -49,7 +59,7 @@ class Filling:
     def form(self, path, who, method="POST", **fields):
         """The same with a form, as Mastodon's clients send it."""
         body = urllib.parse.urlencode(fields, doseq=True).encode()
-        return self.must(method, path, body, who, {"Content-Type": "application/x-www-form-urlencoded"})
+        return self.must(method, path, body, who, URL_ENCODED)
 
     def ask(self, name, method, path, **more):
         """Notes a question for later releases."""
@@ -124,7 +134,7 @@ class Filling:
         first = self.post("ada", status="A #first post, with <i>markup</i> & https://example.org/?a=b&c=é")
         answer = self.post("ben", status="@ada an answer", in_reply_to_id=first["id"])
         covered = self.post("cleo", status="below a warning", spoiler_text="mind", sensitive="true", language="de")
-        picture = self.must("POST", "/api/v2/media", form_with_pictures({"file": square()}, description="a red square"), "ada", MULTIPART)
+        picture = self.must("POST", "/api/v2/media", multipart({"file": square()}, description="a red square"), "ada", MULTIPART)
         pictured = self.post("ada", **{"status": "with a picture", "media_ids[]": picture["id"]})
         edited = self.post("ben", status="before the change")
         self.form("/api/v1/statuses/" + edited["id"], "ben", "PUT", status="after the change")

@@ -4,10 +4,11 @@ import signal
 from datetime import datetime
 from zoneinfo import ZoneInfo
 
-from .browser import signed_in
+from servers.instances import Document
+
 from .federating import Federating, until
-from .filling import Filling
-from .peer import Document, Peer
+from .filling import Filling, signed_in
+from .peer import Peer
 
 GROUPS = "/api/starling/groups"
 PEOPLE = ("ada", "ben", "cleo", "dan", "eve")
@@ -112,7 +113,7 @@ class Club(Federating):
     def try_events(self, ids: dict[str, str]) -> Document:
         found: Document = {"reminders before their time": self.reminders("ben")}
         for name, event in ids.items():
-            lines = signed_in(self.cluster, "ben", f"/events/{event}/calendar.ics").page.splitlines()
+            lines = signed_in(self.cluster, "ben", f"/events/{event}/calendar.ics").page.html.splitlines()
             found[f"the calendar file of the {name} event"] = [line for line in lines if not line.startswith("DTSTAMP")]
             found[f"an answer to the {name} event"] = self.status("cleo", f"/api/v1/polls/{event}/votes", choices=[NOT_COMING])
         self.peer.clock.move(HOUR)

@@ -6,10 +6,11 @@ from datetime import datetime
 from typing import Any
 from zoneinfo import ZoneInfo
 
+from servers.instances import Document
+
 from .cluster import Cluster
 from .federating import until
 from .filling import Filling
-from .peer import Document
 
 ZONE = "Europe/Berlin"
 DAY = 86_400

@@ -3,13 +3,13 @@
 import json
 import re
 
-from .browser import Browser, signed_in
+from servers.instances import SITE, Document
+
 from .cluster import Cluster
 from .federating import admin, until
-from .filling import PASSWORD
+from .filling import PASSWORD, signed_in
 from .mail_server import LOGIN, MailServer
 from .mail_server import PASSWORD as MAIL_PASSWORD
-from .peer import SITE, Document
 
 # The first user's mail waits. The second user asks for one after the start.
 ADDRESSES = {"fay": "fay@example.org", "gus": "gus@example.org"}
@@ -40,13 +40,13 @@ def fill(cluster: Cluster, server: MailServer) -> None:
         browser.submit("/account/email/confirm")
     until("the site has recorded the sent mails", lambda: not status(cluster)["waiting"])
     server.is_busy = True
-    Browser(cluster).post("/forgot-password", name="fay")
+    cluster.browser().post("/forgot-password", name="fay")
     until("the first attempt fails", lambda: any(mail["problem"] for mail in status(cluster)["waiting"]))
 
 
 def resume(cluster: Cluster, server: MailServer) -> Document:
     """Returns the settings, the mails that arrive, and whether the link in the waiting mail sets a password."""
-    browser = Browser(cluster)
+    browser = cluster.browser()
     browser.post("/forgot-password", name=ADDRESSES["gus"])
     browser.open(link(server, "fay", "/new-password"))
     browser.submit("/new-password", password="another password of many words")

@@ -10,8 +10,10 @@ from contextlib import suppress
 from socketserver import StreamRequestHandler, ThreadingTCPServer
 from typing import Any, NamedTuple, Self
 
+from servers.instances import openssl
+
 from .cluster import Cluster
-from .peer import PORT_OFFSET, openssl
+from .peer import PORT_OFFSET
 
 LOGIN, PASSWORD = "club", "the postman rings"
 
@@ -34,7 +36,7 @@ class MailServer(ThreadingTCPServer):
         if not key.exists():
             kind = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
             names = ["-subj", "/CN=mail", "-addext", "subjectAltName=IP:127.0.0.1"]
-            openssl("req", "-x509", *kind, *names, "-keyout", key, "-out", self.certificate).check_returncode()
+            openssl("req", "-x509", *kind, *names, "-keyout", key, "-out", self.certificate)
         self.context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         self.context.load_cert_chain(self.certificate, key)
         # While this is true, the mock asks for a later attempt.

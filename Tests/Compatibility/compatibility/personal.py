@@ -3,7 +3,9 @@
 import json
 import urllib.parse
 
-from .pictures import form_with_pictures, gradient
+from servers.forms import MULTIPART, multipart
+
+from .pictures import gradient
 
 # In seconds. A poll cannot be open for longer than a month, so no question may depend on whether it has ended.
 POLL_TIME = 2_629_746
@@ -16,7 +18,6 @@ PUSH_KEYS = {
 }
 # Voters are notified when a poll ends, which may be before the check or after it.
 NO_POLLS = "exclude_types[]=poll"
-MULTIPART = {"Content-Type": "multipart/form-data; boundary=b"}
 
 
 class Personal:
@@ -102,7 +103,7 @@ class Personal:
 
     def picture(self, who, **fields):
         """Uploads a picture that is so large that the server also makes a small one."""
-        return self.must("POST", "/api/v2/media", form_with_pictures({"file": gradient(900, 700)}, **fields), who, MULTIPART)
+        return self.must("POST", "/api/v2/media", multipart({"file": gradient(900, 700)}, **fields), who, MULTIPART)
 
     def ask_picture(self, name, attachment):
         """Asks for both sizes of a picture. Its address may have a key, so nobody needs to sign in."""
@@ -119,7 +120,7 @@ class Personal:
             self.ask_readers(f"a post with a {visibility} picture", post, "ada")
             seen = self.must("GET", f"/api/v1/statuses/{post['id']}", who="ada")
             self.ask_picture(f"a {visibility} picture", seen["media_attachments"][0])
-        faces = form_with_pictures({"avatar": gradient(120, 120), "header": gradient(300, 100)}, display_name="Eve")
+        faces = multipart({"avatar": gradient(120, 120), "header": gradient(300, 100)}, display_name="Eve")
         self.must("PATCH", "/api/v1/accounts/update_credentials", faces, "eve", MULTIPART)
         eve = self.must("GET", "/api/v1/accounts/verify_credentials", who="eve")
         for member in ("avatar", "header"):

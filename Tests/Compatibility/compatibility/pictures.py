@@ -22,14 +22,3 @@ def square(size=48):
 def gradient(width, height):
     """A picture with more than one colour, which stays small when it is packed."""
     return png(width, height, lambda row: bytes((row * 255 // height, 90, 160)) * width)
-
-
-def form_with_pictures(pictures, **fields):
-    """A form of the type multipart/form-data, with the boundary `b`. Both arguments are by the names of the form's fields."""
-    head = '--b\r\nContent-Disposition: form-data; name="{}"{}\r\n\r\n'
-    form = b""
-    for name, data in pictures.items():
-        form += head.format(name, f'; filename="{name}.png"\r\nContent-Type: image/png').encode() + data + b"\r\n"
-    for name, text in fields.items():
-        form += head.format(name, "").encode() + text.encode() + b"\r\n"
-    return form + b"--b--\r\n"

@@ -1,8 +1,9 @@
 """The HTTP doors: each route is there, and says what it said to requests of all kinds, bad ones above all."""
 
 import re
-import urllib.parse
 from typing import Any
+
+from servers.browser import Browser
 
 from . import recorded
 from .cluster import Cluster
@@ -25,9 +26,9 @@ class Visitor:
         cluster.program.must("admin", "user", "create", "ada", "--role", "admin", *cluster.connection(operator=True), given=PASSWORD + "\n")
         signed_in = {"name": "ada", "password": PASSWORD}
         key = cluster.ask("POST", "/api/starling/keys", signed_in)[1]["token"]
-        form = {"Content-Type": "application/x-www-form-urlencoded"}
-        cookie = cluster.ask("POST", "/login", urllib.parse.urlencode(signed_in).encode(), form)[2].get("Set-Cookie", "")
-        self.admin = {"Authorization": f"Bearer {key}", "Cookie": cookie.partition(";")[0]}
+        browser = Browser(cluster.servers["a"].request)
+        browser.sign_in("ada", PASSWORD)
+        self.admin = {"Authorization": f"Bearer {key}", "Cookie": browser.cookie_header}
 
     def visit(self, route):
         """Returns a route's responses, by the kind of request and caller."""

@@ -5,10 +5,11 @@ import hashlib
 import hmac
 import json
 
-from .browser import HOST, Browser, signed_in
+from servers.instances import HOST, SITE, Document, openssl
+
 from .cluster import Cluster
-from .filling import PASSWORD
-from .peer import SITE, Document, Peer, openssl
+from .filling import PASSWORD, signed_in
+from .peer import Peer
 
 USER, SECURITY = "ben", "/account/security"
 PASSKEY_FILE, PASSKEY_ID = "passkey.pem", b"the passkey of ben"
@@ -34,8 +35,8 @@ def passkey_response(cluster: Cluster, ceremony: str, counter: int, user: str) -
         "id": PASSKEY_ID,
         "clientData": client,
         "authenticatorData": data,
-        "publicKey": openssl("pkey", "-in", key, "-pubout", "-outform", "DER").stdout,
-        "signature": openssl("dgst", "-sha256", "-sign", key, given=data + hashlib.sha256(client).digest()).stdout,
+        "publicKey": openssl("pkey", "-in", key, "-pubout", "-outform", "DER"),
+        "signature": openssl("dgst", "-sha256", "-sign", key, given=data + hashlib.sha256(client).digest()),
     }
     return json.dumps({name: base64.b64encode(part).decode() for name, part in parts.items()} | {"user": user})
 
@@ -46,7 +47,7 @@ def sign_in(cluster: Cluster, name: str, **fields: str) -> int:
 
 
 def passkey_signs_in(cluster: Cluster, counter: int, user: str) -> bool:
-    browser = Browser(cluster)
+    browser = cluster.browser()
     browser.post("/login/passkey", passkey=passkey_response(cluster, "get", counter, user))
     return browser.is_signed_in()
 
@@ -55,13 +56,13 @@ def fill(cluster: Cluster, peer: Peer) -> Document:
     """Adds the factors, uses the passkey and the first recovery code, and returns the secrets."""
     browser, password = signed_in(cluster, USER, SECURITY), PASSWORD.format(USER)
     browser.submit(f"{SECURITY}/app", password=password)
-    key = browser.find(r"secret=(\w+)")
+    key = browser.page.search(r"secret=(\w+)")
     browser.submit(f"{SECURITY}/app/add", code=app_code(key, peer.clock.now()))
-    codes = browser.find(r'id="codes"[^>]*>(.*?)</pre>').split()
-    openssl("ecparam", "-genkey", "-name", "prime256v1", "-out", cluster.folder / PASSKEY_FILE).check_returncode()
+    codes = browser.page.search(r'id="codes"[^>]*>(.*?)</pre>').split()
+    openssl("ecparam", "-genkey", "-name", "prime256v1", "-out", cluster.folder / PASSKEY_FILE)
     browser.open(SECURITY)
     browser.submit(f"{SECURITY}/passkey", password=password)
-    user = json.loads(browser.find(r'data-options="([^"]*)"'))["user"]["id"]
+    user = json.loads(browser.page.search(r'data-options="([^"]*)"'))["user"]["id"]
     browser.submit(f"{SECURITY}/passkey/add", label="Laptop", passkey=passkey_response(cluster, "create", 0, user))
     assert passkey_signs_in(cluster, COUNTER, user), "the new passkey works"
     assert sign_in(cluster, USER, code=codes[0]) == 200, "a new recovery code works"

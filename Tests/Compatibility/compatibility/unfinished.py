@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from servers import Program
+from servers.instances import RETRY_AFTER
 
 from . import community, federating, groups, jobs, queues, recorded, stored
 from .clock import Clock
@@ -16,7 +17,7 @@ from .cluster import Cluster
 from .comparison import Difference, differences
 from .filling import Filling
 from .mail_server import MailServer
-from .peer import RETRY_AFTER, Peer
+from .peer import Peer
 
 SETS = ("federating", "queues", "community", "groups", "jobs")
 # Seconds between the end of the recorded cluster and its next start. All waiting deliveries are due then.

@@ -1,4 +1,4 @@
-"""Starts real servers for the checks that look at Starling from outside: see README.md."""
+"""Starts and visits real servers for the checks that look at Starling from outside: see README.md."""
 
 from .cluster import NAMES, Cluster
 from .demo import start_demo

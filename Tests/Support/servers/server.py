@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 from .ports import CLIENT_OFFSET, HTTP_OFFSET
 from .process import Process, kill_all
@@ -25,8 +26,34 @@ class Response:
     body: bytes = b""
     headers: http.client.HTTPMessage = field(default_factory=http.client.HTTPMessage)
 
+    @property
+    def text(self) -> str:
+        return self.body.decode(errors="replace")
+
     def json(self) -> Any:
         return json.loads(self.body)
+
+
+def request(
+    site: str, method: str, path: str, body: object = None, headers: Mapping[str, str] | None = None, timeout: float = 60
+) -> Response:
+    """Sends one request, with a body as JSON unless it is bytes. It verifies no certificate, and reads no stream of events."""
+    address, fields = urlsplit(site), dict(headers or {})
+    if body is not None and not isinstance(body, bytes):
+        body = json.dumps(body).encode()
+        fields.setdefault("Content-Type", "application/json")
+    connection = http.client.HTTPConnection(address.netloc, timeout=timeout)
+    if address.scheme == "https":
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+        connection = http.client.HTTPSConnection(address.netloc, timeout=timeout, context=context)
+    try:
+        connection.request(method, path, body, fields)
+        with connection.getresponse() as response:
+            is_stream = response.headers.get_content_type() == "text/event-stream"
+            return Response(response.status, b"" if is_stream else response.read(), response.headers)
+    finally:
+        connection.close()
 
 
 class Server:
@@ -72,23 +99,9 @@ class Server:
     def request(
         self, method: str, path: str, body: object = None, headers: Mapping[str, str] | None = None, timeout: float = 60
     ) -> Response:
-        """Sends one request, with a body as JSON unless it is bytes. It verifies no certificate, and reads no stream of events."""
-        fields = dict(headers or {})
-        if body is not None and not isinstance(body, bytes):
-            body = json.dumps(body).encode()
-            fields.setdefault("Content-Type", "application/json")
-        connection = http.client.HTTPConnection(self.host, self.web_port, timeout=timeout)
-        if self.is_secure:
-            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-            context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-            connection = http.client.HTTPSConnection(self.host, self.web_port, timeout=timeout, context=context)
-        try:
-            connection.request(method, path, body, fields)
-            with connection.getresponse() as response:
-                is_stream = response.headers.get_content_type() == "text/event-stream"
-                return Response(response.status, b"" if is_stream else response.read(), response.headers)
-        finally:
-            connection.close()
+        scheme = "https" if self.is_secure else "http"
+        host = f"[{self.host}]" if ":" in self.host else self.host
+        return request(f"{scheme}://{host}:{self.web_port}", method, path, body, headers, timeout)
 
     def is_ready(self) -> bool:
         """Whether the server has caught up and knows a leader."""

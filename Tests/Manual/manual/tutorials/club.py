@@ -4,8 +4,9 @@ import datetime
 import os
 import re
 
+from servers.browser import Browser
+
 from . import steps
-from .browser import Browser
 from .member import PASSWORD
 
 GREETING = "Welcome! The boathouse opens at eight."
@@ -13,7 +14,7 @@ GREETING = "Welcome! The boathouse opens at eight."
 
 def sign_in(ada, _bob):
     ada.press("Sign in")
-    ada.open("/login", {"name": "ada", "password": PASSWORD})
+    ada.follow(ada.submit("/login", name="ada", password=PASSWORD))
 
 
 def tell_everybody(ada, _bob):
@@ -43,18 +44,18 @@ def ask(ada, bob):
     for label in ("Groups", "Racing crew", "New event"):
         ada.press(label)
     start = datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=3)
-    audience = re.search(r'value="(group-[^"]+)" selected', ada.page.html)[1]
-    ada.press("Post the event", title="First training", start=f"{start:%Y-%m-%dT%H:%M}", zone="UTC", place="Boathouse", audience=audience)
+    assert ada.page.form("/events/new").fields["audience"].startswith("group-"), "the form must propose the group"
+    ada.press("Post the event", title="First training", start=f"{start:%Y-%m-%dT%H:%M}", zone="UTC", place="Boathouse")
     bob.press("Notifications")
     bob.press("Coming")
     bob.find("Add to calendar")
-    ada.open(ada.url)
+    ada.open(ada.path)
     ada.press("All answers")
     ada.expect("bob")
 
 
 def follow():
-    ada, bob = Browser(os.environ["SITE"]), Browser(os.environ["SITE"])
+    ada, bob = Browser.showing(os.environ["SITE"]), Browser.showing(os.environ["SITE"])
     for (number, text), step in zip(steps("club").items(), (sign_in, tell_everybody, create_group, invite, ask), strict=True):
         ada.found.clear()
         bob.found.clear()

@@ -3,8 +3,9 @@
 import re
 import subprocess
 
+from servers.browser import Browser
+
 from . import steps
-from .browser import Browser
 
 PASSWORD = "a horse on the battery"
 # An example of a name, an icon, a heading, and a link that needs a mail server.
@@ -68,10 +69,10 @@ def admin(*arguments):
 def follow():
     admin("user", "create", "ada", "--role", "admin")
     link = re.search(r"http\S+", admin("invite", "--people", "2"))[0]
-    bob = Browser(link)
+    bob = Browser.showing(link)
     bob.press("Create account", name="bob", password=PASSWORD)
     bob.press("Post", message="Who rows tomorrow?")
-    maria = Browser(link)
+    maria = Browser.showing(link)
     for (number, text), step in zip(steps("member").items(), (join, post, answer, write_privately, come_back), strict=True):
         maria.found.clear()
         step(maria, bob)

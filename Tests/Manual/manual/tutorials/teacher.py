@@ -2,8 +2,9 @@
 
 import re
 
+from servers.browser import Browser
+
 from . import steps
-from .browser import Browser
 from .demo import Demo, wait
 
 
@@ -19,10 +20,10 @@ def follow():
                 demo.type(re.sub(r"\b[abc]$", lambda name: {"a": a, "b": b, "c": c}[name[0]], command))
 
         def shows(server, path, text):
-            wait(f"{text!r} on {path} of {server}", lambda: text in Browser(demo.url(server) + path).page.text)
+            wait(f"{text!r} on {path} of {server}", lambda: text in Browser.showing(demo.url(server) + path).page.text)
 
         def post(server, message):
-            Browser(demo.url(server)).press("Post", message=message)
+            Browser.showing(demo.url(server)).press("Post", message=message)
             shows(server, "/", message)
 
         term = demo.status(a)["term"]
@@ -33,7 +34,7 @@ def follow():
         wait("b to have the longer log", lambda: demo.status(a)["last_index"] < demo.status(b)["last_index"])
         shows(a, "/cluster", "Too few servers")
         shows(b, "/cluster", "Does not answer")
-        browser = Browser(demo.url(b) + "/cluster")
+        browser = Browser.showing(demo.url(b) + "/cluster")
         browser.expect("Last index")
         browser.press("Figures")
         browser.expect("Term")

@@ -1,17 +1,33 @@
 """Reads a page's form as a browser without scripts does."""
 
+import mimetypes
 import re
+from collections.abc import Mapping
 from html.parser import HTMLParser
+from urllib.parse import urlencode
 
-from servers import Failed
+from .waiting import Failed
 
 BOUNDARY = "boundary-of-the-form"
+MULTIPART = {"Content-Type": f"multipart/form-data; boundary={BOUNDARY}"}
+URL_ENCODED = {"Content-Type": "application/x-www-form-urlencoded"}
+
+
+def multipart(files: Mapping[str, bytes], suffix: str = ".png", /, **fields: str) -> bytes:
+    """The body of a request with the headers `MULTIPART`. Each file is named after its field, and the suffix gives its type."""
+    kind = mimetypes.types_map.get(suffix, "application/octet-stream")
+    parts = [(f'name="{name}"', value.replace("\n", "\r\n").encode()) for name, value in fields.items()]
+    parts += [(f'name="{name}"; filename="{name}{suffix}"\r\nContent-Type: {kind}', content) for name, content in files.items()]
+    pieces = []
+    for head, content in parts:
+        pieces += [f"--{BOUNDARY}\r\nContent-Disposition: form-data; {head}\r\n\r\n".encode(), content, b"\r\n"]
+    return b"".join([*pieces, f"--{BOUNDARY}--\r\n".encode()])
 
 
 class Form(HTMLParser):
-    """The first form that can be sent to `action`, with the values that the page gave it."""
+    """One form, with the values that the page gave it. An `action` replaces its own."""
 
-    def __init__(self, page: str, action: str) -> None:
+    def __init__(self, source: str, action: str = "") -> None:
         super().__init__()
         self.action = action
         self.fields: dict[str, str] = {}
@@ -19,9 +35,6 @@ class Form(HTMLParser):
         # The controls that a person can change, each with its options if it is a list.
         self.controls: dict[str, list[str]] = {}
         self.list_name = self.text_name = ""
-        source = next((form for form in re.findall(r"<form.*?</form>", page, re.DOTALL) if f'action="{action}"' in form), None)
-        if source is None:
-            raise Failed(f"the page has no form for {action}")
         self.is_multipart = "multipart/form-data" in source
         # An option without a value sends its text.
         self.feed(re.sub(r"<option( selected)?>([^<]*)", r'<option\1 value="\2">', source))
@@ -29,6 +42,8 @@ class Form(HTMLParser):
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         given = {name: value or "" for name, value in attrs}
         name, value, kind = given.get("name"), given.get("value", ""), given.get("type")
+        if tag == "form":
+            self.action = self.action or given.get("action", "")
         if tag == "option" and self.list_name:
             self.controls[self.list_name].append(value)
             if "selected" in given or self.list_name not in self.fields:
@@ -57,8 +72,8 @@ class Form(HTMLParser):
             raise Failed(f"the form for {self.action} has no control for {sorted(missing)}")
         self.fields |= values
 
-    def multipart(self) -> bytes:
-        parts = [(f'name="{name}"', value.replace("\n", "\r\n").encode()) for name, value in self.fields.items()]
-        parts += [(f'name="{name}"; filename="export"', content) for name, content in self.files.items()]
-        body = b"".join(f"--{BOUNDARY}\r\nContent-Disposition: form-data; {head}\r\n\r\n".encode() + data + b"\r\n" for head, data in parts)
-        return body + f"--{BOUNDARY}--\r\n".encode()
+    def encoded(self) -> tuple[bytes, dict[str, str]]:
+        """The body and the headers of its request."""
+        if self.is_multipart:
+            return multipart(self.files, "", **self.fields), MULTIPART
+        return urlencode(self.fields).encode(), URL_ENCODED
