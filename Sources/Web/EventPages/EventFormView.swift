@@ -1,3 +1,4 @@
+import HTMLTemplates
 import Localization
 import Microblog
 import MicroblogHTTP
@@ -37,12 +38,12 @@ struct EventFormView: FramedView {
                 rows: name == .description ? 4 : nil, error: entered.problems[name].map { say($0) })
         }
         func list(_ name: EnteredEvent.Field, _ label: String, _ choices: [(value: String, label: String)]) -> Field {
-            let chosen = entered[name]
+            let options: [HTML] = ([("", say("Choose one"))] + choices).map { value, label in
+                "<option value=\"\(value)\"\(value == entered[name] ? " selected" : "")>\(label)</option>"
+            }
             var menu = field(name, label)
             menu.needsChoice = true
-            menu.choices = ([("", say("Choose one"))] + choices).map { value, label in
-                Choice(value: value, label: label, isChosen: value == chosen)
-            }
+            menu.options = options.joined()
             return menu
         }
         func repeated(_ time: EnteredEvent.Field, _ name: EnteredEvent.Field, _ label: String) -> Field? {

@@ -29,6 +29,8 @@ package struct FormPage: FramedView {
         package var picture: String?
         /// The options of a list. If there are none, the field is for text.
         package var choices: [Choice] = [] { didSet { hasChoices = !choices.isEmpty } }
+        /// The options as markup, instead of `choices`. A list with hundreds of them then takes half the time.
+        package var options: HTML? { didSet { hasChoices = options != nil } }
         private(set) var hasChoices = false
         /// Whether the first option is empty, and the form cannot be sent with it.
         package var needsChoice = false
