@@ -106,7 +106,7 @@ struct EventFormPages: PageArea {
         let audiences = event == nil ? possibleReaders(viewer, user).map { (value: $0.value, label: $0.label) } : nil
         let view = EventFormView(
             frame: await frames.frame(heading, at: action, viewer), heading: heading, action: action,
-            token: viewer.formToken, key: entered[.key], problem: problem?.text,
+            key: entered[.key], problem: problem?.text,
             hasProblems: problem != nil || !entered.problems.isEmpty,
             fields: EventFormView.fields(entered, audiences: audiences, say),
             cancelling: event.map { .init(url: PagePath.event($0.id) + "/cancel", isCancelled: $0.plan.isCancelled) })

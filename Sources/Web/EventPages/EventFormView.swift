@@ -17,7 +17,6 @@ struct EventFormView: FramedView {
     var frame: Frame
     var heading: String
     var action: String
-    var token: String
     var key: String
     /// A problem that belongs to no field.
     var problem: String?

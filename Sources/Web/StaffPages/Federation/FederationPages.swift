@@ -96,7 +96,7 @@ struct FederationPages: PageArea {
         if let host = query["rule"] { edited = try await service.rule(for: host)?.rule }
         var view = FederationView(
             frame: await frames.frame(say("Federation"), at: AdminPage.federation.rawValue, viewer),
-            tabs: adminTabs.tabs(.federation, viewer), token: viewer.formToken, problem: outcome.problem,
+            tabs: adminTabs.tabs(.federation, viewer), problem: outcome.problem,
             overview, list, like: sought, edited: edited, now: clock.now, say)
         let holders = service.quotaHolders.map { "\($0.name) (\(say.number(($0.bytes + 999) / 1_000)) kB)" }
         view.holders = holders.isEmpty ? nil : holders.joined(separator: ", ")

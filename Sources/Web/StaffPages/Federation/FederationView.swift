@@ -69,7 +69,6 @@ struct FederationView: FramedView {
 
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var isOn: Bool
     /// Whether admins decided anything yet. Before that, there are no figures.
@@ -110,12 +109,11 @@ struct FederationView: FramedView {
 
     /// - Parameter edited: the rule that the admin changes; nil for a new one.
     init(
-        frame: Frame, tabs: [PageTab], token: String, problem: String?, _ overview: FederationOverview,
+        frame: Frame, tabs: [PageTab], problem: String?, _ overview: FederationOverview,
         _ list: RuleList, like sought: String, edited: HostRule?, now: WallTime, _ say: Language
     ) {
         self.frame = frame
         self.tabs = tabs
-        self.token = token
         self.problem = problem
         isOn = overview.setting?.state == .on
         isKnown = overview.setting != nil

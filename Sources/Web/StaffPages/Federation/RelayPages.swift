@@ -37,7 +37,6 @@ struct RelayPages: PageArea {
         let view = RelaysView(
             frame: await frames.frame(say("Relays"), at: AdminPage.relays.rawValue, viewer),
             tabs: adminTabs.tabs(.relays, viewer),
-            token: viewer.formToken,
             problem: outcome.problem,
             relays: federationAdmin.relays.map { .init(inbox: $0.inbox, state: states[$0.state] ?? "") })
         return .page(view, template: "relays", status: outcome.status)
@@ -52,7 +51,6 @@ struct RelaysView: FramedView {
 
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var relays: [Row]
 }

@@ -80,8 +80,8 @@ struct AccountListPages: PageArea {
         let next = found.count < Self.peoplePerPage ? nil : found.last?.id
         let view = AdminPeopleView(
             frame: await frames.frame(say("People"), at: AdminPage.people.rawValue, viewer),
-            tabs: adminTabs.tabs(.people, viewer),
-            token: viewer.formToken, problem: outcome.problem, sought: text, before: before?.description ?? "",
+            tabs: adminTabs.tabs(.people, viewer), problem: outcome.problem, sought: text,
+            before: before?.description ?? "",
             people: found.map { account in
                 let count = accounts.counts(of: account.name).posts
                 // Moderators and admins are suspended on their own page, so that a slip in this list cannot do it.
@@ -120,7 +120,6 @@ struct AdminPeopleView: FramedView {
 
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var sought: String
     /// The id before which the page begins, or an empty text for the first page.

@@ -38,7 +38,7 @@ struct ModerationViews: PagePart {
         }
         return ModerationView(
             frame: await frames.frame(current.label(say), at: current.rawValue, viewer), heading: current.label(say),
-            tabs: adminTabs.tabs(.reports, viewer), lists: lists, token: viewer.formToken,
+            tabs: adminTabs.tabs(.reports, viewer), lists: lists,
             problem: outcome.problem)
     }
 }

@@ -121,7 +121,6 @@ struct PersonPages: PageArea {
         var view = AdminPersonView(
             frame: await frames.frame(name.text, at: PagePath.moderation(of: name), viewer),
             tabs: adminTabs.tabs(.people, viewer),
-            token: viewer.formToken,
             problem: outcome.problem, name: account.displayName ?? name.text, user: name.text,
             face: Avatar.url(of: account, isLarge: true),
             profileURL: PagePath.person(name),
@@ -227,7 +226,6 @@ struct AdminPersonView: FramedView {
 
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var name: String
     var user: String

@@ -324,7 +324,6 @@ struct ModerationView: FramedView {
     var heading: String
     var tabs: [PageTab]
     var lists: [PageTab]
-    var token: String
     var problem: String?
     var emptyText: String?
     /// The person who was reported first comes first.

@@ -42,7 +42,7 @@ struct BackupPages: PageArea {
         let age = BackupAge(backup, plan, now: clock.now)
         var view = BackupsView(
             frame: await frames.frame(say("Backups"), at: Self.path, viewer), tabs: adminTabs.tabs(.backups, viewer),
-            token: viewer.formToken, problem: outcome.problem, age: age.label(say), isOld: age.isOld, backup: backup,
+            problem: outcome.problem, age: age.label(say), isOld: age.isOld, backup: backup,
             failure: try await site.backupProblem()?.text, isWorking: service.isWorking,
             risk: Self.risk(await cluster.snapshot(), say))
         view.isLost = try await site.lostBackup() != nil
@@ -257,7 +257,6 @@ struct BackupsView: FramedView {
 
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var age: String
     var isOld: Bool

@@ -74,8 +74,8 @@ struct MailServerPages: PageArea {
             + overview.waiting.prefix(BlogLimits.failedMails).map { row($0, say("In the queue")) }
         let view = MailServerView(
             frame: await frames.frame(say("E-mail"), at: AdminPage.mail.rawValue, viewer),
-            tabs: adminTabs.tabs(.mail, viewer),
-            token: viewer.formToken, problem: outcome.problem, isOn: overview.settings != nil, host: server.host,
+            tabs: adminTabs.tabs(.mail, viewer), problem: outcome.problem, isOn: overview.settings != nil,
+            host: server.host,
             port: server.port == server.security.defaultPort ? "" : String(server.port),
             securities: securities.map { Choice(value: $0.0.rawValue, label: $0.1, isChosen: $0.0 == server.security) },
             login: server.user, hasPassword: !server.user.isEmpty, sender: overview.settings?.sender ?? "",
@@ -95,7 +95,6 @@ struct MailServerView: FramedView {
 
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var isOn: Bool
     var host: String

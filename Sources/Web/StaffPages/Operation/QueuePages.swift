@@ -91,7 +91,7 @@ struct QueuePages: PageArea {
         let path = queue.flatMap(PagePath.component).map { "\(AdminPage.queues.rawValue)/\($0)" }
         var view = QueuesView(
             frame: await frames.frame(queue ?? say("Queues"), at: path ?? AdminPage.queues.rawValue, viewer),
-            tabs: adminTabs.tabs(.queues, viewer), token: viewer.formToken, problem: outcome.problem)
+            tabs: adminTabs.tabs(.queues, viewer), problem: outcome.problem)
         if let queue {
             view.queue = try await jobs(queue, path ?? "", user, say)
         } else {
@@ -207,7 +207,6 @@ struct QueuesView: FramedView {
 
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var queues: [Row] = []
     var hasQueues = false

@@ -74,8 +74,7 @@ struct OverviewPages: PageArea {
         }
         let view = OverviewView(
             frame: await frames.frame(say("Administration"), at: "/admin", viewer),
-            tabs: adminTabs.tabs(.overview, viewer),
-            token: viewer.formToken, problem: outcome.problem,
+            tabs: adminTabs.tabs(.overview, viewer), problem: outcome.problem,
             interruption: interruption.map { say(FederationAdmin.sentence(for: $0)) },
             guide: try await guide.view(user, say), lines: lines)
         return .page(view, template: "admin", status: outcome.status)
@@ -129,7 +128,6 @@ struct OverviewView: FramedView {
 
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     /// Why this server does not federate although federation is on.
     var interruption: String?

@@ -28,7 +28,7 @@ struct AccessPages: PageArea {
         let say = viewer.say
         let view = AccessView(
             frame: await frames.frame(say("Visitors"), at: AdminPage.access.rawValue, viewer),
-            tabs: adminTabs.tabs(.access, viewer), token: viewer.formToken, problem: outcome.problem,
+            tabs: adminTabs.tabs(.access, viewer), problem: outcome.problem,
             options: SiteAccess.allCases.map {
                 .init(value: $0.rawValue, label: $0.label(say), hint: $0.hint(say), isChosen: $0 == viewer.access)
             })
@@ -46,7 +46,6 @@ struct AccessView: FramedView {
 
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var options: [Option]
 }

@@ -46,7 +46,7 @@ struct AnnouncingPages: PageArea {
         let say = viewer.say
         let all = AdminAnnouncementsView(
             frame: await frames.frame(say("Announcements"), at: AdminPage.announcements.rawValue, viewer),
-            tabs: adminTabs.tabs(.announcements, viewer), token: viewer.formToken, problem: outcome.problem,
+            tabs: adminTabs.tabs(.announcements, viewer), problem: outcome.problem,
             durations: [1, 3, 7, 14, 30, 90].map { (days: Int) in
                 Choice(value: String(days), label: say("\(days) days"))
             },
@@ -58,7 +58,6 @@ struct AnnouncingPages: PageArea {
 struct AdminAnnouncementsView: FramedView {
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var durations: [Choice]
     var items: [AnnouncementView]

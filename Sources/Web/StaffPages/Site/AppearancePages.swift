@@ -65,7 +65,7 @@ struct AppearancePages: PageArea {
         let theme = accent.map { Theme(accent: $0) } ?? look.theme ?? Theme(accent: Theme.defaultAccent)
         let view = AppearanceView(
             frame: await frames.frame(say("Appearance"), at: AdminPage.appearance.rawValue, viewer),
-            tabs: adminTabs.tabs(.appearance, viewer), token: viewer.formToken, problem: outcome.problem,
+            tabs: adminTabs.tabs(.appearance, viewer), problem: outcome.problem,
             accent: theme.accent.text,
             samples: [.init(say("Light"), theme.light), .init(say("Dark"), theme.dark)],
             pictures: SitePicture.Kind.allCases.map { kind in
@@ -106,7 +106,6 @@ struct AppearanceView: FramedView {
 
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var accent: String
     var samples: [Sample]

@@ -37,7 +37,7 @@ struct EmojiPages: PageArea {
     private func emojiPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
         let view = EmojiView(
             frame: await frames.frame(viewer.say("Emoji"), at: AdminPage.emoji.rawValue, viewer),
-            tabs: adminTabs.tabs(.emoji, viewer), token: viewer.formToken,
+            tabs: adminTabs.tabs(.emoji, viewer),
             problem: outcome.problem, emoji: pictures.emoji, pictureTypes: viewer.pictureTypes)
         return .page(view, template: "emoji", status: outcome.status)
     }
@@ -46,7 +46,6 @@ struct EmojiPages: PageArea {
 struct EmojiView: FramedView {
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var emoji: [CustomEmoji]
     var pictureTypes: String

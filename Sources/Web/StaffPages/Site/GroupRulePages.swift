@@ -24,7 +24,7 @@ struct GroupRulePages: PageArea {
     private func page(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
         let view = GroupRuleView(
             frame: await frames.frame(viewer.say("Groups"), at: AdminPage.groups.rawValue, viewer),
-            tabs: adminTabs.tabs(.groups, viewer), token: viewer.formToken, problem: outcome.problem,
+            tabs: adminTabs.tabs(.groups, viewer), problem: outcome.problem,
             membersMayCreate: try await groups.membersMayCreate())
         return .page(view, template: "admingroups", status: outcome.status)
     }
@@ -33,7 +33,6 @@ struct GroupRulePages: PageArea {
 struct GroupRuleView: FramedView {
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var membersMayCreate: Bool
 }

@@ -79,7 +79,7 @@ struct InvitationPages: PageArea {
         let (role, days) = (typed?["role"] ?? "user", typed?["days"].flatMap { Int($0) } ?? Invitation.defaultDays)
         let view = InvitationsView(
             frame: await frames.frame(say("Invitations"), at: "/admin/invitations", viewer),
-            tabs: adminTabs.tabs(.invitations, viewer), token: viewer.formToken,
+            tabs: adminTabs.tabs(.invitations, viewer),
             problem: outcome.problem, isAdmin: isAdmin,
             rules: SignUpRule.allCases.map {
                 .init(value: $0.rawValue, label: $0.label(say), isChosen: $0 == rule)
@@ -149,7 +149,6 @@ struct InvitationsView: FramedView {
 
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var isAdmin: Bool
     /// The choices for who can sign up without an invitation.

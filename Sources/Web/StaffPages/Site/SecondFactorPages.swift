@@ -40,7 +40,7 @@ struct SecondFactorPages: PageArea {
         let (say, factors) = (viewer.say, sessions.secondFactors)
         let view = AdminFactorsView(
             frame: await frames.frame(say("Second factors"), at: AdminPage.secondFactors.rawValue, viewer),
-            tabs: adminTabs.tabs(.secondFactors, viewer), token: viewer.formToken, problem: outcome.problem,
+            tabs: adminTabs.tabs(.secondFactors, viewer), problem: outcome.problem,
             isRequired: try await factors.isRequiredOfStaff(),
             staff: factors.staff.map {
                 .init(
@@ -59,7 +59,6 @@ struct AdminFactorsView: FramedView {
 
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var isRequired: Bool
     var staff: [Row]

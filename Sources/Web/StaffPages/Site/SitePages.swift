@@ -50,8 +50,8 @@ struct SitePages: PageArea {
         let isOn = previews.isOn
         let view = SiteView(
             frame: await frames.frame(say("About this place"), at: "/admin/site", viewer),
-            tabs: adminTabs.tabs(.site, viewer),
-            token: viewer.formToken, problem: outcome.problem, site: site, privacy: self.site.privacy?.text ?? "",
+            tabs: adminTabs.tabs(.site, viewer), problem: outcome.problem, site: site,
+            privacy: self.site.privacy?.text ?? "",
             rules: site.rules.joined(separator: "\n"),
             contactAdvice: site.isContactForVisitors ? nil : Self.contactAdvice(say),
             previews: [
@@ -65,7 +65,6 @@ struct SitePages: PageArea {
 struct SiteView: FramedView {
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var site: Site
     var privacy: String

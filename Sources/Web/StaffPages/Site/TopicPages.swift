@@ -38,7 +38,6 @@ struct TopicPages: PageArea {
         let view = AdminTopicsView(
             frame: await frames.frame(viewer.say("Topics"), at: AdminPage.topics.rawValue, viewer),
             tabs: adminTabs.tabs(.topics, viewer),
-            token: viewer.formToken,
             problem: outcome.problem, topics: topics, newTopic: .init("", .init(), viewer.say))
         return .page(view, template: "admintopics", status: outcome.status)
     }
@@ -69,7 +68,6 @@ struct AdminTopicsView: FramedView {
 
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var topics: [Topic]
     var newTopic: Topic

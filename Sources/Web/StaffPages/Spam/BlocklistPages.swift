@@ -50,8 +50,7 @@ struct BlocklistPages: PageArea {
         let say = viewer.say
         var view = BlocklistsView(
             frame: await spamFrames.frame(of: .blocklists, viewer),
-            head: spamFrames.head(of: .blocklists, viewer, outcome),
-            token: viewer.formToken)
+            head: spamFrames.head(of: .blocklists, viewer, outcome))
         for list in try await blocklists.subscriptions() {
             let details = [
                 say("Entries in force: \(list.applied?.count ?? 0)"),
@@ -87,6 +86,5 @@ struct BlocklistsView: FramedView {
 
     var frame: Frame
     var head: SpamHead
-    var token: String
     var lists: [Subscription] = []
 }

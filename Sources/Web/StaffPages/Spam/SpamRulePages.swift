@@ -57,7 +57,6 @@ struct SpamRulePages: PageArea {
         ]
         var view = SpamRulesView(
             frame: await spamFrames.frame(of: .rules, viewer), head: spamFrames.head(of: .rules, viewer, outcome),
-            token: viewer.formToken,
             version: String(rules.version), words: rules.words.joined(separator: "\n"),
             links: rules.links.joined(separator: "\n"),
             mentions: rules.mentions == 0 ? "" : String(rules.mentions), isFederated: viewer.isFederated,
@@ -98,7 +97,7 @@ struct SpamRulesView: FramedView {
 
     var frame: Frame
     var head: SpamHead
-    var token, version, words, links, mentions: String
+    var version, words, links, mentions: String
     let mentionLimit = BlogLimits.mentionLimit
     var isFederated: Bool
     var holds: [Choice]

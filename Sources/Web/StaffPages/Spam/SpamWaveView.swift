@@ -60,7 +60,6 @@ struct SpamWaveView: FramedView {
 
     var frame: Frame
     var head: SpamHead
-    var token: String
     let action, sought, instance, allURL, noneURL, total: String
     let isHeld, isSuspended, selectsAll, isPartial, hasAuthors, isNarrowed: Bool
     var isFederated = false
@@ -75,7 +74,6 @@ struct SpamWaveView: FramedView {
         let (say, query) = (viewer.say, search.query)
         self.frame = frame
         self.head = head
-        token = viewer.formToken
         action = search.page.rawValue
         sought = query.text
         instance = query.instance

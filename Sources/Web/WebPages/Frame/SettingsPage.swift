@@ -40,8 +40,6 @@ enum SettingsPage: String, CaseIterable {
 /// The head of every settings page.
 struct SettingsHead: Encodable, Sendable {
     var tabs: [PageTab]
-    /// The token for the page's forms.
-    var token: String
     var problem: String?
 }
 
@@ -60,7 +58,7 @@ struct SettingsFrames: PagePart {
         }
         return (
             await frames.frame("\(page.label(say)) · \(say("Settings"))", at: page.rawValue, viewer),
-            SettingsHead(tabs: tabs, token: viewer.formToken, problem: outcome.problem)
+            SettingsHead(tabs: tabs, problem: outcome.problem)
         )
     }
 

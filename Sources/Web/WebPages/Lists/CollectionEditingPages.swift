@@ -84,7 +84,7 @@ struct CollectionEditingPages: PageArea {
             return person
         }
         let view = EditCollectionView(
-            frame: await frames.frame(collection.name, at: "\(url)/edit", viewer), token: viewer.formToken,
+            frame: await frames.frame(collection.name, at: "\(url)/edit", viewer),
             problem: outcome.problem, url: url, title: collection.name, fields: CollectionFields(collection),
             people: shown.people.map { member($0.account, isSet: true) }, sought: sought,
             others: others.map { member($0, isSet: false) },
@@ -109,7 +109,6 @@ struct CollectionEditingPages: PageArea {
 
 struct EditCollectionView: FramedView {
     var frame: Frame
-    var token: String
     var problem: String?
     /// The collection's own page.
     var url: String

@@ -42,7 +42,7 @@ struct CollectionIndexPages: PageArea {
         let others = relationships.collections(with: user).filter { $0.owner.name != user.name }
         let view = CollectionsView(
             frame: await frames.frame(say("Collections"), at: "/collections", viewer), heading: say("Collections"),
-            tabs: Self.tabsOfLists("/collections", say), token: viewer.formToken, problem: outcome.problem,
+            tabs: Self.tabsOfLists("/collections", say), problem: outcome.problem,
             emptyText: own.isEmpty
                 ? say(
                     "No collections yet. A collection recommends people to others, who can follow all of them at once.")
@@ -132,7 +132,6 @@ struct CollectionsView: FramedView {
     /// The profile of the person whose collections these are; nil on the user's own page.
     var personURL: String?
     var tabs: [PageTab] = []
-    var token = ""
     var problem: String?
     var emptyText: String?
     var collections: [Entry]

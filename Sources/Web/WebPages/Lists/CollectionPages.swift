@@ -100,7 +100,7 @@ struct CollectionPages: PageArea {
             return !known.isFollowing && !known.isBlocking
         }
         let view = CollectionView(
-            frame: frame, token: viewer.formToken, problem: outcome.problem, title: collection.name,
+            frame: frame, problem: outcome.problem, title: collection.name,
             language: collection.language,
             owner: .init(
                 name: owner.displayName ?? owner.name.text, url: PagePath.person(owner.name)),
@@ -119,7 +119,6 @@ struct CollectionPages: PageArea {
 
 struct CollectionView: FramedView {
     var frame: Frame
-    var token: String
     var problem: String?
     var title: String
     var language: String?

@@ -78,7 +78,7 @@ struct ListMemberPages: PageArea {
         let others = followed.filter { !members.contains($0.name) }.prefix(Self.suggestedMembers)
         let back = context.request.method == .get ? WayBack.address(context) : path
         let view = ListView(
-            frame: await frames.frame(list.title, at: path, viewer), token: viewer.formToken, problem: outcome.problem,
+            frame: await frames.frame(list.title, at: path, viewer), problem: outcome.problem,
             listURL: PagePath.list(list), title: list.title, fields: ListFields(list, say),
             people: found.accounts.map { member($0, of: list, isSet: true, back: back, viewer) },
             nextURL: found.accounts.count < wanted.limit ? nil : found.oldest.map { "\(path)?before=\($0)" },
@@ -144,7 +144,6 @@ struct ListMemberPages: PageArea {
 
 struct ListView: FramedView {
     var frame: Frame
-    var token: String
     var problem: String?
     /// The list's timeline.
     var listURL: String

@@ -55,8 +55,7 @@ struct ListPages: PageArea {
         let typed = outcome.problem.flatMap { _ in form.flatMap { try? UserList(title: "").changed(by: $0) } }
         let view = ListsView(
             frame: await frames.frame(say("Lists"), at: "/lists", viewer, place: .lists),
-            tabs: CollectionIndexPages.tabsOfLists("/lists", say),
-            token: viewer.formToken, problem: outcome.problem, lists: lists,
+            tabs: CollectionIndexPages.tabsOfLists("/lists", say), problem: outcome.problem, lists: lists,
             fields: ListFields(typed ?? UserList(title: ""), say))
         return .page(view, template: "lists", status: outcome.status)
     }
@@ -101,7 +100,6 @@ struct ListsView: FramedView {
 
     var frame: Frame
     var tabs: [PageTab]
-    var token: String
     var problem: String?
     var lists: [Entry]
     var fields: ListFields

@@ -46,7 +46,6 @@ struct ConversationsView: FramedView {
     }
 
     var frame: Frame
-    var token: String
     /// The one with the newest message comes first.
     var conversations: [Entry]
     let hasConversations: Bool
@@ -55,9 +54,8 @@ struct ConversationsView: FramedView {
     var stream: String?
     var olderURL: String?
 
-    init(frame: Frame, token: String, conversations: [Entry]) {
+    init(frame: Frame, conversations: [Entry]) {
         self.frame = frame
-        self.token = token
         self.conversations = conversations
         hasConversations = !conversations.isEmpty
     }
@@ -81,7 +79,6 @@ struct ConversationView: FramedView {
     }
 
     var frame: Frame
-    var token: String
     var id: String
     var names: String
     /// Everybody who can read the messages, except the reader.
@@ -99,9 +96,8 @@ struct ConversationView: FramedView {
     var stream: String?
     let isAlone: Bool
 
-    init(frame: Frame, token: String, id: String, names: String, people: [Person]) {
+    init(frame: Frame, id: String, names: String, people: [Person]) {
         self.frame = frame
-        self.token = token
         self.id = id
         self.names = names
         self.people = people

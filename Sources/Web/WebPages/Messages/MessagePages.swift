@@ -97,7 +97,6 @@ struct MessagePages: PageArea {
         let say = viewer.say
         var view = ConversationsView(
             frame: await frames.frame(say("Messages"), at: "/messages", viewer, place: .messages),
-            token: viewer.formToken,
             conversations: found.map { ConversationsView.Entry($0, for: user, clock, say) })
         view.hasUnread = timelines.unreadConversations(of: user) > 0
         if before == nil { view.stream = LiveList.messages(nil).address(from: newest) }
@@ -123,7 +122,7 @@ struct MessagePages: PageArea {
         let names = ConversationsView.names(of: conversation.people, say)
         var view = ConversationView(
             frame: await frames.frame(say("Conversation with \(names)"), at: path, viewer, place: .messages),
-            token: viewer.formToken, id: String(id), names: names,
+            id: String(id), names: names,
             people: people.map { .init(name: $0.distinctName, url: PagePath.person($0.name) ?? "/") })
         view.posts = found.posts.map { status in
             let shown = status.withoutNames(of: conversation.people + [user.account])

@@ -36,7 +36,6 @@ package struct DecisionView: Encodable, Sendable {
     var canWithdraw: Bool
     let appealLength = BlogLimits.appealLength
     let answerLength = BlogLimits.suspensionReasonLength
-    var token: String
 
     fileprivate init(_ decision: Decision, _ clock: BlogClock, _ viewer: Viewer) {
         func shown(_ text: String?) -> String? { text?.isEmpty == false ? text : nil }
@@ -45,7 +44,6 @@ package struct DecisionView: Encodable, Sendable {
         let isOwn = viewer.user?.name == decision.name
         id = decision.id.description
         subject = decision.name.text
-        token = viewer.formToken
         (iso, relative) = (Timestamp.iso8601(time), say.time(time, now: clock.now))
         heading =
             switch decision.kind {

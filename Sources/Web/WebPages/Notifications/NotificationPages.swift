@@ -82,7 +82,6 @@ struct NotificationPages: PageArea {
         let view = NotificationsView(
             frame: await frames.frame(
                 tab == .all ? say("Notifications") : say("Mentions"), at: tab.rawValue, viewer, place: .notifications),
-            token: viewer.formToken,
             tabs: NotificationTab.allCases.map {
                 PageTab(url: $0.rawValue, label: $0.label(say), isCurrent: $0 == tab)
             },
@@ -187,7 +186,6 @@ struct NotificationsView: FramedView {
     }
 
     var frame: Frame
-    var token: String
     var tabs: [PageTab]
     /// Says how many people wait for the reader to accept their follow; nil if nobody does.
     var waiting: String?

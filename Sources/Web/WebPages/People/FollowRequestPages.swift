@@ -11,13 +11,11 @@ struct FollowRequestView: Encodable, Sendable {
     var name: String
     /// The path to which the buttons add `/accept` and `/refuse`.
     var path: String
-    var token: String
     var back: String
 
     init(_ account: Account, back: String, _ viewer: Viewer) {
         name = account.plainName
         path = PagePath.id(ofPerson: account.name)
-        token = viewer.formToken
         self.back = back
     }
 }

@@ -60,7 +60,6 @@ struct RelationButton: Encodable, Sendable {
     var state: String?
     /// Whether the button is less prominent than others.
     var isPlain: Bool
-    var token: String
     var back: String
     /// The name that screen readers add to the label, or nil if the button is about the whole page.
     var whose: String?
@@ -72,7 +71,6 @@ struct RelationButton: Encodable, Sendable {
         self.action = action
         self.isSet = isSet
         self.back = back
-        token = viewer.formToken
         self.isPlain = isPlain || isSet
         (label, value) = isSet ? (labels.unset, "no") : (labels.set, "yes")
     }

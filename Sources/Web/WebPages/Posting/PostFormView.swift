@@ -122,8 +122,6 @@ package struct PostFormView: Encodable, Sendable {
     var isMarkdown = false
     var replyPolicies: [Choice]
 
-    /// The session's token. It is empty if anybody may write under any name.
-    var token = ""
     /// Whether the form asks for the author's name.
     var asksForName = true
 
@@ -139,7 +137,6 @@ package struct PostFormView: Encodable, Sendable {
         partsTakeFiles = viewer.uploads?.threadsTakeFiles ?? false
         hasOpenFollowers = viewer.isFederated && viewer.user != nil && !viewer.approvesFollowers
         sendsDirectPosts = viewer.isFederated && viewer.user != nil
-        token = viewer.formToken
         messageLimit = viewer.postLength
         replyPolicies = QuotePolicy.everybody.replyChoices(viewer.say)
         asksForName = viewer.choosesName

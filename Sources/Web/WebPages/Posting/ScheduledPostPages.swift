@@ -60,7 +60,7 @@ struct ScheduledPostPages: PageArea {
                 }, options: details.poll?.options ?? [])
         }
         let view = ScheduledView(
-            frame: await frames.frame(say("Scheduled posts"), at: "/scheduled", viewer), token: viewer.formToken,
+            frame: await frames.frame(say("Scheduled posts"), at: "/scheduled", viewer),
             problem: outcome.problem, posts: posts, hasPosts: !posts.isEmpty,
             hasMissed: posts.contains(where: \.isMissed))
         return .page(view, template: "scheduled", status: outcome.status)
@@ -91,7 +91,6 @@ struct ScheduledView: FramedView {
     }
 
     var frame: Frame
-    var token: String
     var problem: String?
     /// The next post comes first.
     var posts: [Post]

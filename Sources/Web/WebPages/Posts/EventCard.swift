@@ -41,8 +41,7 @@ struct EventCard {
                 """
         }
         return """
-            <form method="post" action="/posts/\(post.description)/vote"><input type="hidden" name="token" value="\(fields.token)">\
-            <input type="hidden" name="back" value="\(fields.back)">\(buttons.joined())</form>\
+            <form method="post" action="/posts/\(post.description)/vote">\(fields.html)\(buttons.joined())</form>\
             <p class="quiet">\(say("Answers show names."))</p>
             """
     }

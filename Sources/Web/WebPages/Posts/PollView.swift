@@ -16,7 +16,7 @@ struct PollView {
     private let emoji: [CustomEmoji]
     private let now: WallTime
     private let say: Language
-    private let form: (action: String, token: String, back: String)?
+    private let form: (action: String, fields: PostFormFields)?
 
     /// - Parameter fields: nil if the reader is not signed in.
     init(
@@ -29,7 +29,7 @@ struct PollView {
         self.now = now
         self.say = say
         let mayVote = results.isOpenToReader && !results.isOver(at: now)
-        form = mayVote ? fields.map { ("/posts/\(post)/vote", $0.token, $0.back) } : nil
+        form = mayVote ? fields.map { ("/posts/\(post)/vote", $0) } : nil
     }
 
     var html: HTML {
@@ -37,19 +37,16 @@ struct PollView {
             ?? "<div class=\"poll\"\(attribute(say.code))>\(standing)<p class=\"quiet\">\(figures)</p></div>\n"
     }
 
-    private func choices(_ form: (action: String, token: String, back: String)) -> HTML {
+    private func choices(_ form: (action: String, fields: PostFormFields)) -> HTML {
         let poll = results.question
         let kind: HTML = poll.isMultiple ? "type=\"checkbox\"" : "type=\"radio\" required"
         let options: [HTML] = poll.options.enumerated().map { number, option in
             "<label><input \(kind) name=\"choice\" value=\"\(number)\"> \(name(option))</label>"
         }
-        let hidden: [HTML] = [("token", form.token), ("back", form.back)].map { name, value in
-            "<input type=\"hidden\" name=\"\(name)\" value=\"\(value)\">"
-        }
         return """
             <form class="poll"\(attribute(say.code)) method="post" action="\(form.action)"><fieldset>\
             <legend class="quiet">\(poll.isMultiple ? say("Choose one or more") : say("Choose one"))</legend>\(options.joined())\
-            </fieldset>\(hidden.joined())<button class="button small plain" type="submit">\(say("Vote"))</button>\
+            </fieldset>\(form.fields.html)<button class="button small plain" type="submit">\(say("Vote"))</button>\
             <p class="quiet">\(figures)</p></form>
 
             """

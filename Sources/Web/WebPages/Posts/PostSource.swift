@@ -1,3 +1,4 @@
+import HTMLTemplates
 import Localization
 import Microblog
 import MicroblogHTTP
@@ -124,6 +125,11 @@ struct PostFormFields: Sendable {
     var back: String
     /// The post where the reader goes on if they mute or block the author.
     var next: String?
+
+    /// Posts are written without templates, so this stands for the partial `token`.
+    var html: HTML {
+        "<input type=\"hidden\" name=\"token\" value=\"\(token)\"><input type=\"hidden\" name=\"back\" value=\"\(back)\">"
+    }
 }
 
 extension PostFormFields {

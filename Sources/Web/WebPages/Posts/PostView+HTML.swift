@@ -161,12 +161,11 @@ extension PostView {
         html += "<details class=\"menu\"><summary>\(label("more", say("More"), 0))</summary><ul>"
         appendMenu(to: &html)
         html += "</ul></details>"
-        func hidden(_ name: HTML, _ value: String) {
-            html += "<input type=\"hidden\" name=\"\(name)\" value=\"\(value)\">"
+        html += PostFormFields(token: token, back: back).html
+        if otherPerson != nil {
+            let posts: String = next.map { "\(id)-\($0)" } ?? id
+            html += "<input type=\"hidden\" name=\"posts\" value=\"\(posts)\">"
         }
-        hidden("token", token)
-        hidden("back", back)
-        if otherPerson != nil { hidden("posts", next.map { "\(id)-\($0)" } ?? id) }
         html += "</form>\n"
     }
 

@@ -139,7 +139,6 @@ struct SecurityPages: PageArea {
         let link = "otpauth://totp/\(issuer):\(change.user.name)?secret=\(key.text)&issuer=\(issuer)"
         let view = AuthenticatorView(
             frame: await frames.frame(say("Add an authenticator app"), at: Self.security, change.viewer),
-            token: change.viewer.formToken,
             ticket: ticket, problem: outcome.problem, key: key.groupedText, link: link, picture: QRCode(link))
         return .page(view, template: "authenticator", status: outcome.status)
     }
@@ -184,7 +183,6 @@ struct SecurityView: FramedView {
 
 struct AuthenticatorView: FramedView {
     var frame: Frame
-    var token: String
     var ticket: String
     var problem: String?
     var key: String

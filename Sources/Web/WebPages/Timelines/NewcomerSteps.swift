@@ -15,7 +15,6 @@ struct NewcomerView: Encodable, Sendable {
         let bytes = PictureFile.byteLimit
     }
 
-    var token: String
     /// Nil if the user has an avatar, or does not want one.
     var pictureForm: PictureForm?
     /// Nil if the user follows enough people, or hid the suggestions.
@@ -83,7 +82,7 @@ struct NewcomerSteps: PageArea {
     func newcomer(_ viewer: Viewer) async -> NewcomerView? {
         guard let user = viewer.user else { return nil }
         let skipped = accounts.preferences(of: user.name).skippedSteps
-        var view = NewcomerView(token: viewer.formToken)
+        var view = NewcomerView()
         if user.account.profile.avatar == nil, !skipped.contains(.picture), !viewer.pictureTypes.isEmpty {
             view.pictureForm = .init(face: Avatar.url(of: user.account), types: viewer.pictureTypes)
         }
