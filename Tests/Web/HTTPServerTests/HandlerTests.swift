@@ -11,7 +11,7 @@ struct HandlerTests {
     private static let get = "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n"
     private static let post = "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 4\r\n\r\n"
     /// The kernel's buffers cannot hold this many bytes.
-    private static let flood = 8 << 20
+    private static let flood = [UInt8](repeating: 0, count: 8 << 20)
     private let notes = Notes()
 
     /// Notes how the work has ended.
@@ -70,11 +70,12 @@ struct HandlerTests {
 
     @Test("a write waits for a client that does not read, and the end of the connection fails reads and writes")
     func closing() async throws {
+        let flood = Self.flood
         try await withListener { request, _ in
             let body = ResponseBody { writer in
                 async let reading: Void = note("read") { _ = try await request.body.collect(upTo: 4) }
                 notes.add("begun")
-                await note("write") { try await writer.write([UInt8](repeating: 0, count: Self.flood)) }
+                await note("write") { try await writer.write(flood) }
                 await reading
             }
             return Response(status: .ok, body: body)
@@ -89,12 +90,14 @@ struct HandlerTests {
 
     @Test("cancelling a task wakes its own write, and no other")
     func cancelledWrite() async throws {
+        // Filling it takes a while, which must not come between a task's note and its write.
+        let flood = Self.flood
         try await withListener { _, _ in
             let body = ResponseBody { writer in
                 let writes = ["first", "second"].map { name in
                     Task {
                         notes.add("begun")
-                        await note(name) { try await writer.write([UInt8](repeating: 0, count: Self.flood)) }
+                        await note(name) { try await writer.write(flood) }
                     }
                 }
                 try await notes.wait(for: "settled")
