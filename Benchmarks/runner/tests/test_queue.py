@@ -24,6 +24,7 @@ class Queue(unittest.TestCase):
         options = work_queue.parse(["--only", "nats,starling"])
         self.assertEqual(options.only, ("starling", "nats"))
         self.assertIn("answers before anything is synced", options.note)
+        self.assertIn("etcd", work_queue.parse([]).note)
         self.assertNotIn("etcd", options.note)
 
     def test_each_system_has_a_colour(self):

@@ -131,10 +131,14 @@ class Figures(unittest.TestCase):
         )
 
     def test_what_was_not_measured_is_left_out(self):
+        def results() -> str:
+            return storage_report.markdown(one, "x.svg").split("## Machine")[0].replace("Restarts, and", "")
+
         one = page()
+        self.assertIn("Restart", results())
         one["results"] = {"simulator": one["results"]["simulator"]}
         self.assertEqual(len(storage_report.figures(one)), 1)
-        self.assertNotIn("Restart", storage_report.markdown(one, "x.svg").split("## Machine")[0].replace("Restarts, and", ""))
+        self.assertNotIn("Restart", results())
 
 
 class Page(unittest.TestCase):

@@ -85,6 +85,7 @@ def post_thread(page):
     """Its draft waits on the page of its topic."""
     page.goto(f"{HERE}/tags/tea")
     page.locator("#message").fill("Part 1")
+    expect(page.locator("#topic")).to_have_value("tea")
     expect(page.locator("#topic")).to_be_hidden()
     page.get_by_label("Write a thread").press("Enter")
     page.keyboard.type("Part 2")

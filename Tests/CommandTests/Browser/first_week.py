@@ -102,6 +102,8 @@ def talk(bob, cy):
     expect(bob.locator("h1")).to_have_text("New post")
     say(bob, "It is on the trailer")
     expect(bob.locator("article", has_text="on the trailer").locator(".audience")).to_have_text("Group: Racing crew")
+    bob.goto("/notifications")
+    expect(bob.locator("main")).to_contain_text("Who has my oar?")
     open_group(bob, "Racing crew", "Settings")
     bob.get_by_label("Only the owners").check()
     go(bob, "button", "Save")
@@ -132,6 +134,8 @@ def meet(ada, bob, cy):
 
 
 def leave(ada, cy):
+    cy.goto("/home")
+    expect(shown(cy, "under the mat")).to_have_count(1)
     open_group(cy, "Racing crew", "Settings")
     cy.locator("summary", has_text="Leave the group").press("Enter")
     go(cy, "button", "Leave the group")

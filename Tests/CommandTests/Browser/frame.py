@@ -14,6 +14,7 @@ TITLES = """titles => titles.filter(one => one.offsetWidth > 1 && one.checkVisib
 
 def follow_first(page):
     expect(page.get_by_role("link", name="Add a passkey")).to_be_visible()
+    expect(page.get_by_text("Nothing yet")).to_have_count(1)
     page.get_by_role("button", name="Follow – alice").click()
     expect(page.locator("article").first).to_be_in_viewport(ratio=1)
     expect(page.get_by_role("button", name="Unfollow – alice")).to_be_in_viewport()

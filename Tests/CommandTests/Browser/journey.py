@@ -136,6 +136,7 @@ def talk(alice, bob):
     alice.goto(f"{HERE}/home")
     expect(alice.get_by_text("Two sugars")).to_be_visible()
     # By her own clock.
+    assert re.search(r'<time[^>]*title="[^"]*UTC', alice.request.get(alice.url).text())
     expect(alice.locator(".when time").first).not_to_have_attribute("title", re.compile("UTC"))
     return re.search(r'href="(/@\w+/\d+)#compose"', alice.content()).group(1)
 
@@ -355,6 +356,7 @@ def read_on(bob):
     app = app_of(THERE, "bob")
     for number in range(35):
         post(app, THERE, f"Number {number} #numbers")
+    assert "Older posts" in bob.request.get(f"{THERE}/tags/numbers").text()
     bob.goto(f"{THERE}/tags/numbers")
     bob.evaluate("scrollTo(0, document.body.scrollHeight)")
     expect(bob.locator("article")).to_have_count(35)

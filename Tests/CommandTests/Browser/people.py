@@ -301,6 +301,7 @@ def read_a_lot(theo, apps, album):
     post(apps["claire"], HERE, "J'ai faim", language="fr")
     theo.goto(f"{HERE}/")
     expect(theo.get_by_text("J'ai faim")).to_be_visible()
+    expect(theo.get_by_text("AI wrote my shopping list")).to_have_count(1)
     expect(theo.get_by_text("AI wrote my shopping list")).to_be_hidden()
     open_menu(theo, "J'ai faim")
     theo.get_by_role("link", name="Quote", exact=True).click()

@@ -129,6 +129,7 @@ def keep_dots_and_place(page, author):
 def choose_how_to_read(page, author):
     post(author, HERE, "Note 902.", spoiler_text="Tea")
     post(author, HERE, "Note 903.", language="de")
+    assert "Note 903." in page.request.get(f"{HERE}/home").text()
     page.goto(f"{HERE}/account/preferences")
     page.get_by_label("Colours").select_option("dark")
     page.get_by_label("Always open content warnings").check()

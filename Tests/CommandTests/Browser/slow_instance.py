@@ -69,7 +69,7 @@ def like_among_pictures(page, app, name):
 
 
 def open_a_profile(page):
-    page.goto(f"{HERE}/@bea@b.example", wait_until="commit")
+    assert 'id="coming"' in page.goto(f"{HERE}/@bea@b.example", wait_until="commit").text()
     released["outbox"].set()
     expect(page.locator("article", has_text="latecomer")).to_be_visible()
     expect(page.locator("#coming")).to_have_count(0)

@@ -86,7 +86,8 @@ assert arrive("Create", 2)["object"]["to"] == [f"{me}/followers"]
 ada.status_post("secret", visibility="direct")
 brief = ada.status_post("brief")
 arrive("Create", 3)
-ada.status_delete(brief)
+# Only a deletion on a page can be undone.
+admin.fill_in(f"/posts/{brief['id']}/edit", f"/posts/{brief['id']}/delete")
 admin.fill_in(f"/posts/{brief['id']}/deleted", f"/posts/{brief['id']}/restore")
 later = ada.status_post("later", visibility="unlisted")
 assert arrive("Create", 4)["object"]["id"] == later["uri"]

@@ -164,8 +164,10 @@ assert talk["unread"] and talk["accounts"][0]["id"] == bobs["id"] and "between u
 assert not a.conversations_read(talk["id"])["unread"]
 
 # Muting, blocking.
+noise = b.status_post("soon muted")
+assert noise["id"] in others(a.timeline_home())
 a.account_mute(bobs["id"])
-assert first["id"] not in others(a.timeline_home())
+assert noise["id"] not in others(a.timeline_home())
 a.account_unmute(bobs["id"])
 b.account_block(me["id"])
 assert not a.account_relationships(bobs["id"])[0]["following"]

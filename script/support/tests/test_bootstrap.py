@@ -38,7 +38,10 @@ class BootstrapTests(unittest.TestCase):
                 self.assertIn(f"Debian calls: {package}\n", self.bootstrap(grep=grep)[1])
 
     def test_macos_is_sent_to_a_container_before_any_password(self):
-        status, said = self.bootstrap(uname="echo Darwin", sudo="echo Password >&2")
+        # Root runs apt-get without sudo.
+        system = dict.fromkeys(("sudo", "apt-get"), "echo Password >&2; exit 9") | {"ldconfig": WITHOUT_VIPS}
+        self.assertIn("Password", self.bootstrap(**system)[1])
+        status, said = self.bootstrap(uname="echo Darwin", **system)
         self.assertEqual(status, 1)
         self.assertRegex(said, "(?s)needs Linux.*docker")
         self.assertNotIn("Password", said)
