@@ -59,6 +59,16 @@ struct StreamTests {
         try await follow(app.client, app, query)
     }
 
+    /// Posts, and waits for the event. Events follow the response, so a stream that begins right after it could still get this one.
+    /// - Returns: the post's id.
+    private func postAndAwaitEvent(_ text: String, by app: Application, _ people: People) async throws -> String {
+        let socket = try await follow(app, "public")
+        let id = try await people.post(text, by: app)
+        _ = try #require(await socket.text(with: id))
+        try await socket.hangUp()
+        return id
+    }
+
     private func kinds(_ events: [String]) -> [String] {
         events.compactMap { $0.firstMatch(of: #/"event":"([\w.]+)"/#).map { String($0.1) } }
     }
@@ -77,7 +87,7 @@ struct StreamTests {
     @Test("a user whom a reply also names twice is notified once, and the reply has its parent from the start")
     func toldOnce() async throws {
         try await withPeople { people in
-            let first = try await people.post("hello", by: people.alice)
+            let first = try await postAndAwaitEvent("hello", by: people.alice, people)
             let socket = try await follow(people.alice, "user")
             let answer = #","in_reply_to_id":"\#(first)""#
             _ = try await people.post("@alice @ALICE hi", answer, by: people.bob)
@@ -153,7 +163,7 @@ struct StreamTests {
     func mutedPeople() async throws {
         for verb in ["mute", "block"] {
             try await withPeople { people in
-                let post = try await people.post("mine", by: people.alice)
+                let post = try await postAndAwaitEvent("mine", by: people.alice, people)
                 try await people.relate(people.alice, verb, "bob")
                 let sockets = try await [
                     follow(people.alice, "public"), follow(people.alice, "hashtag&tag=tea"),
@@ -192,7 +202,7 @@ struct StreamTests {
     func kindsOfPublicStreams() async throws {
         try await withPeople { people in
             let sockets = try await [follow(people.alice, "public:media"), follow(people.alice, "public:remote")]
-            _ = try await people.post("words", by: people.bob)
+            _ = try await postAndAwaitEvent("words", by: people.bob, people)
             for socket in sockets {
                 try await socket.say(#"{"type":"subscribe","stream":"public"}"#)
                 try await socket.say(#"{"type":"subscribe","stream":"?"}"#)
