@@ -122,13 +122,14 @@ struct DeliveryTests {
             for number in 1...3 { _ = try await site.post("number \(number)") }
             // The other instance need not wait.
             try await eventually("c.example has all") { peer.types(at: "c.example").count == 4 }
+            // The first request to b.example may still be on its way.
+            try await waitUntilNobodySends(time.store)
             isDown.value = false
             func texts() -> [String] {
                 peer.arrivals.filter { $0.host == "b.example" }.compactMap { $0.activity["object"]?["content"]?.string }
             }
             // This was refused.
             #expect(texts() == ["<p>number 1</p>"])
-            try await waitUntilNobodySends(time.store)
             await time.pass(seconds: 100)
             _ = try await site.post("number 4")
             try await eventually("b.example has all") { texts().count >= 5 }
