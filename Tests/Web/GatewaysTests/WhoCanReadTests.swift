@@ -143,7 +143,8 @@ struct WhoCanReadTests {
     @Test("members-only posts and closed sites are hidden where the table says so", arguments: [false, true])
     func members(isClosed: Bool) async throws {
         let table = try Self.table("members only: visitor")
-        try await withServer { client in
+        // A heartbeat would end the visitor's streams while the site is closed.
+        try await withServer(heartbeat: .seconds(3_600)) { client in
             let (admin, bob) = (TestBrowser(client, "ann"), TestBrowser(client, "bob"))
             try await admin.setUp()
             try await bob.signUp(invitedBy: admin)
