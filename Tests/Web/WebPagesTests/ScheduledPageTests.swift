@@ -25,7 +25,7 @@ struct ScheduledPageTests {
             try #require(ids.count == 2)
 
             let (own, foreign) = (("token", try await bob.token()), ("token", try await alice.token()))
-            #expect(try await !alice.get("/scheduled").body.contains("two"))
+            #expect(try await !alice.get("/scheduled").body.contains("one &lt;b&gt;"))
             for action in ["cancel", "publish"] {
                 #expect(try await alice.send("/scheduled/\(ids[0])/\(action)", [foreign]).status == 422)
             }
