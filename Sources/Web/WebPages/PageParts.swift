@@ -15,7 +15,6 @@ package final class PageParts: Sendable {
     let tuples: TupleRoutes
     /// This server's secret for making the first account.
     let setupSecret: String
-    let uploadOptions: UploadOptions
     let groupOptions = KnownGroupOptions()
     let renderedPosts: RenderedPosts
     let pageCache: ResponseCache<CachedPage>
@@ -34,7 +33,6 @@ package final class PageParts: Sendable {
         self.passwords = passwords
         self.tuples = tuples
         self.setupSecret = setupSecret
-        uploadOptions = UploadOptions(pictures: microblog.pictures, site: microblog.site)
         renderedPosts = RenderedPosts(byteLimit: caches.renderedPosts)
         pageCache = ResponseCache(byteLimit: caches.responses)
     }

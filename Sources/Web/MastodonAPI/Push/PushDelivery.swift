@@ -11,7 +11,7 @@ import TupleSpace
 /// Every server sees each notification. The first one checks at once whether another server has it, and the next one some seconds later. A server
 /// that finds it free claims it by a tuple with a lease. So it is sent once, and if its server dies, a little later by another. A queue would need
 /// one more write for each notification. Notifications that a push service wants later are kept as tuples: see `PostponedPush`.
-package final class PushDelivery: Sendable {
+package final class PushDelivery: ServiceUser, Sendable {
     package struct Times: Sendable {
         /// The time between the checks of two servers, and between two checks of one server that waits for another.
         package var turn = Duration.seconds(5)
@@ -29,10 +29,7 @@ package final class PushDelivery: Sendable {
     /// How long a request may still take when this server stops.
     private static let grace = Duration.seconds(3)
 
-    private let notifications: NotificationService
-    private let view: BlogView
-    private let clock: BlogClock
-    private let pushTokens: PushTokens
+    let microblog: Microblog
     private let times: Times
     /// The number of servers that check a notification before this one. It depends on the given number.
     private let rank: @Sendable (UInt64) async -> Int
@@ -47,15 +44,12 @@ package final class PushDelivery: Sendable {
         microblog: Microblog, http: OutgoingHTTP, times: Times = Times(), logger: Logger,
         server: @escaping @Sendable () async -> String, rank: @escaping @Sendable (UInt64) async -> Int
     ) {
-        notifications = microblog.notifications
-        view = microblog.view
-        clock = microblog.clock
-        pushTokens = PushTokens(microblog: microblog)
+        self.microblog = microblog
         self.times = times
         self.rank = rank
         log = PushLog(logger)
         writer = PushWriter(microblog: microblog)
-        sender = PushSender(notifications: notifications, clock: clock, http: http, log: log, server: server)
+        sender = PushSender(microblog: microblog, http: http, log: log, server: server)
     }
 
     package var metrics: MetricFamily { sender.metrics }

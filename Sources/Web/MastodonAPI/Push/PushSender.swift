@@ -7,7 +7,7 @@ import TupleSpace
 import WebBasics
 
 /// Sends messages to push services, and tells operators why that fails.
-final class PushSender: Sendable {
+final class PushSender: ServiceUser {
     /// The result of one attempt.
     enum Outcome {
         /// The push service has accepted the message, or never will.
@@ -20,8 +20,7 @@ final class PushSender: Sendable {
         var hasAnswered: Bool { if case .over = self { true } else { false } }
     }
 
-    private let notifications: NotificationService
-    private let clock: BlogClock
+    let microblog: Microblog
     private let http: OutgoingHTTP
     private let log: PushLog
     /// The name of this server.
@@ -30,12 +29,8 @@ final class PushSender: Sendable {
     /// The number of responses with each status.
     private let answers = Mutex<[String: Int]>([:])
 
-    init(
-        notifications: NotificationService, clock: BlogClock, http: OutgoingHTTP, log: PushLog,
-        server: @escaping @Sendable () async -> String
-    ) {
-        self.notifications = notifications
-        self.clock = clock
+    init(microblog: Microblog, http: OutgoingHTTP, log: PushLog, server: @escaping @Sendable () async -> String) {
+        self.microblog = microblog
         self.http = http
         self.log = log
         self.server = server

@@ -7,11 +7,9 @@ import TupleJSON
 
 /// The streams that a WebSocket's client follows. It sends `{"type":"subscribe","stream":"hashtag","tag":"tea"}` and `unsubscribe` as often as it
 /// likes.
-struct StreamSession: Sendable {
+struct StreamSession: APIPart {
+    let parts: APIParts
     let call: Call
-    let streams: MastodonStreams
-    private let relationships: RelationshipService
-    private let openRequests: OpenRequests
     private let socket: WebSocket
     private let outlet: StreamOutlet
 
@@ -21,14 +19,9 @@ struct StreamSession: Sendable {
         var ticket: OpenRequests.Ticket?
     }
 
-    init(
-        call: Call, streams: MastodonStreams, relationships: RelationshipService, openRequests: OpenRequests,
-        socket: WebSocket
-    ) {
+    init(parts: APIParts, call: Call, socket: WebSocket) {
+        self.parts = parts
         self.call = call
-        self.streams = streams
-        self.relationships = relationships
-        self.openRequests = openRequests
         self.socket = socket
         outlet = StreamOutlet(connection: call.context.connection)
     }

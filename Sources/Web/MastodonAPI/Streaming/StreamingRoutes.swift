@@ -69,8 +69,7 @@ struct StreamingRoutes: APIArea {
     private func webSocket(_ call: Call, _ name: String?) async throws -> Response {
         let ticket = try openRequests.enter(.stream, for: call.context.caller.name)
         return try call.context.webSocket { socket in
-            let session = StreamSession(
-                call: call, streams: streams, relationships: relationships, openRequests: openRequests, socket: socket)
+            let session = StreamSession(parts: parts, call: call, socket: socket)
             _ = try? await ticket.run(on: call.context.connection) {
                 await withThrowingTaskGroup(of: Void.self) { group in
                     group.addTask { await session.listen(beginningWith: name) }

@@ -54,14 +54,8 @@ package struct Viewer: Sendable {
 }
 
 /// Says which files this server accepts. Few pages ask, so a viewer holds only a reference.
-final class UploadOptions: Sendable {
-    private let pictures: PictureService
-    private let site: SiteService
-
-    init(pictures: PictureService, site: SiteService) {
-        self.pictures = pictures
-        self.site = site
-    }
+struct UploadOptions: PagePart {
+    let parts: PageParts
 
     var pictureTypes: String { pictures.pictureTypes }
     var pictureFormats: String { pictures.pictureFormats.names }

@@ -16,14 +16,14 @@ package struct Viewers: PagePart {
         guard let user = try await webSessions.user(context) else {
             // If the session ended while the user wrote, the form is shown again, with its picture fields.
             return Viewer(
-                hasAccounts: hasAccounts, uploads: parts.uploadOptions, access: access.current,
+                hasAccounts: hasAccounts, uploads: UploadOptions(parts: parts), access: access.current,
                 isFederated: isFederated, say: say)
         }
         context.refusal.isAbout(user.name.text)
         let preferences = accounts.preferences(of: user.name)
         return Viewer(
             user: user, hasAccounts: hasAccounts, formToken: try await webSessions.formToken(user),
-            uploads: parts.uploadOptions,
+            uploads: UploadOptions(parts: parts),
             visibility: preferences.visibility, access: access.current,
             writtenLanguage: preferences.language ?? Self.browserLanguage(context),
             quotePolicy: preferences.quotePolicy, postLength: site.current.postLength,
