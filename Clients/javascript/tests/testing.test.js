@@ -19,7 +19,6 @@ for (const each of CASES) test(`verbs: ${each.name}`, async (context) => await r
 test("delays, retries and schedules follow the clock of the test", async (context) => {
     const { client, queue } = await quiet(context);
     const id = await queue.add("ann", { delay: 3600, attempts: 2, backoff: 86_400 });
-    await queue.schedule("digest", "@weekly", "digest", { unique: "digest" });
     const done = [];
     const work = () => queue.work((job, { attempt }) => (job === "ann" && attempt === 1 ? assert.fail("away") : void done.push(job)), { timeout: 0 });
     await work();
@@ -27,6 +26,8 @@ test("delays, retries and schedules follow the clock of the test", async (contex
     client.advance(3600);
     await work();
     assert.match((await queue.state(id)).traceback, /away\n {4}at /);
+    // Set an hour earlier, it would run twice late on a Saturday.
+    await queue.schedule("digest", "@weekly", "digest", { unique: "digest" });
     client.advance(7 * 86_400);
     await work();
     assert.deepEqual(done.sort(), ["ann", "digest"]);

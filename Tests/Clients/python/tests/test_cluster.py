@@ -1,6 +1,7 @@
 import asyncio
 import unittest
 from types import SimpleNamespace
+from unittest import mock
 
 from starling.cluster import Cluster
 from starling.errors import StarlingError
@@ -28,6 +29,8 @@ class Server:
 class ClusterTests(unittest.IsolatedAsyncioTestCase):
     async def test_an_attempt_that_had_no_time_hides_no_reason(self):
         server = Server()
+        # The request's time passes only during its second attempt.
+        self.enterContext(mock.patch("starling.cluster.time", monotonic=lambda: 0.3 if server.questions > 1 else 0))
         operation = SimpleNamespace(timeout=0, hurry=None, changes=False, later=lambda _: operation, explained=lambda error: error)
         with self.assertRaisesRegex(StarlingError, "there is no leader"):
             await Cluster([server], "", 0.3).ask(operation)

@@ -19,7 +19,6 @@ class TestingTests(unittest.TestCase):
 
     def test_delays_retries_and_schedules_follow_the_clock_of_the_test(self):
         id = self.queue.add("ann", delay=3600, attempts=2, backoff=86_400)
-        self.queue.schedule("digest", "@weekly", "digest", unique="digest")
         done = []
 
         def send(job, current):
@@ -32,6 +31,8 @@ class TestingTests(unittest.TestCase):
         self.client.advance(3600)
         self.queue.work(send, timeout=0)
         self.assertIn("in send", self.queue.state(id).traceback)
+        # Set an hour earlier, it would run twice late on a Saturday.
+        self.queue.schedule("digest", "@weekly", "digest", unique="digest")
         self.client.advance(7 * 86_400)
         self.queue.work(send, timeout=0)
         self.assertEqual(sorted(done), ["ann", "digest"])
@@ -149,7 +150,8 @@ class AsyncTestingTests(unittest.IsolatedAsyncioTestCase):
 
         async with testing.connect_async() as client:
             queue = client.queue("mail")
-            await queue.add_all(["slow", "quick"], limit=0.2, attempts=1)
+            await queue.add("slow", limit=0.2, attempts=1)
+            await queue.add("quick", attempts=1)
             self.assertEqual(await queue.work(stubborn, timeout=0), 1)
             released.set()
 
