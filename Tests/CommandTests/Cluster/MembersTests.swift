@@ -71,12 +71,11 @@ import Waiting
             try await cluster.waitUntil("d", says: "server d is a member of cluster")
             // Added first, asked then.
             let (directory, environment) = (cluster.directory, cluster.environment())
-            async let waiting = Program.run(["cluster", "add", "e", "--yes"], in: directory, environment: environment)
-            try await Task.sleep(for: .milliseconds(300))
+            let adding = try RunningProgram(["cluster", "add", "e", "--yes"], in: directory, environment: environment)
+            try await adding.waitUntil(says: "waiting for server e to ask")
             let base = try cluster.startJoining("e")
-            let second = try await waiting
-            #expect(second.code == 0 && second.errors.contains("waiting for server e to ask"), "\(second)")
-            #expect(second.output.contains("Now: 3 voters (a, d and e): 1 of them may fail at once"))
+            #expect(try await adding.end() == 0, "\(adding.said)")
+            #expect(adding.said.contains("Now: 3 voters (a, d and e): 1 of them may fail at once"))
             let grown = try await Self.status(cluster) { $0.voters.count == 3 }
             #expect(grown.voters == ["a", "d", "e"] && grown.joining.isEmpty)
             // The data is available at the new addresses, and the program finds them.
