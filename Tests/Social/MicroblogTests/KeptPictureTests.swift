@@ -1,4 +1,5 @@
 import Blobs
+import Federation
 @testable import BlogIndexing
 @testable import BlogMedia
 import InputFiles
@@ -190,6 +191,16 @@ struct KeptPictureTests {
                 let shown = blog.pictures.shown(posted, of: "bob", for: "bob").image
                 return (shown.width, shown.height) == (32, 48)
             }
+        }
+    }
+
+    @Test("an attachment of an unknown kind is not shown as a picture")
+    func unknownKind() async throws {
+        try await TestMicroblog.use { test in
+            var file = AttachedPicture(id: TupleID(1), description: "", width: 0, height: 0)
+            #expect(test.microblog.pictures.shown(file, of: "bob", for: "bob").kind == .image)
+            file.kind = MediaKind(stored: "hologram")
+            #expect(test.microblog.pictures.shown(file, of: "bob", for: "bob").kind == .unknown)
         }
     }
 

@@ -1,5 +1,6 @@
 import Base64Coding
 import BlogModel
+import Federation
 import Sodium
 import TupleSpace
 
@@ -94,6 +95,8 @@ package struct PictureAccess {
             signature = "?key=\(Self.key(ofPicture: id, of: owner, for: readers, secret))"
         }
         var shown = ShownPicture(image: image, address: "/media/\(id)\(signature)")
+        // A later release's kind of file must not be shown as a picture. The record decides among the known kinds.
+        if image.kind == .unknown { shown.kind = .unknown }
         // A post may claim to show somebody else's image. Its author must not learn anything about that image.
         guard let record, record.owner == owner, let files = record.files else { return shown }
         shown.image.width = record.width
