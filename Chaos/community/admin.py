@@ -43,6 +43,20 @@ class Admin:
     def keep_two_backups(self, server: Server) -> bool:
         return self.submit(server, "/admin/backups", "/admin/backups/plan", kept="2")
 
+    def plan_nightly_backups(self, server: Server) -> bool:
+        return self.submit(server, "/admin/backups", "/admin/backups/plan", nightly="yes")
+
+    def is_asked_to_open(self, server: Server) -> bool:
+        browser = self.browser(server)
+        browser.request("GET", "/admin/backups")
+        return browser.page.has_form("/admin/backups/reopen")
+
+    def open_site(self, server: Server) -> bool:
+        return self.submit(server, "/admin/backups", "/admin/backups/reopen")
+
+    def is_warned_of_copy(self, server: Server) -> bool:
+        return "The latest changes are not copied" in self.browser(server).request("GET", "/admin/backups").text
+
     def begin_backup(self, server: Server) -> bool:
         return self.submit(server, "/admin/backups", "/admin/backups/make")
 

@@ -19,7 +19,7 @@ def text(post: Post, version: int) -> str:
     """Texts are long, so that a few posts fill several pages of the tuple file."""
     mentions = [f"@{name}" for name in AUTHORS if name != post.author and post.visibility == "direct"]
     groups = [f"!{GROUP}"] if post.visibility == "group" else []
-    return " ".join([f"{label(post)}{version}", *mentions, *groups, *["murmuration"] * 30])
+    return " ".join([*groups, f"{label(post)}{version}", *mentions, *["murmuration"] * 30])
 
 
 @dataclass(frozen=True)
@@ -50,9 +50,11 @@ class Community:
 
     def identify(self, content: str) -> tuple[Post, int]:
         """The post and the version that have this HTML."""
-        words = re.sub("<[^>]*>", "", content).removeprefix(f"🔒 {GROUP}")
+        words = re.sub("<[^>]*>", "", content).removeprefix(f"🔒 !{GROUP.lower()}")
+        # Release 0.4.0 begins with the group's title, and keeps its name in the text.
+        words = words.removeprefix(f"🔒 {GROUP}!{GROUP} ")
         if (found := re.match(r"note (\d+) version (\d+)", words)) and int(found[1]) < len(self.posts):
             post, version = self.posts[int(found[1])], int(found[2])
-            if words == text(post, version):
+            if words == text(post, version).removeprefix(f"!{GROUP} "):
                 return post, version
         raise Violation(f"nobody wrote this text: {words}")

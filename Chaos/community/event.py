@@ -72,7 +72,7 @@ class Event:
 
     def check_notifications(self, server: Server) -> bool:
         is_due = self.is_answered_in_time and time.time() > self.reminder_time
-        notifications, path = [], "/api/v1/notifications?types[]=status&limit=80"
+        notifications, path = [], "/api/v1/notifications?types[]=status&types[]=mention&limit=80"
         while path:
             if (response := server.ask("GET", path, self.community.token(GUEST))).status != 200:
                 return False

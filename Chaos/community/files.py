@@ -8,6 +8,7 @@ from cluster import Cluster
 from community import Community
 from model import Floor, Violation
 from readers import Readers
+from restoring import awaits_admin, restore_by_command
 from server_process import Server
 from servers import Failed
 
@@ -54,3 +55,14 @@ def check_backups(cluster: Cluster, server: Server, community: Community, floor:
                 readers.read_everything(restored.servers[0])
             except Violation as violation:
                 raise Violation(f"after a restore of {backup.name}: {violation}") from None
+
+
+def check_copied_log(cluster: Cluster, server: Server, community: Community) -> None:
+    """The server's folder of backups must become a site that opens by itself, and has all acknowledged changes and their pictures."""
+    restored = Cluster(cluster.build, cluster.folder / "replayed", 1, cluster.host, cluster.watch, cluster.port + 10)
+    restore_by_command(restored, server.data / "backups")
+    readers = Readers(dataclasses.replace(community, floors={}), cluster.watch)
+    with restored:
+        if awaits_admin(restored.servers[0], community):
+            raise Violation(f"after a replay of the log that {server.name} copied, the site stays closed")
+        readers.read_everything(restored.servers[0])

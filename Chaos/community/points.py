@@ -24,11 +24,14 @@ FILES = {
     "upload": "upload-*",
     "new-picture": "blobs/*.tmp",
     "picture-folder": "blobs/??",
-    "latest-state": "latest-state*",
     "backup": "backups/starling-*.snapshot",
     "new-backup": "backups/starling-*.tmp",
     "backup-folder": "backups",
     "backup-picture": "backups/pictures/??/*",
+    "copied-log": "backups/copied-log/*.log",
+    "copied-media": "backups/copied-log/*.media",
+    "new-copy": "backups/copied-log/*.tmp",
+    "copy-folder": "backups/copied-log",
 }
 
 # The operations of each scene, by file. With "*4", a seed chooses among the first four occurrences.
@@ -39,7 +42,6 @@ OPERATIONS = {
         "new-picture": "write*2 sync*2",
         "picture": "rename*2 open*4 read*4",
         "search": "write*4",
-        "latest-state": "write rename",
     },
     "first-move": {"tuples": "open*4 write*9 sync*4 rename"},
     "snapshot": {
@@ -57,7 +59,10 @@ OPERATIONS = {
         "backup": "rename stat*6 read*6 remove",
         "backup-folder": "list*4",
         "backup-picture": "write read*3",
+        "copied-log": "remove",
+        "copy-folder": "list*3",
     },
+    "copy": {"new-copy": "write*4 sync*4", "copied-log": "rename*2", "copied-media": "rename*2", "copy-folder": "sync*4"},
     "start": {
         "directory": "list*4",
         "identity": "read",
@@ -129,6 +134,29 @@ class Plan:
         return random.Random(f"{self.seed} {purpose}")
 
 
+# The scenes that end with the loss of all disks, and their numbers of servers.
+LOSSES = {"new-leader": 3, "paused-copier": 3, "behind": 1, "stale": 1, "gap": 1, "damage": 1, "second": 1, "upgrade": 3}
+LOSS_PART = "losses"
+
+
+@dataclass(frozen=True)
+class Loss:
+    """One trial that loses all disks, and restores. With an even seed, the old posts are in a tuple file."""
+
+    seed: int
+    scene: str
+
+    def __str__(self) -> str:
+        return f"--seed {self.seed} --loss {self.scene}"
+
+    @property
+    def size(self) -> int:
+        return LOSSES[self.scene]
+
+    def dice(self, purpose: str) -> random.Random:
+        return random.Random(f"{self.seed} {purpose}")
+
+
 def choose(seed: int, points: list[Point], action: str | None = None, size: int | None = None) -> Plan:
     dice = random.Random(seed)
     point = dice.choice(points)
@@ -146,6 +174,7 @@ QUICK = [
     Plan(3, POINTS["lone-start:read:log"], "kill", 3),
     Plan(4, POINTS["rebuild:sync:new-index"], "delay", 3),
 ]
+QUICK_LOSS = Loss(8, "new-leader")
 
 PART_SIZE = 9
 

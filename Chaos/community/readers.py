@@ -83,17 +83,25 @@ class Readers:
         with self.lock:
             floor = self.floor(server) if self.is_restored else self.floor(server) | self.model.latest()
             expected = [post for post in self.community.posts if post.author == author]
-        path = f"/api/v1/accounts/{self.community.accounts[author]}/statuses?consistency=linearizable&limit=40"
-        statuses, page = [], path
+        status, statuses = self.list_profile(server, session, author)
+        if status in (200, 404):
+            with self.checking(server, self.profile_path(author)):
+                self.check(server, floor, session, statuses, expected)
+        return status in (200, 401, 404)
+
+    def profile_path(self, author: str) -> str:
+        return f"/api/v1/accounts/{self.community.accounts[author]}/statuses?consistency=linearizable&limit=40"
+
+    def list_profile(self, server: Server, session: str | None, author: str) -> tuple[int, list[Any]]:
+        """The status of the last response, and the posts of all pages."""
+        page = path = self.profile_path(author)
+        statuses = []
         while (response := self.get(server, page, session)).status == 200:
             statuses += response.json()
             if not (older := re.search(r'(max_id=\d+)[^>]*>; rel="next"', response.headers.get("Link", ""))):
                 break
             page = f"{path}&{older[1]}"
-        if response.status in (200, 404):
-            with self.checking(server, path):
-                self.check(server, floor, session, statuses, expected)
-        return response.status in (200, 401, 404)
+        return response.status, statuses
 
     def search(self, server: Server, session: str, post: Post) -> bool:
         """Returns whether the post was found. The search may lag, but must show nothing that is outdated or forbidden."""

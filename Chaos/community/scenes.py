@@ -38,6 +38,7 @@ class Scenes:
             "first-move": self.snapshot,
             "snapshot": self.snapshot,
             "backup": self.backup,
+            "copy": self.copy,
             "start": self.start,
             "lone-start": self.lone_start,
             "catch-up": self.catch_up,
@@ -88,6 +89,17 @@ class Scenes:
         self.read_during_fault()
         # A backup that goes on may still delete files. One whose snapshot has failed waits for minutes.
         self.watch.holds_within(3, partial(self.admin.is_idle, self.victim))
+
+    def copy(self) -> None:
+        def step() -> None:
+            self.writers.post(self.victim, has_picture=True)
+            self.watch.sleep(0.5)
+
+        self.watch.until("a backup begins", partial(self.admin.begin_backup, self.victim))
+        self.watch.until("the backup ends", partial(self.admin.is_idle, self.victim))
+        self.withdraw()
+        self.fault.arm()
+        self.fault.provoke(step)
 
     def start(self) -> None:
         def step() -> None:

@@ -14,8 +14,8 @@ from servers import BROKEN, Response
 from watch import Watch
 
 # With little memory and a short log, half a MiB causes a snapshot and a move, and leaves a paused follower behind.
-SETTINGS = ["--memory-mebibytes", "4", "--segment-mebibytes", "1", "--trailing-entries", "10"]
-SETTINGS += ["--no-request-limits", "--password-rounds", "10"]
+SETTINGS = ["--memory-mebibytes", "4", "--segment-mebibytes", "1", "--no-request-limits", "--password-rounds", "10"]
+SHORT_LOG = ["--trailing-entries", "10"]
 # The statuses in RestartPreventExitStatus of the package's service, and crashes.
 FORBIDDEN_ENDS = (2, 6, -signal.SIGABRT, -signal.SIGSEGV, -signal.SIGBUS, -signal.SIGILL, -signal.SIGTRAP)
 FAILED_STARTS = 4
@@ -33,6 +33,8 @@ class Server:
     def __init__(self, plain: servers.Server, library: Path, watch: Watch) -> None:
         self.plain, self.data, self.name, self.watch = plain, plain.data, plain.name, watch
         self.disk = Disk(self.data, library)
+        # A scene may change these before the next start.
+        self.settings = [*SETTINGS, *SHORT_LOG]
         # None while the server is meant to be down.
         self.process: servers.Process | None = None
         self.lock = threading.RLock()
@@ -48,7 +50,10 @@ class Server:
     def start(self) -> None:
         with self.lock:
             if not self.process and not self.watch.is_over.is_set():
-                self.process = self.plain.start(*SETTINGS, "--log-format", "text", more=self.disk.environment)
+                # A wrong clock is a preloaded library, too.
+                libraries = f"{self.disk.environment['LD_PRELOAD']} {self.plain.program.environment.get('LD_PRELOAD', '')}"
+                more = self.disk.environment | {"LD_PRELOAD": libraries}
+                self.process = self.plain.start(*self.settings, "--log-format", "text", more=more)
 
     def kill(self) -> None:
         with self.lock:

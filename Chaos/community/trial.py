@@ -1,16 +1,19 @@
 """One trial: a copy of a site, members who use it, one fault, and the checks afterwards."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 
 from cluster import Cluster
+from copied_log import await_copy
 from event import Event
 from fault import Fault
-from files import check_backups, check_nothing_discarded, check_state_without_peers
-from points import Plan
+from files import check_backups, check_copied_log, check_nothing_discarded, check_state_without_peers
+from losses import Losses
+from points import Loss, Plan
 from readers import Readers
 from scenes import Scenes
+from server_process import Build
 from sites import Sites
 from watch import Watch
 from writers import Writers
@@ -27,17 +30,24 @@ class Outcome:
     has_fired: bool = False
     changes: int = 0
     reads: int = 0
+    # The seconds of acknowledged changes that each restore has lost.
+    losses: list[float] = field(default_factory=list)
 
 
-def run_trial(plan: Plan, sites: Sites, folder: Path, patience: float) -> Outcome:
+def run_trial(plan: Plan | Loss, sites: Sites, build: Build, folder: Path, patience: float) -> Outcome:
+    """The site may be that of an earlier release. `build` is the program under test."""
     watch = Watch(patience)
     outcome = Outcome(watch.violations)
     with watch.recording():
-        cluster, community = sites.copy(plan.point.scene != "first-move", folder, watch)
+        has_tuple_file = plan.seed % 2 == 0 if isinstance(plan, Loss) else plan.point.scene != "first-move"
+        cluster, community = sites.copy(has_tuple_file, folder, watch)
         readers = Readers(community, watch)
         writers = Writers(cluster, readers, plan.dice("changes"))
-        with cluster, watch.recording():
-            play(plan, cluster, readers, writers)
+        if isinstance(plan, Loss):
+            outcome.losses = Losses(plan, writers, build).play()
+        else:
+            with cluster, watch.recording():
+                play(plan, cluster, readers, writers)
         for server in cluster.servers:
             check_nothing_discarded(server, community)
         outcome.has_fired = any(server.disk.has_fired() for server in cluster.servers)
@@ -74,6 +84,10 @@ def play(plan: Plan, cluster: Cluster, readers: Readers, writers: Writers) -> No
         victim.restart_cleanly()
         readers.read_everything(victim)
         event.check(victim)
+        if plan.point.scene in ("backup", "copy"):
+            await_copy(victim, victim.data / "backups")
         cluster.kill()
     if plan.point.scene == "backup":
         check_backups(cluster, victim, community, beginning)
+    if plan.point.scene in ("backup", "copy"):
+        check_copied_log(cluster, victim, community)

@@ -4,6 +4,7 @@ import hashlib
 import random
 import struct
 import threading
+import time
 import zlib
 from collections.abc import Callable
 from urllib.parse import urlsplit
@@ -45,7 +46,7 @@ class Writers:
             with self.readers.lock:
                 if isinstance(subject, Post):
                     self.community.ids[subject] = response.json()["id"]
-                self.model.acknowledge(change)
+                self.model.acknowledge(change, time.time())
                 self.readers.raise_floor(server, Floor(0, frozenset([change])))
             self.count += 1
             return True

@@ -65,10 +65,12 @@ def server_jobs() -> list[Job]:
     commands = {
         "framing": f"Tests/Framing/run {PROGRAM} --seeds {FRAMING_SEEDS}",
         "audience/drafts": f"Tests/Audience/run {PROGRAM} --part drafts",
+        "club/month": f"Tests/Club/run {PROGRAM}",
         "timeline": f"Tests/Timeline/run {PROGRAM}",
         "community": f"script/chaos --community --quick --jobs 1 --program {PROGRAM}",
     }
     jobs = [Job(name, command, needs=PROGRAMS) for name, command in commands.items()]
+    jobs.append(Job("audience/series", f"Tests/Audience/run {PROGRAM} --part series", needs=PROGRAMS, kind=Kind.WAITING))
     return jobs + [short_plan.compatibility_job(part, PROGRAMS) for part in parts_of("Tests/Compatibility/run")]
 
 

@@ -62,8 +62,14 @@ def server_jobs() -> list[Job]:
     commands = {f"community/{part}": f"{community} --part {part} --jobs 1 --program {PROGRAM}" for part in parts_of(community)}
     commands["framing/seeds"] = f"Tests/Framing/run {PROGRAM} --start {full_plan.FRAMING_SEEDS} --seeds 30000"
     commands["audience/seeds"] = f"Tests/Audience/run {PROGRAM} --start 2 --seeds 5"
+    commands["club/seeds"] = f"Tests/Club/run {PROGRAM} --start 2 --seeds 5"
     commands["timeline/seeds"] = f"Tests/Timeline/run {PROGRAM} --start 2 --seeds 5"
     jobs = [Job(name, command, needs=RELEASE) for name, command in commands.items()]
+    # The last release that copied no log.
+    former = "54ea7d5a"
+    command = f'old=$({UNPACK} {former}) && script/chaos --community --loss upgrade --program {PROGRAM} --old-program "$old"'
+    jobs.append(Job("community/upgrade", command, needs=RELEASE, requires=(released_program(former),)))
+    jobs.append(Job("club/cancellation", f"Tests/Club/run {PROGRAM} --part cancellation", needs=RELEASE, is_timed=True))
     jobs.append(Job("killed-workers", f"Tests/Compatibility/run {PROGRAM} --killed-workers", Kind.LOAD, RELEASE, has_tests=True))
     for commit in sorted(file.parent.name for file in Path("Tests/Compatibility").glob("*/help.json")):
         # The recorded logs are those of seed 1.
@@ -139,4 +145,6 @@ def jobs() -> list[Job]:
         *full_plan.manual_jobs(PROGRAM, RELEASE, for_admins=True),
         *network_jobs(),
         *package_jobs(),
+        Job("build/tuba", "python3 packaging/prepare.py tuba", Kind.BUILD, requires=(ROOT,), takes_slot=False),
+        Job("tuba", f"python3 packaging/check_tuba.py {PROGRAM}", needs=(*RELEASE, "build/tuba"), requires=(ROOT,)),
     ]

@@ -13,7 +13,7 @@ from pathlib import Path
 
 FOLDER = Path(__file__).resolve().parents[2] / "Sources/Social/WebResources"
 # Other files, such as an editor's backups, stay out of the program.
-ASSETS = (".css", ".html", ".jpg", ".js", ".json", ".png", ".svg", ".txt", ".webmanifest")
+ASSETS = (".css", ".html", ".jpg", ".js", ".json", ".pdf", ".png", ".svg", ".txt", ".webmanifest")
 LINE_LIMIT = 120
 # A line break would change preformatted text, and a single long attribute has no place for one.
 UNBREAKABLE = re.compile(r'\s*(<pre\b.*|[\w-]+="[^" ]*")')

@@ -1,7 +1,7 @@
 import unittest
 
 from community import Community, text
-from model import GROUP, Floor, Model, Post, Violation
+from model import GROUP, Floor, Model, Observation, Post, Violation
 
 PUBLIC, PRIVATE, DIRECT = Post(0, "ann", "public"), Post(1, "ann", "private"), Post(2, "ann", "direct")
 
@@ -96,6 +96,38 @@ class ModelTests(unittest.TestCase):
         self.model.begin("write", PUBLIC)
         self.done("delete", PRIVATE)
         self.assertEqual([self.model.is_settled(post) for post in (PUBLIC, PRIVATE, DIRECT)], [False, False, True])
+
+    def site(self, *versions: int | None) -> list[Observation]:
+        return [self.model.observe_post(post, "ann", version) for post, version in zip((PUBLIC, PRIVATE, DIRECT), versions, strict=True)]
+
+    def test_a_restored_site_may_lack_only_the_last_changes(self) -> None:
+        self.done("delete", PUBLIC)
+        edit = self.done("write", PRIVATE)
+        self.assertEqual(self.model.check_prefix(Floor(), self.site(1, 2, None)), 2)
+        self.assertEqual(self.model.check_prefix(Floor(), self.site(None, edit, 3)), edit)
+        for merged in (self.site(1, edit, 3), self.site(None, 2, None), self.site(1, None, 3)):
+            with self.assertRaisesRegex(Violation, "never existed"):
+                self.model.check_prefix(Floor(), merged)
+
+    def test_a_restored_site_has_what_was_acknowledged_in_time(self) -> None:
+        self.model.acknowledge(self.model.begin("delete", PUBLIC), time=100)
+        self.assertEqual(self.model.check_prefix(self.model.latest(before=99), self.site(1, 2, 3)), 3)
+        with self.assertRaisesRegex(Violation, "change 4 was due"):
+            self.model.check_prefix(self.model.latest(before=101), self.site(1, 2, 3))
+
+    def test_a_restored_site_may_lack_an_unanswered_change(self) -> None:
+        self.model.begin("delete", PUBLIC)
+        edit = self.done("write", PRIVATE)
+        for version in (1, None):
+            self.assertEqual(self.model.check_prefix(self.model.latest(), self.site(version, edit, 3)), edit)
+
+    def test_a_lost_change_does_not_return_in_a_later_restore(self) -> None:
+        lost = self.done("write", PUBLIC)
+        self.model.lose_after(3)
+        edit = self.done("write", PRIVATE)
+        self.assertEqual(self.model.check_prefix(self.model.latest(), self.site(1, edit, 3)), edit)
+        with self.assertRaisesRegex(Violation, "never existed"):
+            self.model.check_prefix(Floor(), self.site(lost, 2, 3))
 
     def test_a_text_must_be_exactly_as_written(self):
         community = Community(posts=[PUBLIC])

@@ -31,15 +31,30 @@ static size_t read_message(char *buffer, size_t size, size_t count, void *contex
 struct dialogue {
     const starling_smtp_request *request;
     starling_smtp_failure *failure;
+    // Whether the last line announced another line of the same reply.
+    int continues;
 };
+
+// Joins the lines of a refusal. Each repeats the codes, such as `550-5.1.1`, which are kept once.
+static void note_refusal(struct dialogue *dialogue, const char *line, size_t length) {
+    char *refusal = dialogue->failure->refusal;
+    size_t capacity = sizeof dialogue->failure->refusal, start = 4;
+    while (length > 0 && (line[length - 1] == '\r' || line[length - 1] == '\n')) length--;
+    if (!dialogue->continues) snprintf(refusal, capacity, "%.3s", line);
+    size_t used = strlen(refusal);
+    if (used > start) {
+        size_t status = strspn(refusal + start, "0123456789.") + 1;
+        if (status > 5 && start + status <= length && memcmp(refusal + start, line + start, status) == 0) start += status;
+    }
+    if (length > start) snprintf(refusal + used, capacity - used, " %.*s", (int)(length - start), line + start);
+    dialogue->continues = length > 3 && line[3] == '-';
+}
 
 static size_t note_reply(char *line, size_t size, size_t count, void *context) {
     struct dialogue *dialogue = context;
-    starling_smtp_failure *failure = dialogue->failure;
     size_t length = size * count;
     if (length >= 3 && line[0] == '2' && !dialogue->request->may_send(dialogue->request->context)) return 0;
-    if (length >= 3 && (line[0] == '4' || line[0] == '5'))
-        snprintf(failure->refusal, sizeof failure->refusal, "%.*s", (int)length, line);
+    if (length >= 3 && (line[0] == '4' || line[0] == '5')) note_refusal(dialogue, line, length);
     return length;
 }
 
@@ -97,7 +112,7 @@ int starling_smtp_send(const starling_smtp_request *request, starling_smtp_failu
     if (!handle) return starling_curl_no_memory;
     starling_block_sigpipe();
     // The cleanup may still read the reply to QUIT.
-    struct dialogue dialogue = {request, failure};
+    struct dialogue dialogue = {request, failure, 0};
     code = perform(handle, &dialogue);
     starling_curl.easy_cleanup(handle);
     if (code && !*failure->error) snprintf(failure->error, sizeof failure->error, "%s", starling_curl.easy_strerror(code));

@@ -35,6 +35,8 @@ static inline uint32_t starling_gzip(
     struct isal_zstream *stream = malloc(sizeof *stream);
     if (!stream) return 0;
     isal_deflate_stateless_init(stream);
+    /* ISA-L 2.30 leaves this unset. A small leftover would shrink the window, and 0 chooses the largest. */
+    stream->hist_bits = 0;
     if (codes) stream->hufftables = codes;
     stream->gzip_flag = IGZIP_GZIP;
     stream->next_in = (uint8_t *)input;

@@ -113,8 +113,18 @@ final class MailSubmission: Sendable {
         case starling_curl_failed_handshake, starling_curl_no_tls: .encryption
         case starling_curl_untrusted_certificate, starling_curl_bad_authority: .certificate
         case starling_curl_login_denied: .login
+        case _ where isPassingLimit(refusal): .other
         // The reply 530 asks for authentication (RFC 4954, section 6).
         default: refusal.hasPrefix("530") ? .login : refusal.hasPrefix("5") ? .refused : .other
         }
+    }
+
+    /// Many providers report an hourly or daily limit with a permanent code, and only their words tell it from other refusals.
+    private static func isPassingLimit(_ refusal: String) -> Bool {
+        // RFC 3463, section 3.5: congestion.
+        if refusal.dropFirst(4).hasPrefix("5.4.5 ") { return true }
+        // The reply may repeat the recipient's address.
+        let words = refusal.lowercased().split(separator: " ").filter { !$0.contains("@") }.joined(separator: " ")
+        return !words.contains("size") && ["limit", "quota", "exceeded", "too many"].contains { words.contains($0) }
     }
 }

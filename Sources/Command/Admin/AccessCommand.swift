@@ -7,11 +7,11 @@ struct AccessCommand: AsyncParsableCommand {
         commandName: "access", abstract: "Show or change how much of the site visitors see.",
         discussion: """
               starling admin access
-              starling admin access open        authors can limit a post to members
-              starling admin access members     new posts are for members by default
+              starling admin access open        new posts are public by default
+              starling admin access members     new posts are for all members
               starling admin access closed      visitors see name, rules and sign-in
 
-            A closed site cannot federate. Members-only posts stay that way if you open the site later.
+            A closed site cannot federate. Posts for all members stay that way if you open the site later.
             """)
 
     @Argument(help: "The new choice.")

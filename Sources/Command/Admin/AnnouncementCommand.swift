@@ -14,7 +14,7 @@ struct AnnouncementCommand: ParsableCommand {
 
     struct Add: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Publish an announcement.",
+            abstract: "Pin a post to all members, in the name of the longest-standing admin.",
             discussion: "  starling admin announcement add 'We meet on **Friday**.' --days 7")
 
         @Argument(help: "The text, in Markdown.")
@@ -83,7 +83,7 @@ struct AnnouncementCommand: ParsableCommand {
 
     struct Delete: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Delete an announcement and its reactions.",
+            abstract: "Delete an announcement with its post.",
             discussion: "  starling admin announcement delete 117860000000000000")
 
         @Argument(help: "The announcement's id.")

@@ -15,12 +15,14 @@ struct MailCommand: ParsableCommand {
               starling admin mail test ann@example.org
               starling admin mail status
 
-            With a mail server, people can reset their own password, and moderators hear of reports.
+            With a mail server, people get news, can reset their own password, and moderators hear of reports.
             """,
         subcommands: [
             MailStatusCommand.self, MailSetCommand.self, MailTestCommand.self, MailClearCommand.self,
-            MailForgetCommand.self, MailOffCommand.self,
+            MailTextsCommand.self, MailForgetCommand.self, MailOffCommand.self,
         ])
+
+    static let noAccounts = CLIError(.failed, "there are no accounts yet: starling admin user create NAME --role admin")
 }
 
 struct MailStatusCommand: AsyncParsableCommand {
@@ -110,7 +112,7 @@ struct MailSetCommand: AsyncParsableCommand {
         }
         try await OperatorStore.use(connection, needsAddress: true) { microblog in
             guard try await !microblog.accounts.confirmNoAccounts() else {
-                throw CLIError(.failed, "there are no accounts yet: starling admin user create NAME --role admin")
+                throw MailCommand.noAccounts
             }
             try await microblog.mail.set(settings, by: .operator(operatorName))
         }
@@ -130,6 +132,30 @@ struct MailTestCommand: AsyncParsableCommand {
     func run() async throws {
         try await OperatorStore.use(connection) { try await $0.mail.sendTest(to: address, by: .operator(operatorName)) }
         Terminal.line("the mail server has accepted the test mail")
+    }
+}
+
+extension MailTexts: ExpressibleByArgument {}
+
+struct MailTextsCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "texts", abstract: "Show or choose whether mails contain the texts of posts.",
+        discussion: "  starling admin mail texts on")
+
+    @Argument(help: "With off, a mail says only what kind of news there is.")
+    var choice: MailTexts?
+
+    @OptionGroup var connection: ConnectionOptions
+
+    func run() async throws {
+        let texts = try await OperatorStore.use(connection) { microblog in
+            if let choice {
+                guard try await !microblog.accounts.confirmNoAccounts() else { throw MailCommand.noAccounts }
+                try await microblog.mail.setTexts(choice, by: .operator(operatorName))
+            }
+            return try await microblog.mail.texts(.linearizable)
+        }
+        Terminal.line("texts: \(texts.rawValue)")
     }
 }
 

@@ -3,13 +3,14 @@ import Microblog
 
 struct ReopenCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "reopen", abstract: "Open a site that was restored without its latest state.",
+        commandName: "reopen", abstract: "Open a restored site whose last changes are unknown.",
         discussion: """
               starling admin reopen
 
-            Such a site is as it was at the time of the backup. Deleted and suspended accounts are back, with their \
-            earlier roles, passwords and devices. So are deleted posts, removed followers and readers, and revoked \
-            tokens. Later blocks are gone. Repeat what you know of first. The page /admin/backups has the same button.
+            A restore opens a site only if it knows the site until the last hour. Whatever happened later is undone: \
+            deleted and suspended accounts are back, with their earlier roles, passwords and devices. So are deleted \
+            posts, removed followers and readers, and revoked tokens. Later blocks are gone. Repeat what you know of \
+            first. The page /admin/backups says until when the site is known, and has the same button.
             """)
 
     @OptionGroup var connection: ConnectionOptions

@@ -149,7 +149,10 @@ struct TopicCreateCommand: AsyncParsableCommand {
         discussion: """
               starling admin topic create news --restricted      only users whom `grant` names may post
               starling admin topic create board --private        only they may read it
-              starling admin topic create news --open            for everybody again
+              starling admin topic create news --open            public again
+
+            A private topic is a group. Once it has a post from a page or an app, a title or an owner, --open is refused, \
+            because it would publish the group's posts. Add readers with `grant`, or use another topic.
             """)
 
     @Argument(help: "The topic.")
@@ -158,7 +161,7 @@ struct TopicCreateCommand: AsyncParsableCommand {
     var restricted = false
     @Flag(help: "Only users whom `grant` names may read and post.")
     var `private` = false
-    @Flag(help: "Everybody may read, and everybody with an account may post.")
+    @Flag(help: "Make the topic public, and let all members post.")
     var open = false
     @OptionGroup var connection: ConnectionOptions
 

@@ -10,7 +10,7 @@ import WriteAheadLog
 /// Backups in a bucket. A snapshot is stored in pieces, because services and memory limit the size of one file: `NAME.0000` and so on.
 ///
 /// `NAME.index` comes last: without it, there is no such backup. Its first line has the numbers of pieces and bytes. Then it has the hash of each
-/// picture. The pictures are files named `picture-HASH`.
+/// picture. The pictures are files named `picture-HASH`, and those of the copied log begin with `log-`.
 struct BackupBucket: BackupLocation {
     private static let pieceBytes = 16 << 20
     /// The first line of an index is shorter than this.
@@ -86,7 +86,7 @@ struct BackupBucket: BackupLocation {
 
     private func upload(_ snapshot: String, as name: String) async throws {
         let file = try FileHandle(forReadingFrom: URL(fileURLWithPath: snapshot))
-        let pictures = try await blocking { () throws in try BackupFolder.pictures(neededBy: snapshot) }
+        let pictures = try await blocking { () throws in try BackupContents(of: snapshot).pictures }
         var index = Index(pieces: 0, byteCount: 0, pictures: pictures)
         while let piece = try file.read(upToCount: Self.pieceBytes).map({ Array($0) }), !piece.isEmpty {
             let key = Self.piece(index.pieces, of: name)
@@ -161,7 +161,28 @@ struct BackupBucket: BackupLocation {
     func save(_ content: [UInt8], as picture: BlobID) async throws { try await files.put(Self.name(picture), content) }
     func delete(_ picture: BlobID) async throws { try await files.delete(Self.name(picture)) }
 
+    // MARK: - The copied log
+
+    private static let logPrefix = "log-"
+
+    func prepareLog() async throws {}
+
+    func logFiles(of history: SiteHistory?, from index: LogIndex) async throws -> [LogFile] {
+        let start = history.map { Self.logPrefix + LogFile.beginning(of: $0, last: index) }
+        return try await files.list(Self.logPrefix + (history.map { "\($0)-" } ?? ""), after: start).compactMap {
+            LogFile(name: String($0.dropFirst(Self.logPrefix.count)))
+        }
+    }
+
+    func content(of file: LogFile) async throws -> [UInt8]? { try await files.get(Self.logPrefix + file.name) }
+    func save(_ content: [UInt8], as file: LogFile) async throws {
+        try await files.put(Self.logPrefix + file.name, content)
+    }
+    func delete(_ file: LogFile) async throws { try await files.delete(Self.logPrefix + file.name) }
+
     // MARK: - The latest state
+
+    func deleteLatestState(of cluster: ClusterID) async throws { try await files.delete(Self.latestState(of: cluster)) }
 
     func latestState(of cluster: ClusterID, upTo count: Int?) async throws -> [UInt8]? {
         try await files.get(Self.latestState(of: cluster), upTo: count)

@@ -1,12 +1,10 @@
 import Blobs
-import ByteCoding
 import Foundation
 import Glibc
 import InputFiles
 import Microblog
 import Raft
 import StarlingThreads
-import TupleSpace
 import WriteAheadLog
 
 /// Backups in a folder. Their pictures are in its folder `pictures`. The files' names do not matter, so people can add backups that they made
@@ -140,7 +138,7 @@ struct BackupFolder: BackupLocation {
             guard entry(name)?.kind != .stowed else {
                 throw CLIError(.failed, "\(path)/\(name) is compressed, encrypted, damaged or out of reach")
             }
-            return try Self.pictures(neededBy: "\(path)/\(name)")
+            return try BackupContents(of: "\(path)/\(name)").pictures
         }
     }
 
@@ -150,34 +148,6 @@ struct BackupFolder: BackupLocation {
             defer { file.close() }
             return try file.readRange(0, count: SnapshotRestoration<PosixFileSystem>.headerBytes)
         }
-    }
-
-    /// - Parameter backup: the path of a snapshot file. All of it is read.
-    static func pictures(neededBy backup: String) throws -> Set<BlobID> {
-        var spaces = BlogSpaces.withPictures.map { SnapshotTuples(of: $0) }
-        var found: Set<BlobID> = []
-        var problem: MalformedBytes?
-        _ = try SnapshotRestoration(backup, files: PosixFileSystem()).verify { chunk in
-            guard problem == nil else { return }
-            do throws(MalformedBytes) {
-                for number in spaces.indices { try spaces[number].consume(chunk) { found.formUnion($0.blobs) } }
-            } catch {
-                problem = error
-            }
-        }
-        if let problem { throw CLIError(.failed, "\(backup) is damaged: \(problem)") }
-        return found
-    }
-
-    /// Whether the site in a backup federates.
-    /// - Parameter backup: the path of a snapshot file. All of it is read.
-    static func federates(_ backup: String) throws -> Bool {
-        var (settings, isOn) = (SnapshotTuples(of: BlogSpaces.settings), false)
-        _ = try SnapshotRestoration(backup, files: PosixFileSystem()).verify { chunk in
-            // `pictures(neededBy:)` reports a damaged backup.
-            try? settings.consume(chunk) { if FederationSetting($0.fields)?.state == .on { isOn = true } }
-        }
-        return isOn
     }
 
     // MARK: - Pictures
@@ -245,7 +215,62 @@ struct BackupFolder: BackupLocation {
         }
     }
 
+    // MARK: - The copied log
+
+    private var logPath: String { path + "/copied-log" }
+
+    func prepareLog() async throws {
+        try await blocking { () throws in
+            try make(logPath)
+            // A crash may have left these. Another server may still write a younger one.
+            for name in try files.list(logPath) where name.hasSuffix(".tmp") {
+                var status = stat()
+                guard stat("\(logPath)/\(name)", &status) == 0, status.st_mtim.tv_sec + 3_600 < time(nil) else {
+                    continue
+                }
+                unlink("\(logPath)/\(name)")
+            }
+        }
+    }
+
+    func logFiles(of history: SiteHistory?, from index: LogIndex) async throws -> [LogFile] {
+        try await blocking { () throws in
+            guard try OptionalFile.exists(logPath) else { return [] }
+            let (prefix, start) = history.map { ("\($0)-", LogFile.beginning(of: $0, last: index)) } ?? ("", "")
+            return try files.list(logPath).filter { $0 > start && $0.hasPrefix(prefix) }.compactMap(LogFile.init)
+        }
+    }
+
+    func content(of file: LogFile) async throws -> [UInt8]? {
+        try await blocking { () throws in try OptionalFile.contents("\(logPath)/\(file.name)") }
+    }
+
+    /// This makes no folder, so nothing goes to the disk below one that is no longer mounted.
+    func save(_ content: [UInt8], as file: LogFile) async throws {
+        try await blocking { () throws in
+            // The folder may be on the disk of the server's own log, which must be able to grow.
+            let needed = UInt64(content.count) + 2 * LogOptions().freeBytesKept
+            guard try files.freeBytes(at: logPath) >= needed else {
+                throw CLIError(.failed, "its disk has less than \(needed >> 20) MiB free")
+            }
+            // Two servers may write the same piece at once.
+            let temporary = "\(logPath)/\(UInt64.random(in: 0 ... .max)).tmp"
+            defer { unlink(temporary) }
+            try NewFile.make(temporary, content, mode: 0o600)
+            try files.rename(temporary, to: "\(logPath)/\(file.name)")
+            try files.syncDirectory(logPath)
+        }
+    }
+
+    func delete(_ file: LogFile) async throws {
+        try await blocking { () throws in try files.remove("\(logPath)/\(file.name)") }
+    }
+
     // MARK: - The latest state
+
+    func deleteLatestState(of cluster: ClusterID) async throws {
+        try await blocking { () throws in try files.remove("\(path)/\(Self.latestState(of: cluster))") }
+    }
 
     func latestState(of cluster: ClusterID, upTo count: Int?) async throws -> [UInt8]? {
         try await blocking { () throws in

@@ -20,7 +20,7 @@ protocol BackupLocation: Sendable, CustomStringConvertible {
     /// - Returns: the pictures that its posts and profiles show.
     /// - Throws: if the backup is damaged.
     func pictures(neededBy name: String) async throws -> Set<BlobID>
-    /// The first bytes of a backup, which name its cluster. Fewer if the backup is damaged.
+    /// The first bytes of a backup, which name its cluster and log index. Fewer if the backup is damaged.
     func header(of name: String) async throws -> [UInt8]
 
     /// Makes one backup wait for the other. Otherwise, one could delete the pictures of the other.
@@ -36,14 +36,33 @@ protocol BackupLocation: Sendable, CustomStringConvertible {
     func save(_ content: [UInt8], as picture: BlobID) async throws
     func delete(_ picture: BlobID) async throws
 
-    /// The latest state that a server of this cluster wrote here. It may be newer than all backups: see `RestoreService`.
-    ///
-    /// Each cluster has its own. After a restore from an older backup, the new cluster's state lacks what the newer backups have. So it would look as
-    /// if that had been deleted.
+    /// Makes the place ready for files of the copied log.
+    func prepareLog() async throws
+    /// The files of the copied log: all of them, or those of one history that end at an index or later.
+    func logFiles(of history: SiteHistory?, from index: LogIndex) async throws -> [LogFile]
+    /// Nil if the file is missing.
+    func content(of file: LogFile) async throws -> [UInt8]?
+    /// The file gets its name once it is complete.
+    func save(_ content: [UInt8], as file: LogFile) async throws
+    func delete(_ file: LogFile) async throws
+
+    /// The latest state that a server of this cluster wrote here, before all its servers had release 0.5.0: see `RestoreService`.
     /// - Parameter count: the number of bytes to read from its beginning; nil for all.
     func latestState(of cluster: ClusterID, upTo count: Int?) async throws -> [UInt8]?
     /// Writes the latest state, unless the one here is newer.
     func save(latestState: [UInt8], of cluster: ClusterID) async throws
+    func deleteLatestState(of cluster: ClusterID) async throws
+}
+
+/// The earlier backups that a new one replaces.
+struct BackupRotation {
+    /// The number of sound backups of servers that stay, without the extra ones. Nil if the new one is an extra backup, which replaces only the
+    /// other extra ones of its history.
+    var kept: Int?
+    /// When the present history began.
+    var began = WallTime.epoch
+    /// The clusters of the site's earlier histories. Their backups from before `began` rotate, too.
+    var formerClusters: Set<String> = []
 }
 
 extension BackupLocation {
@@ -66,12 +85,12 @@ extension BackupLocation {
     /// - Parameters:
     ///   - snapshot: the path of a snapshot file.
     ///   - needed: its pictures.
-    ///   - kept: the number of sound backups of servers that stay.
     /// - Returns: the numbers of new pictures and of those that the source does not have, why some backups cannot be read, and why old files
     ///   could not be deleted. A bucket may lock its files for some time, so the next backup tries again.
     /// - Throws: if the backup is not complete. Then all earlier ones are still here.
     func add(
-        _ snapshot: String, needing needed: Set<BlobID>, as name: String, kept: Int, from source: PictureSource
+        _ snapshot: String, needing needed: Set<BlobID>, as name: String, _ rotation: BackupRotation,
+        from source: PictureSource
     ) async throws -> (new: Int, missing: Int, damaged: [String: String], undeleted: String?) {
         let lock = try await lockPictures {}
         defer { lock?.close() }
@@ -80,15 +99,23 @@ extension BackupLocation {
         try await save(snapshot, as: name)
         // Without a lock, another server may have taken the new pictures for unused ones.
         if lock == nil { _ = try await save(needed.subtracting(saved.missing).subtracting(pictures()), from: source) }
-        var sound: (names: Set<String>, pictures: Set<BlobID>) = ([name], needed)
+        let earlier = try await earlier(than: name, rotation)
         var undeleted: String?
+        guard let kept = rotation.kept else {
+            for old in earlier where old.isExtra && old.time >= rotation.began {
+                do { try await delete(old.name) } catch { undeleted = undeleted ?? "\(error)" }
+            }
+            return (saved.new, saved.missing.count, [:], undeleted)
+        }
+        var (sound, count): ((names: Set<String>, pictures: Set<BlobID>), Int) = (([name], needed), 1)
         // A backup goes only if enough newer ones were read without an error just now.
-        for old in try await earlier(than: name).reversed() {
-            if sound.names.count >= kept {
+        for old in earlier.reversed() {
+            if count >= kept {
                 do { try await delete(old.name) } catch { undeleted = undeleted ?? "\(error)" }
             } else if let needed = try? await pictures(neededBy: old.name) {
                 sound.names.insert(old.name)
                 sound.pictures.formUnion(needed)
+                if !old.isExtra { count += 1 }
             }
         }
         var damaged: [String: String] = [:]
@@ -98,17 +125,18 @@ extension BackupLocation {
         return (saved.new, saved.missing.count, damaged, undeleted)
     }
 
-    /// The other backups that servers of the same cluster made. People may have added backups of their own, and other clusters may use this place.
-    private func earlier(than name: String) async throws -> [SavedBackup] {
+    /// The other backups that servers of the same site made. People may have added backups of their own, and other clusters may use this place.
+    private func earlier(than name: String, _ rotation: BackupRotation) async throws -> [SavedBackup] {
         typealias Snapshot = SnapshotRestoration<PosixFileSystem>
-        let own = Snapshot.cluster(inHeader: try await header(of: name))
+        let own = Snapshot.origin(inHeader: try await header(of: name))?.cluster
         var found: [SavedBackup] = []
         for backup in try await backups() where SavedBackup.time(ofName: backup.name) != nil && backup.name != name {
             // A backup that this server may not read belongs to somebody else.
             guard let header = try? await header(of: backup.name) else { continue }
-            let cluster = Snapshot.cluster(inHeader: header)
+            let cluster = Snapshot.origin(inHeader: header)?.cluster
+            let isFormer = cluster.map { rotation.formerClusters.contains("\($0)") && backup.time < rotation.began }
             // Nobody can use a damaged backup, so it goes in its turn.
-            if cluster == nil || cluster == own { found.append(backup) }
+            if isFormer != false || cluster == own { found.append(backup) }
         }
         return found
     }

@@ -2,7 +2,6 @@ import Blobs
 import ClientProtocol
 import Foundation
 import StarlingClient
-import StarlingThreads
 import WriteAheadLog
 
 /// The pictures of a backup that somebody saves, checks or restores by a command, and the messages about them.
@@ -13,7 +12,7 @@ struct BackupPictures {
     /// - Parameter backup: the snapshot file. All of it is read.
     init(beside backup: String) throws {
         folder = BackupFolder(path: UserDirectories.parent(backup))
-        needed = try BackupFolder.pictures(neededBy: backup)
+        needed = try BackupContents(of: backup).pictures
     }
 
     // MARK: - Saving
@@ -84,10 +83,11 @@ struct BackupPictures {
 
     // MARK: - Restoring
 
-    func restore(to data: String) async throws {
+    static func restore(_ found: RestoreSearch.Found, from folder: BackupFolder, to data: String) async throws {
+        let needed = found.contents.pictures
         guard !needed.isEmpty else { return }
         let bar = ProgressBar("restoring pictures", total: needed.count)
-        let missing = try await folder.restore(needed, to: data, show: bar.show)
+        let missing = try await found.restorePictures(from: folder, to: data, show: bar.show)
         bar.end()
         Terminal.line("\(Self.count(needed.count - missing.count)) restored from \(folder.picturesPath)")
         guard !missing.isEmpty else { return }
@@ -103,28 +103,5 @@ struct BackupPictures {
     private static func list(_ ids: [BlobID]) -> String {
         let named = ids.prefix(3).map(\.description).joined(separator: ", ")
         return "\(count(ids.count)) (\(named)\(ids.count > 3 ? ", …" : ""))"
-    }
-}
-
-extension BackupLocation {
-    /// Copies pictures to the data directory of a new server.
-    /// - Returns: those that are missing or damaged here.
-    func restore(
-        _ needed: Set<BlobID>, to data: String, show: (Int) -> Void = { _ in }
-    ) async throws -> [BlobID] {
-        let path = LogDirectory<PosixFileSystem>.blobs(in: data)
-        var missing: [BlobID] = []
-        for (number, id) in needed.sorted().enumerated() {
-            if let content = try await picture(id) {
-                try await blocking { () throws in
-                    var blobs = BlobDirectory(path, files: PosixFileSystem())
-                    try blobs.add(content, as: id)
-                }
-            } else {
-                missing.append(id)
-            }
-            show(number + 1)
-        }
-        return missing
     }
 }

@@ -26,10 +26,11 @@ struct BackupSearch {
         guard let own = status.own, mustLook(for: last, own) else { return .unchanged }
         let isKeeper = last.keeper?.member == "\(own.id)"
         var found = last
-        if last.keeper.map({ $0.place != nil }) ?? (name(of: last) != nil) {
+        found.file = try await movedFile(of: last) ?? last.file
+        if last.keeper.map({ $0.place != nil }) ?? (name(of: found) != nil) {
             // A restore finds no backups in a folder or bucket that the settings no longer name.
-            guard let name = name(of: last), try await location.has(name) else { return .gone }
-            guard !isKeeper else { return .unchanged }
+            guard let name = name(of: found), try await location.has(name) else { return .gone }
+            guard !isKeeper || found != last else { return .unchanged }
             found.keeper = await keeper()
         } else {
             guard isKeeper || last.machine == ServerBackups.machine else { return .gone }
@@ -41,6 +42,15 @@ struct BackupSearch {
         }
         found.machine = ServerBackups.machine
         return found == last ? .unchanged : .kept(found)
+    }
+
+    /// The backup's new path, if it has moved to this server's folder or bucket. Only the names that servers give are unique enough.
+    private func movedFile(of last: Backup) async throws -> String? {
+        let file = UserDirectories.name(last.file)
+        guard name(of: last) == nil, last.keeper == nil || last.keeper?.place != nil,
+            SavedBackup.time(ofName: file) != nil, try await location.has(file)
+        else { return nil }
+        return "\(location)/\(file)"
     }
 
     private func mustLook(for last: Backup, _ own: MemberStatus) -> Bool {

@@ -4,6 +4,7 @@ import Cluster
 import ClusterStatus
 import Foundation
 import Glibc
+import Localization
 import Microblog
 import PluralNouns
 import Raft
@@ -26,6 +27,10 @@ final class ServerBackups: SiteBackups {
     /// Each copy to a bucket costs a little. The nightly look, once a minute, copies what was left out.
     private static let bucketPause = Duration.seconds(50)
 
+    private let copier: LogCopier
+    /// For the folder of the last backup, if somebody saved that by hand. A disk that hangs gets no second request.
+    private let secondCopier = Mutex<(path: String, copier: LogCopier, isBusy: Bool)?>(nil)
+
     /// - Parameters:
     ///   - data: the server's data directory.
     ///   - onRestart: ends this server and starts it again.
@@ -35,6 +40,7 @@ final class ServerBackups: SiteBackups {
     ) {
         location = place.location
         isNamed = place.isNamed
+        copier = LogCopier(to: place.location, from: server)
         self.server = server
         self.data = data
         self.log = log
@@ -65,6 +71,8 @@ final class ServerBackups: SiteBackups {
     /// Each request to a bucket costs a little.
     var searchPause: Duration { location is BackupBucket ? .seconds(15) : .seconds(2) }
 
+    var copyPause: Duration { location is BackupBucket ? .seconds(3) : .seconds(2) }
+
     private var search: BackupSearch {
         BackupSearch(
             location: location, status: server.status.cluster,
@@ -84,6 +92,7 @@ final class ServerBackups: SiteBackups {
     }
 
     var serverName: String { server.name }
+    var cluster: String { "\(server.cluster)" }
 
     func setAwaitsRestore(_ awaits: Bool) { server.setAwaitsRestore(awaits) }
     func warn(_ sentence: String) { log.warn(sentence) }
@@ -93,15 +102,17 @@ final class ServerBackups: SiteBackups {
 
     // MARK: - Making
 
-    func make(at time: WallTime, kept: Int) async throws -> BackupReport {
-        let name = SavedBackup.name(at: time)
+    func make(at time: WallTime, kept: Int?, in history: SiteHistory) async throws -> BackupReport {
+        let name = SavedBackup.name(at: time, isExtra: kept == nil)
         let blobs = server.blobs
         // The server may delete this snapshot while the pictures are saved, but an open file outlives its name.
         let file = try FileHandle(forReadingFrom: URL(fileURLWithPath: try await newestSnapshot()))
         defer { try? file.close() }
         let snapshot = "/proc/self/fd/\(file.fileDescriptor)"
-        let needed = try await blocking { () throws in try BackupFolder.pictures(neededBy: snapshot) }
-        let saved = try await location.add(snapshot, needing: needed, as: name, kept: kept) { id in
+        let needed = try await blocking { () throws in try BackupContents(of: snapshot).pictures }
+        let rotation = BackupRotation(
+            kept: kept, began: history.began, formerClusters: try await clusters(before: history))
+        let saved = try await location.add(snapshot, needing: needed, as: name, rotation) { id in
             do throws(BlobFailure) {
                 return try await blobs.open(id)?.bytes()
             } catch {
@@ -110,7 +121,11 @@ final class ServerBackups: SiteBackups {
                 return nil
             }
         }
-        let backup = try await location.backups().last { $0.name == name }
+        let backups = try await location.backups()
+        let backup = backups.last { $0.name == name }
+        if kept != nil, let oldest = backups.first {
+            await deleteLatestStates(of: rotation.formerClusters.union([history.cluster]), before: oldest.time)
+        }
         var report = BackupReport(
             backup ?? SavedBackup(name: name, time: time, byteCount: 0), file: "\(location)/\(name)",
             machine: Self.machine)
@@ -124,6 +139,25 @@ final class ServerBackups: SiteBackups {
             )
         }
         return report
+    }
+
+    private func clusters(before history: SiteHistory) async throws -> Set<String> {
+        guard history.began > .epoch else { return [] }
+        let logs = try await location.logFiles(of: nil, from: .zero).map(\.history).filter { $0.site == history.site }
+        // Releases before 0.5.0 copied no log.
+        return Set(logs.map(\.cluster) + [history.site] + [server.origin].compactMap { $0?.cluster.description })
+    }
+
+    /// A state that is older than all backups helps no restore, and has the passwords of deleted accounts.
+    private func deleteLatestStates(of clusters: Set<String>, before time: WallTime) async {
+        guard server.featureLevel ?? 0 >= Feature.copiedLog.level else { return }
+        for cluster in clusters.compactMap({ UInt64($0, radix: 16).map(ClusterID.init) }) {
+            // The next backup tries again.
+            guard let stamp = try? await location.stampOfLatestState(of: cluster), stamp.time > .epoch,
+                stamp.time < time
+            else { continue }
+            try? await location.deleteLatestState(of: cluster)
+        }
     }
 
     /// The path of a snapshot with everything that the cluster had when this was called.
@@ -146,6 +180,36 @@ final class ServerBackups: SiteBackups {
     static var machine: String {
         let name = FileManager.default.contents(atPath: "/proc/sys/kernel/hostname") ?? Data()
         return String(decoding: name, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)
+    }
+
+    // MARK: - Copying later changes
+
+    func copyLog(of history: SiteHistory, beside last: Backup, isFinal: Bool) async throws -> LogCopyState {
+        let second = Task { await copyLog(of: history, besideOther: last, isFinal: isFinal) }
+        let state = try await copier.copy(history, last: last, turn: turn, isFinal: isFinal)
+        if isFinal { await second.value }
+        return state
+    }
+
+    private func copyLog(of history: SiteHistory, besideOther last: Backup, isFinal: Bool) async {
+        guard let path = otherFolder(of: last) else { return }
+        let copier = secondCopier.withLock { second -> LogCopier? in
+            if second?.path != path { second = (path, LogCopier(to: BackupFolder(path: path), from: server), false) }
+            guard second?.isBusy == false || isFinal else { return nil }
+            second?.isBusy = true
+            return second?.copier
+        }
+        guard let copier else { return }
+        // The server may lack the right to write to a folder that somebody else chose. A restore from it says how far it knows the site.
+        _ = try? await copier.copy(history, last: last, turn: turn, isFinal: isFinal)
+        secondCopier.withLock { if $0?.path == path { $0?.isBusy = false } }
+    }
+
+    /// The folder of a backup that somebody has saved by hand on this machine, outside this server's place.
+    private func otherFolder(of last: Backup) -> String? {
+        let folder = UserDirectories.parent(last.file)
+        guard last.keeper?.place == nil, last.file.hasPrefix("/"), last.machine == Self.machine else { return nil }
+        return folder == URL(fileURLWithPath: place).standardizedFileURL.path ? nil : folder
     }
 
     func copyLatestState(beside last: Backup?) async throws {
@@ -176,36 +240,27 @@ final class ServerBackups: SiteBackups {
 
     // MARK: - Restoring
 
-    func restore(_ name: String) async throws {
+    func histories() async throws -> [HistoryEnd] { try await BackupCatalog(of: location).ends }
+
+    func restore(_ name: String, to goal: RestoreGoal) async throws {
         guard server.status.cluster.members.count == 1 else {
             throw CLIError(.failed, "a backup is restored to one new server: add the others afterwards")
         }
         let staged = StagedRestore(data: data)
         try staged.begin()
-        // After a crash, the next start removes files with this suffix.
-        let file = data + "/restoring.tmp"
-        unlink(file)
-        defer { unlink(file) }
-        try await location.fetch(name, to: file)
-        let needed = try await blocking { () throws in try BackupFolder.pictures(neededBy: file) }
-        let missing = try await location.restore(needed, to: staged.workPath)
-        if !missing.isEmpty { log.warn("the backup \(name) lacks \(BackupPictures.count(missing.count))") }
-        let former = try await blocking { () throws in
-            try SnapshotRestoration(file, files: PosixFileSystem()).cluster()
-        }
-        let later = try await location.latestState(of: former) ?? []
-        if later.isEmpty {
-            log.warn("\(place) has no latest state: suspensions and sign-outs after the backup are undone")
-            log.warn("a site with accounts stays closed until an admin opens it: see starling admin reopen --help")
-        }
-        let (cluster, own) = (server.cluster, server.plan.own.member(id: NodeID(.random(in: 1 ... .max))))
-        try await blocking { () throws in
-            try SnapshotRestoration(file, files: PosixFileSystem()).restore(
-                to: staged.workPath, cluster: cluster, own: own, at: MachineClock.wallMilliseconds, later: later,
-                holder: "pid \(getpid()), a restore")
-            try staged.complete()
-        }
-        log.say("the backup \(name) is restored: the server starts again with it")
+        defer { staged.removeScratch() }
+        let search = RestoreSearch(
+            location: location, scratch: staged.scratchPath, tell: { [log] in log.say($0) }, warn: warn)
+        let found = try await search.find(name, goal)
+        let missing = try await found.restorePictures(from: location, to: staged.workPath)
+        if !missing.isEmpty { log.warn("the backup \(found.backup) lacks \(BackupPictures.count(missing.count))") }
+        for sentence in found.reach.sentences { log.warn(sentence.description) }
+        try await found.restore(
+            to: staged.workPath, cluster: server.cluster,
+            own: server.plan.own.member(id: NodeID(.random(in: 1 ... .max))),
+            holder: "pid \(getpid()), a restore")
+        try await blocking { () throws in try staged.complete() }
+        log.say("the backup \(found.backup) is restored: the server starts again with it")
     }
 
     // MARK: - Downloads

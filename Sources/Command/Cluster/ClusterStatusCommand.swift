@@ -1,6 +1,6 @@
 import CommandArguments
 import ClusterStatus
-import PluralNouns
+import Raft
 import StarlingClient
 
 struct ClusterStatusCommand: AsyncParsableCommand {
@@ -11,7 +11,8 @@ struct ClusterStatusCommand: AsyncParsableCommand {
               starling cluster status --json
 
             ★ leader, ● follower, ◌ learner, ○ candidate or unknown, ✗ unreachable. This is the view of the server that \
-            answers; a leader knows most. Exits with 5 if no server answers, or if the one that answers knows no leader.
+            answers; a leader knows most. Exits with 5 if no server answers, if the one that answers knows no leader, or if \
+            full disks stop all writes.
             """)
 
     @OptionGroup var connection: ConnectionOptions
@@ -19,17 +20,15 @@ struct ClusterStatusCommand: AsyncParsableCommand {
     var json = false
 
     func run() async throws {
-        let text = try await connection.withClient { client in try await Self.recentStatus { try await client.status() }
-        }
+        let address = try ClusterAddress(try connection.settings(), as: .user)
+        let text = try await address.withClient { client in try await Self.recentStatus { try await client.status() } }
         let status = try ClusterStatus.read(text)
-        json ? Terminal.line(text) : show(status)
-        guard status.leader != nil else {
-            throw CLIError(
-                .unavailable,
-                "server \(status.server) knows of no leader: is a majority of the \(status.members.count, "server") "
-                    + "running?"
-            )
-        }
+        let others = status.voters.filter { $0.isReachable && $0.name != status.server }
+        let reports = await StopInquiry(isEncrypted: address.isEncrypted) { status }
+            .reports(of: ClusterDiagnosis.needsReports(status) ? others : [], in: status, waitsForLog: false)
+        let diagnosis = ClusterDiagnosis(status, reports: reports)
+        json ? Terminal.line(text) : show(status, diagnosis)
+        if let failure = diagnosis.failure { throw CLIError(.unavailable, failure) }
     }
 
     /// Asks once more if the status has no leader, because it may be older than an election that has just ended.
@@ -41,13 +40,20 @@ struct ClusterStatusCommand: AsyncParsableCommand {
         return try await ask()
     }
 
-    private func show(_ status: ClusterStatus) {
+    private func show(_ status: ClusterStatus, _ diagnosis: ClusterDiagnosis) {
+        var status = status
+        // To its peers, a server with a full disk looks slow.
+        status.slowDisks.removeAll(where: diagnosis.full.contains)
         Terminal.line("cluster \(status.id), seen by server \(status.server)")
-        for line in status.lines { Terminal.line(line) }
-        Terminal.line(
-            "\(Figures.count(status.tuples, "tuple")), \(Figures.count(status.waiters, "waiting take")), "
-                + "\(Figures.count(status.sessions, "session"))"
-        )
+        for line in status.lines + diagnosis.lines { Terminal.line(line) }
+        if status.own?.appliedIndex == .zero, status.own?.lastIndex != .zero {
+            Terminal.line("server \(status.server) has not applied its log yet, so it cannot count the tuples")
+        } else {
+            Terminal.line(
+                "\(Figures.count(status.tuples, "tuple")), \(Figures.count(status.waiters, "waiting take")), "
+                    + "\(Figures.count(status.sessions, "session"))"
+            )
+        }
         if let level = status.featureLevel { Terminal.line("feature level \(level)") }
         for (name, latency) in [("commit", status.commitLatency), ("durable", status.durableLatency)] {
             guard !latency.isEmpty else { continue }

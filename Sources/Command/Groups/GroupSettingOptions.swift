@@ -7,7 +7,7 @@ struct GroupSettingOptions: ParsableArguments {
 
     @Option(help: ArgumentHelp("What the group is for.", valueName: "text"))
     var description: String?
-    @Flag(help: "Everybody on the site can read and join it. A private group never becomes open.")
+    @Flag(help: "All members of the site can read and join it. A private group never becomes open.")
     var open = false
     @Flag(help: "Only people whom an owner adds can find and read it. This is the default for a new group.")
     var `private` = false

@@ -13,7 +13,7 @@ struct LabCommand: ParsableCommand {
         discussion: """
             Two earlier designs of this platform lost, doubled and mixed up what people wrote. Here they fail again, as small \
             models in virtual time, and then Starling's real core is given the same people, the same messages and the same \
-            restarts. Six lessons then go into Raft: the real core plays each with one rule, and without it. Every run \
+            restarts. Seven lessons then go into Raft: the real core plays each with one rule, and without it. Every run \
             is the same. docs/lessons.md tells the whole story, and docs/lab-scripts.md shows how to write your own.
 
               starling lab                                      lists the failures
@@ -37,7 +37,7 @@ struct LabCommand: ParsableCommand {
     var html: String?
     @Flag(help: "List the lessons about Raft.")
     var lessons = false
-    @Flag(help: "List the rules that a script can switch off. docs/lab-scripts.md explains the main ones.")
+    @Flag(help: "List the rules that a script can switch off, beginning with those that suit a class.")
     var rules = false
     @Flag(help: "Print a lesson's script, and do not play it.")
     var script = false
@@ -105,7 +105,7 @@ struct LabCommand: ParsableCommand {
     private func list() {
         let all: [(name: String, summary: String)] =
             if rules {
-                KnownMutation.all.map { ($0.name, $0.layer.rawValue) }
+                RuleList.all
             } else if lessons {
                 Lesson.all.map { ($0.name, $0.summary) }
             } else {
@@ -117,6 +117,7 @@ struct LabCommand: ParsableCommand {
             }
             return Terminal.line(JSON.array(scenarios).text)
         }
+        if rules { return Terminal.lines(RuleList.text) }
         let width = all.map(\.name.count).max() ?? 0
         for scenario in all {
             let space = String(repeating: " ", count: width - scenario.name.count)

@@ -96,14 +96,18 @@ struct PostCommand: AsyncParsableCommand {
     private func namesGroup(_ text: String, under topic: String, by author: String, _ blog: PostStore, token: String)
         async throws -> Bool
     {
-        // The site would refuse a doubtful name only after the earlier parts are public.
-        let words = Set(GroupWords.all(in: "\(topic) \(text)") + (split ? GroupWords.doubtful(in: text) : []))
-        guard !words.isEmpty else { return false }
-        if try await blog.namesGroup(words, user: author, topic: topic) { return true }
+        let words = GroupWord.all(in: topic) + GroupWord.all(in: text)
+        for word in words where try await blog.namesGroup(word, user: author, topic: topic) {
+            guard word.isMention else { return true }
+            let person = try? await WebClient.find(connection, nil, token: token).ask(
+                "/api/v1/accounts/lookup", [("acct", word.name)])
+            if person == nil { return true }
+        }
+        let keys = Set(words.filter(\.isExplicit).map(\.key))
+        guard !keys.isEmpty else { return false }
         // Only the pages know the open groups that the author has not joined. A program's token does not work there.
         let known = (try? await WebClient.find(connection, nil, token: token).groups()) ?? []
-        return !Set(words.map { GroupWords.key($0) }).isDisjoint(
-            with: known.filter(\.settings.isOpen).map { GroupWords.key($0.name) })
+        return known.contains { $0.settings.isOpen && keys.contains(GroupWord.key($0.name)) }
     }
 
     /// A client that is signed in as the author.

@@ -91,7 +91,8 @@ struct NotificationsCommand: AsyncParsableCommand {
             _ = try await client.ask("/api/v1/notifications/clear", [], "POST")
             return Terminal.line(options.json ? "{}" : "there are no notifications now")
         }
-        let found = try await client.ask("/api/v1/notifications", [("limit", String(limit))])
+        let types = Set(NotificationKind.allCases.map(\.apiName)).sorted().map { ("types[]", $0) }
+        let found = try await client.ask("/api/v1/notifications", [("limit", String(limit))] + types)
         guard !options.json else { return Terminal.line(found.text) }
         if found.elements.isEmpty { return Terminal.line("no notifications") }
         for notification in found.elements {

@@ -61,6 +61,9 @@ struct LogVerifyCommand: ParsableCommand {
         let log = try inspectLog(directory)
         json ? Terminal.line(log.json(records: false).text) : log.segmentLines.forEach { Terminal.line($0) }
         if let repair = log.pendingRepair, !json { Terminal.line("repair by its peers is pending: \(repair)") }
+        if log.isDamageNeedless, !json {
+            Terminal.line("the server does not need the damaged records, and drops them at its next start")
+        }
         guard !log.isDamaged else { throw CLIError(.failed, json ? "" : "the log in \(directory) is damaged") }
         if !json { Terminal.line("every batch of the log is intact, up to \(log.lastEntry)") }
     }

@@ -14,6 +14,7 @@ extension ServePlan {
         var gateway = GatewayConfiguration(host: http.host, port: Int(http.port))
         gateway.setupSecret = settings[.setupSecret] ?? Secret(prefix: "").text
         gateway.microblog.directory = data
+        gateway.microblog.needsAdmin = try settings.flag(.needsAdmin)
         gateway.limitsRequests = try settings.flag(.requestLimits)
         gateway.certificate = try webCertificate(settings)
         gateway.publicAddress = try publicAddress(settings)

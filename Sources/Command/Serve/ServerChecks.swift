@@ -14,6 +14,8 @@ enum ServerChecks {
     static let caughtUpWithin = 1_000
     /// How long a server that has just started waits to hear from every member. It then considers silent members dead.
     static let hearsAllWithin = Duration.seconds(5)
+    /// The names of the checks that `ClusterDiagnosis` looks for in other servers' reports.
+    static let (diskHasRoom, mayVote) = ("disk-has-room", "may-vote")
 
     static func all(_ status: ServerStatus, uptime: Duration) -> [HealthCheck] {
         // A member that has not reconnected to this server yet cannot lead it. If somebody stopped the next server now,
@@ -34,15 +36,21 @@ enum ServerChecks {
                 problem: hasHeardAll
                     ? nil : "not heard yet since this server's start: \(unheard.joined(separator: ", "))"),
             HealthCheck(
-                "disk-has-room", only: .writes,
+                diskHasRoom, only: .writes,
                 problem: status.isDiskFull ? "the disk is full: writes are refused until there is room" : nil),
             HealthCheck(
-                "may-vote",
-                problem: status.mayVote
-                    ? nil : "its log lost entries that it may have acknowledged; it is being repaired by the leader"),
+                mayVote,
+                problem: status.mayVote ? nil : "its log lost entries that it may have acknowledged; \(repair(status))"),
             HealthCheck("caught-up", problem: lag(status)),
             HealthCheck("has-files", only: .ready, problem: filesProblem(status)),
         ]
+    }
+
+    private static func repair(_ status: ServerStatus) -> String {
+        if status.leader != nil { return "it is being repaired by the leader" }
+        return status.cluster.members.map(\.id) == [status.node]
+            ? "no other server can repair it: stop it, and use `starling operator salvage`"
+            : "only a leader can repair it, and there is none: `starling cluster status` says why"
     }
 
     private static func lag(_ status: ServerStatus) -> String? {

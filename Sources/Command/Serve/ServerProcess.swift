@@ -53,7 +53,9 @@ struct ServerProcess {
 
     func run() async throws {
         var configuration = plan.configuration
-        configuration.awaitsRestoreIfRestored = true
+        // Programs connect before the pages decide whether the site is open. A site that needs an admin refuses all of them until then.
+        configuration.awaitsRestore = plan.gateway.microblog.needsAdmin
+        configuration.awaitsRestoreIfRestored = !configuration.awaitsRestore
         configuration.inspector = { [screen] in screen.inspection(of: $1, under: $2, in: $3) }
         configuration.screen = { [indexShares] in indexShares.refusal(of: $1, under: $2, in: $3) }
         configuration.derivedFile = DerivedFile(indexKeeper)
@@ -65,8 +67,7 @@ struct ServerProcess {
         )
         if PlanSource.isEmpty(configuration.dataDirectory) {
             log.say("the data directory is empty: this is the first start of server \(own.name)")
-            // Programs connect before the pages decide whether the site waits for a restore.
-            configuration.awaitsRestore = await findsBackups()
+            if await findsBackups() { configuration.awaitsRestore = true }
         }
         if endsWithInput { try Self.watchInput() }
         try await checkPorts()
@@ -241,7 +242,7 @@ struct ServerProcess {
     /// Sends signs of life to the service manager. Each one needs an answer from the replica thread.
     private func tell(_ manager: ServiceManager?, of server: Server) async {
         guard let manager else { return }
-        manager.tell("READY=1", "STATUS=server \(server.name) serves")
+        manager.tell("READY=1", "STATUS=server \(server.name) runs")
         await manager.keepTelling(byThread: { server.answers() })
     }
 
@@ -362,8 +363,11 @@ struct ServerProcess {
     private func showSetupLinks(_ secret: String, awaitsRestore: Bool) {
         let site = plan.gateway.publicAddress?.description ?? plan.page(port: Int(plan.http.port))
         guard awaitsRestore else {
+            let state =
+                plan.gateway.microblog.needsAdmin
+                ? "only the setup pages are served" : "everybody can post under any name"
             return log.say(
-                "there are no accounts yet: everybody can post under any name. Create the first one, an admin's, at \(site)/setup?secret=\(secret)"
+                "there are no accounts yet: \(state). Create the first one, an admin's, at \(site)/setup?secret=\(secret)"
             )
         }
         log.warn(

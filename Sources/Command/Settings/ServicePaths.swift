@@ -7,6 +7,8 @@ import WriteAheadLog
 struct ServicePaths: Equatable {
     var settings = "/etc/starling"
     var data = "/var/lib/starling"
+    /// Outside the data, which admins delete or move aside just when they need the backups.
+    var backups = "/var/backups/starling"
 
     func settings(of server: String) -> String { "\(settings)/\(server).yaml" }
     func plan(of server: String) -> String { "\(settings)/\(server).plan.json" }

@@ -27,6 +27,7 @@ enum Setting: String, CaseIterable {
     case http
     case httpRedirect = "http-redirect"
     case open
+    case needsAdmin = "needs-admin"
     case transport
     case certificate
     case certificateKey = "certificate-key"
@@ -200,6 +201,11 @@ enum Setting: String, CaseIterable {
                 flag: .yes(
                     "Let clients and browsers on other machines connect. Until the first account exists, anyone who "
                         + "reaches the two ports can read and write everything."))
+        case .needsAdmin:
+            Record(
+                "Whether the server serves only the setup pages and operators until the first account exists: yes or no.",
+                "yes|no", standard: "no",
+                flag: .yes("Serve only the setup pages and operators until the first account exists."))
         case .peer: Record("Where to listen for the other servers.", "host:port")
         case .client: Record("Where to listen for native clients.", "host:port")
         case .http: Record("Where to listen for HTTP.", "host:port")

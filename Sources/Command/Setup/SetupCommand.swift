@@ -18,8 +18,9 @@ struct SetupCommand: AsyncParsableCommand {
 
             With --dns-failover or --floating-address, visitors get to another machine within seconds when one fails.
 
-            The server's settings are in /etc/starling/NAME.yaml, its data is in /var/lib/starling/NAME, and its service is \
-            starling@NAME. You may repeat the command; flags then change what they name. To start over on this machine:
+            The server's settings are in /etc/starling/NAME.yaml, its data is in /var/lib/starling/NAME, its backups are \
+            in /var/backups/starling, and its service is starling@NAME. You may repeat the command; flags then change what \
+            they name. To start over on this machine:
 
               sudo starling setup --reset
             """)

@@ -114,7 +114,7 @@ struct SetupPlan: Equatable {
         values[.httpRedirect] = isEncrypted ? "*:80" : nil
         values[.publicAddress] = publicAddress?.description
         // Naming the folder turns nightly backups on.
-        if values[.backupStore] == nil { values[.backups] = values[.backups] ?? paths.data(of: name) + "/backups" }
+        if values[.backupStore] == nil { values[.backups] = values[.backups] ?? paths.backups }
         values[.trustedProxies] = nil
         values[.webCertificate] = nil
         values[.webCertificateKey] = nil

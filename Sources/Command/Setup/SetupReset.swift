@@ -30,6 +30,7 @@ struct SetupReset {
         Terminal.line("Server \(name) will stop for good. Posts and accounts that no other server has will be offline.")
         Terminal.line("These files move:")
         for move in moves { Terminal.line("  \(move.from) -> \(move.to)") }
+        if let note = noteOnBackups(of: name) { Terminal.line(note) }
         let failover = try FailoverFolder(paths).failover(of: name).map(FailoverService.init)
         if let failover { Terminal.line("The service \(failover.unit) will stop, too.") }
         if dryRun { return }
@@ -57,6 +58,17 @@ struct SetupReset {
             throw CLIError(.wrongUsage, "this machine has the servers \(QuorumForesight.list(servers)): give --name")
         }
         return servers.first
+    }
+
+    /// Says whether the backups move with the data, which the admin is about to delete. Nil if the server has none in a folder.
+    func noteOnBackups(of name: String) -> String? {
+        let data = UserDirectories.real(paths.data(of: name))
+        let named = (try? ConfigFile(path: paths.settings(of: name)).values)?[.backups]
+        let folder = UserDirectories.real(named ?? data + "/backups")
+        guard !Self.contents(folder).isEmpty else { return nil }
+        return folder.hasPrefix(data + "/")
+            ? "The backups in \(folder) move with the data. Copy them to \(paths.backups) before you delete it."
+            : "The backups stay in \(folder)."
     }
 
     private func confirm(_ name: String) throws(CLIError) {

@@ -28,6 +28,7 @@ struct SetupRun {
         let ordersAgain = try certificate?.prepare() ?? false
         if asksToStop, hasChanged || ordersAgain { try await waitUntilMayStop() }
         try files.write()
+        try makeBackupFolder()
         try joining?.reuseWithdrawnKey(plan.paths)
         try givePlan()
         // The server orders its certificate as soon as it starts, so the name has to lead here by then.
@@ -74,6 +75,13 @@ struct SetupRun {
         try givePlan()
         try noteMember()
         try FileManager.default.removeItem(atPath: written)
+    }
+
+    /// The service may not create this folder itself. If it cannot write there, the server warns.
+    private func makeBackupFolder() throws(CLIError) {
+        guard try settings()[.backups] == plan.paths.backups, let user = getpwnam(Machine.user)?.pointee else { return }
+        mkdir(plan.paths.backups, 0o700)
+        chown(plan.paths.backups, user.pw_uid, user.pw_gid)
     }
 
     private var storedPlan: String { PlanSource.pathOfJoined(plan.paths.data(of: plan.name)) }
@@ -184,13 +192,7 @@ struct SetupRun {
         Terminal.line("Its log: sudo journalctl -u starling@\(plan.name)")
         for condition in status.conditions { Terminal.line("But \(condition.text).") }
         if hasOperatorFile, try await OperatorStore.use(connection, { try await $0.accounts.confirmNoAccounts() }) {
-            let secret = try settings()[.setupSecret]
-            let link =
-                secret.map { "\(plan.page)setup?secret=\($0)" } ?? "sudo starling admin user create NAME --role admin"
-            if secret != nil { FileReaders.takeFromOthers() }
-            Terminal.line()
-            Terminal.line("Make the first account now. Until it exists, everybody can read and write everything:")
-            Terminal.line("  \(link)")
+            try await sayHowToBegin()
         }
         let names = Self.names(machines - status.members.count, besides: status.members.map(\.name))
         guard !names.isEmpty else { return }
@@ -205,6 +207,26 @@ struct SetupRun {
         if plan.listen != nil {
             Terminal.line("On a machine behind NAT, add its public address: --address PUBLIC --listen '*'")
         }
+    }
+
+    private func sayHowToBegin() async throws {
+        let settings = try settings()
+        let secret = settings[.setupSecret]
+        if secret != nil { FileReaders.takeFromOthers() }
+        Terminal.line()
+        if let secret, let folder = settings[.backups],
+            (try? await BackupFolder(path: folder).backups())?.isEmpty == false
+        {
+            Terminal.line("There are backups in \(folder). To restore the site:")
+            Terminal.line("  \(plan.page)setup/restore?secret=\(secret)")
+            Terminal.line("Or make the first account of a new site, whose backups will replace them:")
+        } else if try Settings(flags: [.needsAdmin: settings[.needsAdmin] ?? "no"], config: nil).flag(.needsAdmin) {
+            Terminal.line("Make the first account. Until it exists, the site is closed:")
+        } else {
+            Terminal.line("Make the first account now. Until it exists, everybody can read and write everything:")
+        }
+        let link = secret.map { "\(plan.page)setup?secret=\($0)" }
+        Terminal.line("  \(link ?? "sudo starling admin user create NAME --role admin")")
     }
 
     /// The next unused letters, which are the server names in the manual.

@@ -45,6 +45,10 @@ public struct Bucket: Sendable {
             return url.with(target: "\(url.target)?list-type=2&prefix=\(prefix)\(rest)")
         }
 
+        func key(of name: String) -> String {
+            (folder.map { PercentCoding.decode($0) ?? String($0) } + [name]).joined(separator: "/")
+        }
+
         /// The name of a key in the folder itself; nil if it is in a folder within.
         func name(of key: String) -> String? {
             let parts = key.split(separator: "/", omittingEmptySubsequences: false)

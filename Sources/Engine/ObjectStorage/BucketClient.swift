@@ -102,11 +102,11 @@ struct BucketClient: Sendable {
     }
 
     /// Lists the objects in the folder whose names begin with `beginning`.
-    func list(_ beginning: String = "") async throws(BlobFailure) -> [ListedObject] {
+    func list(_ beginning: String = "", after name: String? = nil) async throws(BlobFailure) -> [ListedObject] {
         var problem: BlobFailure?
         for listing in bucket.listings {
             do throws(BlobFailure) {
-                if let objects = try await list(beginning, by: listing) { return objects }
+                if let objects = try await list(beginning, after: name, by: listing) { return objects }
             } catch {
                 problem = problem ?? error
             }
@@ -116,10 +116,10 @@ struct BucketClient: Sendable {
 
     /// - Returns: nil if this is the wrong way to list the keys.
     private func list(
-        _ beginning: String, by listing: Bucket.Listing
+        _ beginning: String, after name: String?, by listing: Bucket.Listing
     ) async throws(BlobFailure) -> [ListedObject]? {
         var objects: [ListedObject] = []
-        var last = ""
+        var last = name.map(listing.key) ?? ""
         while true {
             let request = OutgoingRequest("GET", listing.page(of: beginning, after: last))
             guard let reply = try await send(request) else { return nil }

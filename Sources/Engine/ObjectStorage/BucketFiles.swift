@@ -29,7 +29,8 @@ public struct BucketFiles: Sendable {
     public func delete(_ name: String) async throws(BlobFailure) { try await client.delete(name) }
 
     /// The names that begin with `beginning`.
-    public func list(_ beginning: String) async throws(BlobFailure) -> [String] {
-        try await client.list(beginning).map(\.name).filter { $0.hasPrefix(beginning) }
+    /// - Parameter name: only names that are sorted after this one.
+    public func list(_ beginning: String, after name: String? = nil) async throws(BlobFailure) -> [String] {
+        try await client.list(beginning, after: name).map(\.name).filter { $0.hasPrefix(beginning) && $0 > name ?? "" }
     }
 }

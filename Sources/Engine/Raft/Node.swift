@@ -85,6 +85,9 @@ public struct Node: Sendable {
     /// The highest index that the present leader has mentioned.
     var announced = LogIndex.zero
 
+    /// Always nil. Swift handles a struct with an existential only by its address, instead of copying it to call a getter.
+    private var staysInPlace: (any Sendable)?
+
     /// - Parameters:
     ///   - recovered: the contents of the disk. The state machine must have loaded the snapshot already, and nothing after it.
     ///   - seed: determines the random election timeouts and the tokens of forwarded reads. Nothing else is random. It must differ from one start of

@@ -85,6 +85,9 @@ public struct Replica: Sendable {
     var standstill = Standstill()
     var random: SplitMix
 
+    /// Always nil. Swift handles a struct with an existential only by its address. Without one, it copies all 7 KB to call a getter.
+    private var staysInPlace: (any Sendable)?
+
     /// When each periodic task was last done.
     struct Timers: Sendable {
         var status = MonotonicTime.zero

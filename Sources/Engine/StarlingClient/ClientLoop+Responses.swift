@@ -101,6 +101,8 @@ extension ClientLoop {
         }
         switch (next, entry.request.completion) {
         case (.again, _): if let failure { tryAgain(response.id, failure) }
+        // Nothing was done in a session that is still opening, and an unused session expires. So its commands get the refusal itself.
+        case (.unknown, .opened): if let failure { abandon(response.id, entry, failure) }
         case (.unknown, _):
             abandon(
                 response.id, entry,

@@ -19,7 +19,30 @@ extension LogCore {
         if opening.hasRaisedTerm, !marking {
             try append(CollectionOfOne(StorageWrite(sequence: .zero, hardState: hardState)))
         }
+        // A server without a state keeps the old segments, because a salvage could apply their entries to an earlier snapshot.
+        if opening.hasNeedlessDamage, !report.lacksState { try rewrite(opening.replay.entries) }
         if let refusal { report.findings.append(.diskFull(refusal)) }
+    }
+
+    /// Writes the log after the snapshot to a new segment, and deletes the earlier ones with their damage. The old segments count until the copy
+    /// is durable. If there is no room for it, they stay, and the next start reads past the damage again.
+    /// - Parameter entries: all entries after the snapshot.
+    private mutating func rewrite(_ entries: [Entry]) throws(LogError) {
+        guard !isFull else { return }
+        let copy = StorageWrite(sequence: .zero, hardState: hardState, snapshot: snapshot, entries: entries)
+        do throws(LogError) {
+            encode(CollectionOfOne(copy), last: last)
+            try beginSegment(for: encoder.bytes.count, mayUseReserve: false)
+            try append(CollectionOfOne(copy))
+            // Damage to the last batch looks like an unfinished write, so the copy must not be the last.
+            try append(CollectionOfOne(StorageWrite(sequence: .zero, hardState: hardState)))
+        } catch {
+            guard case .diskFull = error else { throw error }
+            // Shorter writes may still have room.
+            (refusal, lengthRefused) = (nil, 0)
+            return
+        }
+        _ = try compact(before: snapshot.index.next)
     }
 
     /// Continues after the last batch of the newest segment.

@@ -9,11 +9,11 @@ extension LogCore {
         let hasEntries = writes.contains { !$0.entries.isEmpty }
         if let refusal, hasEntries { throw .diskFull(refusal) }
 
-        encode(writes)
+        encode(writes, last: after)
         if offset + UInt64(encoder.bytes.count) > length {
             // Checksums depend on the segment, so the batch must be encoded again for the next one.
             try beginSegment(for: encoder.bytes.count, mayUseReserve: !hasEntries)
-            encode(writes)
+            encode(writes, last: after)
         }
         try writeBatch()
         note(writes, last: after)
@@ -21,7 +21,8 @@ extension LogCore {
 
     /// Encodes the batch. It begins with the present term and vote, so that readable later batches still show the term if an earlier one is damaged.
     /// A segment's first batch also repeats the newest snapshot mark.
-    private mutating func encode(_ writes: some Collection<StorageWrite>) {
+    /// - Parameter last: the last index after these writes.
+    mutating func encode(_ writes: some Collection<StorageWrite>, last: LogIndex) {
         encoder.begin(batch: nextBatch, salt: salt, committed: writes.reduce(committed) { $1.committed ?? $0 })
         let isFirst = segments.last.map { !$0.hasBatches } ?? true
         if isFirst || writes.first?.hardState == nil, !options.mutations.contains(.hardStateNotRestated) {
@@ -29,6 +30,9 @@ extension LogCore {
         }
         if isFirst { encoder.add(snapshot, detail: SnapshotMark.restated | SnapshotMark.keepsTail) }
         for write in writes { encoder.add(write) }
+        // This truncation drops nothing. If earlier records are damaged, it shows whether the snapshot has all of their entries.
+        let hasMark = isFirst && snapshot.index > .zero || writes.contains { $0.snapshot != nil }
+        if hasMark, writes.allSatisfy(\.entries.isEmpty) { encoder.addTruncation(from: last.next) }
         encoder.commit()
     }
 

@@ -13,7 +13,7 @@ public struct LogOptions: Sendable, Equatable {
     public var preparedSegments = 1
     /// The maximum payload of one entry, in bytes.
     public var maximumPayload = 256 << 20
-    /// Whether a place in a segment that the disk cannot read counts as damage. The error may pass, so only an operator may decide this.
+    /// Whether a needed place in a segment that the disk cannot read counts as damage. The error may pass, so only an operator may decide this.
     public var givesUpUnreadable = false
     /// Deliberate faults, for tests only.
     public var mutations: StorageMutations = []

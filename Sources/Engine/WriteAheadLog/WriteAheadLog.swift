@@ -25,10 +25,11 @@ public final class WriteAheadLog<Files: FileSystem>: Sendable {
     ) throws(LogError) -> (log: WriteAheadLog, recovered: RecoveredLog, report: OpenReport) {
         var opening = try LogOpening(directory, mutations: options.mutations)
         opening.givesUpUnreadable = options.givesUpUnreadable
-        try opening.readSegments()
+        try opening.readSegments(snapshots)
         let mustMark = try opening.chooseSnapshot(snapshots, visit: visit, check: check)
         try opening.recordDamage()
         opening.raiseTerm()
+        if opening.hasNeedlessDamage { opening.replay.dropCovered() }
         var core = LogCore(opening, options)
         let recovered = RecoveredLog(
             hardState: opening.replay.hardState, snapshot: opening.replay.snapshot, entries: opening.replay.entries,

@@ -330,6 +330,12 @@ package struct AccountFileReader {
     /// Reads the name in `ann`, or in `ann@starling.example` if that is this cluster. People of other instances may
     /// have the same name.
     private func name(_ entry: String) -> AccountName? {
+        if entry.contains("/") {
+            // Only a profile's own instance can tell whom its address means.
+            let handle = entry.hasPrefix("https://") ? RemoteAddress.url(entry).suggestedName : nil
+            if let local = handle.flatMap(name), !local.isRemote { return local }
+            return isFederated ? AccountName(entry) : nil
+        }
         let parts = entry.drop { $0 == "@" }.split(separator: "@")
         guard parts.count == 2 else { return parts.count == 1 ? AccountName(parts[0]) : nil }
         let host = Handle.host(written: parts[1]) ?? parts[1].lowercased()

@@ -38,9 +38,10 @@ extension ExportService {
         OutgoingArchive(try await export(of: user), of: user.name, links, self)
     }
 
-    /// The same without direct messages and published posts of private topics. The caller has to check the rights, and log this.
+    /// The same without the titles of groups, direct messages, and published posts of private topics. The caller has to check the rights, and log this.
     package func archiveForAdmin(of user: Account, _ links: SiteLinks) async throws -> OutgoingArchive {
         var export = try await export(of: user)
+        export.groups = []
         export.posts.removeAll { $0.visibility == .direct }
         export.scheduled.removeAll { $0.visibility == .direct }
         return OutgoingArchive(export, of: user.name, links, self)

@@ -66,7 +66,11 @@ package struct OutgoingArchive: Sendable {
     private mutating func begin(_ id: TupleID) async throws -> [UInt8]? {
         let picture: ServedPicture?
         do {
-            picture = try await exports.pictures.picture(id, key: nil, for: .member(name))
+            if let found = try await exports.pictures.picture(id, key: nil, for: .member(name)) {
+                picture = found
+            } else {
+                picture = try await exports.pictures.pdfs.open(id, for: .member(name))?.file
+            }
         } catch let problem as BlogError where [.notReady, .outOfOrder].contains(problem.kind) {
             missing.append(id)
             return nil

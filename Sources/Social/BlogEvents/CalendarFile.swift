@@ -1,30 +1,52 @@
 import BlogModel
 import WebBasics
 
-/// An event in the iCalendar format (RFC 5545). Its times are in UTC, so that they do not depend on a reader's rules for summer time.
+/// Events in the iCalendar format (RFC 5545). Their times are in UTC, so that they do not depend on a reader's rules for summer time.
 struct CalendarFile {
-    var plan: EventPlan
-    var title: String
-    var description: String
-    /// Stays the same for all versions, so that a calendar replaces its entry.
-    var uid: String
-    var url: String
-    var changed: WallTime
-    /// Grows with each version.
-    var sequence: Int
+    struct Entry {
+        var plan: EventPlan
+        var title: String
+        var description: String
+        /// Stays the same for all versions, so that a calendar replaces its entry.
+        var uid: String
+        var url: String
+        var changed: WallTime
+        /// Grows with each version.
+        var sequence: Int
+    }
+
+    /// The name of a calendar that people subscribe to; nil for a download.
+    var name: String?
+    var entries: [Entry]
 
     private static let lineBytes = 75
+    /// Section 3.6 requires at least one component.
+    private static let placeholder = [
+        "BEGIN:VTIMEZONE", "TZID:UTC", "BEGIN:STANDARD", "DTSTART:19700101T000000", "TZOFFSETFROM:+0000",
+        "TZOFFSETTO:+0000", "END:STANDARD", "END:VTIMEZONE",
+    ]
 
     var text: String {
+        var lines = ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//Starling//Events//EN"]
+        if let name {
+            lines += [
+                "X-WR-CALNAME:\(Self.escaped(name))", "REFRESH-INTERVAL;VALUE=DURATION:PT1H", "X-PUBLISHED-TTL:PT1H",
+            ]
+        }
+        lines += entries.isEmpty ? Self.placeholder : entries.flatMap(Self.lines)
+        return (lines + ["END:VCALENDAR"]).map(Self.folded).joined()
+    }
+
+    private static func lines(of entry: Entry) -> [String] {
+        let plan = entry.plan
         let lines: [String?] = [
-            "BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//Starling//Events//EN", "BEGIN:VEVENT",
-            "UID:\(Self.escaped(uid))", "DTSTAMP:\(Self.utc(changed))", "SEQUENCE:\(sequence)",
-            "DTSTART:\(Self.utc(plan.start.moment))", plan.end.map { "DTEND:\(Self.utc($0.moment))" },
-            "SUMMARY:\(Self.escaped(title))", "DESCRIPTION:\(Self.escaped(description))",
-            plan.occasion.place.isEmpty ? nil : "LOCATION:\(Self.escaped(plan.occasion.place))", "URL:\(url)",
-            "STATUS:\(plan.isCancelled ? "CANCELLED" : "CONFIRMED")", "END:VEVENT", "END:VCALENDAR",
+            "BEGIN:VEVENT", "UID:\(escaped(entry.uid))", "DTSTAMP:\(utc(entry.changed))", "SEQUENCE:\(entry.sequence)",
+            "DTSTART:\(utc(plan.start.moment))", "DTEND:\(utc(plan.lastMoment))",
+            "SUMMARY:\(escaped(entry.title))", "DESCRIPTION:\(escaped(entry.description))",
+            plan.occasion.place.isEmpty ? nil : "LOCATION:\(escaped(plan.occasion.place))", "URL:\(entry.url)",
+            "STATUS:\(plan.isCancelled ? "CANCELLED" : "CONFIRMED")", "END:VEVENT",
         ]
-        return lines.compactMap { $0.map(Self.folded) }.joined()
+        return lines.compactMap { $0 }
     }
 
     private static func utc(_ time: WallTime) -> String {
@@ -43,11 +65,12 @@ struct CalendarFile {
         }.joined()
     }
 
-    /// Section 3.1. No line ends within a character's bytes.
+    /// Section 3.1. No line ends within a character's bytes, or within an escape, which some calendars misread.
     private static func folded(_ line: String) -> String {
-        var (text, length) = ("", 0)
+        var (text, length, beginsEscape) = ("", 0, false)
         for scalar in line.unicodeScalars {
-            if length + scalar.utf8.count > lineBytes {
+            beginsEscape = scalar == "\\" && !beginsEscape
+            if length + (beginsEscape ? 2 : scalar.utf8.count) > lineBytes {
                 text += "\r\n "
                 length = 1
             }

@@ -13,7 +13,7 @@ package struct ShownEvent: Sendable {
 
     package var id: TupleID { status.id }
     package var post: PostContent { status.original.post }
-    package var title: String { post.details.eventTitle(in: post.ownText) }
+    package var title: String { post.details.eventTitle(in: post.shownText) }
 
     init?(_ status: Status) {
         guard case .post(let post) = status.content, let plan = post.details.event else { return nil }
@@ -24,7 +24,7 @@ package struct ShownEvent: Sendable {
 
 /// Reads, lists, changes and cancels events. `PostService` publishes them, and takes their answers as votes.
 package struct EventService: BlogService {
-    /// The most events that a group lists.
+    /// The most events that an agenda lists.
     package static let listed = 100
 
     package let database: BlogDatabase
@@ -36,8 +36,9 @@ package struct EventService: BlogService {
     }
 
     package var areOffered: Bool { database.offers(.events) }
+    package var mayRepeat: Bool { database.offers(.weeklyEvents) }
+    package var calendars: Calendars { Calendars(database: database, timelines: posts.timelines) }
     package var areCorrected: Bool { database.offers(.eventCorrections) }
-    package var redrafts: EventRedrafts { EventRedrafts(database: database) }
 
     // MARK: - Reading
 
@@ -59,6 +60,30 @@ package struct EventService: BlogService {
         return try await posts.timelines.statuses(ids, for: reader).compactMap(ShownEvent.init)
     }
 
+    /// The same for all the user's groups, with the other events that they have answered.
+    package func agenda(of user: SignedInUser) async throws -> [ShownEvent] {
+        let ids = index.read { $0.events.agendas.events(of: user.name, from: clock.now) }.prefix(Self.listed).map(
+            \.post)
+        return try await posts.timelines.statuses(ids, for: user.reader).compactMap(ShownEvent.init)
+    }
+
+    /// The event for Home; nil also if a filter matches it. Only its first reader at this server reads a tuple.
+    package func next(of user: SignedInUser) async throws -> (id: TupleID, title: String, start: EventTime)? {
+        let now = clock.now
+        guard let next = index.read({ $0.events.agendas.next(of: user.name, at: now) }) else { return nil }
+        var known = next.known
+        if known == nil,
+            let event = try await posts.timelines.statuses([next.id], for: user.reader).first.flatMap(ShownEvent.init)
+        {
+            let titled: TitledEvent = (event.title, event.plan.start, event.status.changed { $0.filters = [] })
+            index.read { $0.events.agendas.remember(titled, readAt: next.version) }
+            known = titled
+        }
+        guard let known, posts.timelines.filtered([known.status], for: user.name).first?.filterTitle(in: .home) == nil
+        else { return nil }
+        return (next.id, known.title, known.start)
+    }
+
     /// The time zone of a topic's latest event.
     package func usualZone(inTopic topic: String, for reader: Reader) -> String? {
         index.read { state in
@@ -72,28 +97,19 @@ package struct EventService: BlogService {
         index.read { $0.events.names(in: event.id, for: user.name, upTo: .max) }
     }
 
-    /// - Parameter url: the address of the event's page.
-    package func calendarFile(of event: ShownEvent, at url: String) -> String {
-        let post = event.post
-        let changed = max(clock.time(of: post.edited ?? event.id), event.plan.corrected ?? .epoch)
-        // The number of edits alone would go back with a restore, and two edits can be in the same second.
-        let edits = index.read { $0.claims.newestEdits(of: event.id, upTo: 1_000).count }
-        return CalendarFile(
-            plan: event.plan, title: event.title, description: post.details.withoutMarkup(post.ownText),
-            uid: "starling-\(event.status.account.id)-\(event.id)", url: url, changed: changed,
-            sequence: Int(changed.since(clock.time(of: event.id)).wholeSeconds) + edits
-                + (event.plan.corrected == nil ? 0 : 1)
-        ).text
+    package func unanswered(_ event: ShownEvent, for user: SignedInUser) -> [Account] {
+        index.read { $0.events.unanswered(event.id, for: user.name) }
     }
 
     // MARK: - Changing
 
-    /// The answers stay, and a cancelled event stays cancelled.
-    package func change(_ id: TupleID, to new: EventPlan, saying text: String, as user: SignedInUser) async throws {
+    /// The answers stay unless the day changes, and a cancelled event stays cancelled.
+    /// - Parameter text: nil keeps the words, as an owner of the event's group must.
+    package func change(_ id: TupleID, to new: EventPlan, saying text: String?, as user: SignedInUser) async throws {
         try await revise(id, saying: text, as: user) { plan in
             let former = plan.occasion.zone == new.occasion.zone ? plan.edition : nil
             plan.edition = (areCorrected ? new.edition?.orNewer(former) : nil) ?? former
-            plan.occasion = new.occasion
+            plan.change(to: new.occasion)
         }
     }
 
@@ -106,8 +122,7 @@ package struct EventService: BlogService {
     ) async throws {
         // The last change may have gone to another server.
         try await database.catchUp(.linearizable)
-        let post = try await event(id, for: user.reader).post
-        try await posts.edit(id, text ?? post.ownText, post.details, as: user) { former in
+        try await posts.reviseEvent(id, saying: text, as: user) { former in
             var plan = former
             change(&plan)
             let now = clock.now

@@ -31,20 +31,56 @@ extension ZoneRules {
     package func corrected(_ plan: EventPlan, at now: WallTime) -> EventPlan? {
         guard let edition, edition.mayCorrect(plan.edition) else { return nil }
         let start = corrected(plan.start)
-        let end = plan.end.map(corrected).map { end in
-            // A start that the clocks skip can pass the end.
-            end.moment > start.moment ? end : EventTime(local: end.local, offsetMinutes: start.offsetMinutes)
-        }
+        let end = plan.end.map { Self.end(corrected($0), after: start) }
         guard start != plan.start || end != plan.end, end.map({ $0.moment > start.moment }) ?? true else { return nil }
         let new = plan.corrected(start: start, end: end, by: edition, at: now)
         return now < max(plan.lastMoment, new.lastMoment) ? new : nil
     }
 
+    /// The same local times in the first later week in which they have not begun.
+    package func repeating(_ usual: Occasion, after now: WallTime) -> Occasion {
+        var (next, days) = (usual, 0)
+        repeat {
+            days += 7
+            next.start = time(showing: usual.start.local + .days(days))
+        } while next.start.moment <= now
+        let start = next.start
+        // An event within a repeated hour can end at an earlier local time than it begins. No other week has such an end.
+        next.end = usual.end.flatMap {
+            $0.local > usual.start.local ? Self.end(time(showing: $0.local + .days(days)), after: start) : nil
+        }
+        return next
+    }
+
+    /// A start that the clocks skip can pass the end.
+    private static func end(_ end: EventTime, after start: EventTime) -> EventTime {
+        end.moment > start.moment ? end : EventTime(local: end.local, offsetMinutes: start.offsetMinutes)
+    }
+
+    private func corrected(_ former: EventTime) -> EventTime {
+        times(showing: former.local).contains(former) ? former : time(showing: former.local)
+    }
+
     /// Nobody can be asked here. So a repeated time means the first one, and a skipped time has the offset from before the gap.
-    private func corrected(_ time: EventTime) -> EventTime {
-        let times = times(showing: time.local)
-        if times.contains(time) { return time }
-        return times.first
-            ?? EventTime(local: time.local, offsetMinutes: offsets(around: Int(time.local.seconds)).before / 60)
+    private func time(showing local: WallTime) -> EventTime {
+        times(showing: local).first
+            ?? EventTime(local: local, offsetMinutes: offsets(around: Int(local.seconds)).before / 60)
+    }
+}
+
+extension Occasion {
+    /// Reads `EventPlan.lines`. Nil also for a time that the clocks skip or repeat.
+    package init?(lines: [String]) {
+        let parts = (lines.first ?? "").dropFirst(2).split(separator: " (")
+        guard parts.count == 2, let zone = try? ZoneTables.system.zone(ofEvent: String(parts[1].dropLast())) else {
+            return nil
+        }
+        let times = parts[0].split(separator: " – ").map {
+            zone.times(showing: String($0).replacing(" ", with: "T")) ?? []
+        }
+        guard (1...2).contains(times.count), times.allSatisfy({ $0.count == 1 }) else { return nil }
+        self.init(
+            start: times[0][0], end: times.dropFirst().first?[0], zone: zone.name,
+            place: lines.dropFirst().first.map { String($0.dropFirst(2)) } ?? "", isWeekly: false)
     }
 }

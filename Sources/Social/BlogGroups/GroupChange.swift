@@ -37,13 +37,18 @@ struct GroupChange {
         try await self.init(of: id, by: actor, in: database)
         guard case .user(let user) = actor else { return }
         guard group.mayManage(user) else { throw BlogError(.notAllowed, "Only the group’s owners can do that.") }
-        if !group.owners.contains(user.name) {
-            role = .admin
-        } else if group[.owner].contains(user.name) {
-            checks.append(steps.require(.owner, user.name, true))
-        } else {
-            checks.append(steps.require(TopicRight.reader, user.name, true))
-        }
+        if group.owners.contains(user.name) { checks.append(steps.require(owner: user.name)) } else { role = .admin }
+    }
+
+    /// For an owner who resigns. A transaction cannot take a tuple that it has read, so the check of the mark must take it.
+    mutating func resign() {
+        guard let place = checks.firstIndex(of: steps.require(.owner, actor.name, true)) else { return }
+        checks[place] = .take(space: BlogSpaces.topics, .init(exactly: GroupMark.owner.fields(group.id, actor.name)))
+    }
+
+    /// Ends a membership. If it was the last owner's, the same steps pass the group on.
+    func dismiss(_ name: AccountName, as reason: GroupMark) -> [Transaction.Step] {
+        steps.dismiss(name, as: reason) + GroupSuccession(database: database).steps(in: group, after: name)
     }
 
     /// - Parameters:

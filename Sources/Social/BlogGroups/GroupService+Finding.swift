@@ -17,6 +17,11 @@ extension GroupService {
         index.read { $0.groups.labels(postableBy: user) }
     }
 
+    /// Whether the user's posts for members go to the Home of all of them.
+    package func reachesAllMembers(_ user: SignedInUser) -> Bool {
+        index.read { $0.groups[.everybody]?.mayPost(user) == true }
+    }
+
     /// Nil unless the user may know of the group.
     package func label(of id: GroupID, for user: SignedInUser) -> GroupLabel? {
         index.read { $0.groups[id].flatMap { $0.isVisible(to: user) ? $0.label : nil } }
@@ -49,7 +54,7 @@ extension GroupService {
 
     private func shown(to user: SignedInUser, _ select: (BlogIndex.State) -> [TopicState]) -> [BlogGroup] {
         let (groups, known, accounts) = index.read { (select($0), $0.groups.known(to: user.name), $0.accounts.count) }
-        let (names, isOffered) = (GroupNames(known.map { ($0.id, $0.names) }), database.offers(.groups))
+        let (names, isOffered) = (GroupNames(of: user.name, known: known), database.offers(.groups))
         let visible = groups.filter { $0.isVisible(to: user) && (isOffered || $0.id.isHashtag) }
         return Self.sorted(visible.map { BlogGroup($0, for: user, names: names, accounts: accounts) })
     }
@@ -65,7 +70,7 @@ extension GroupService {
             }
         }
         let groups = topics.values.filter(\.isGroup)
-        let (names, count) = (GroupNames(groups.map { ($0.id, $0.names) }), try await storedAccounts().count)
+        let (names, count) = (GroupNames(of: nil, known: groups), try await storedAccounts().count)
         return Self.sorted(groups.map { BlogGroup($0, for: nil, names: names, accounts: count) })
     }
 
@@ -91,10 +96,10 @@ extension GroupService {
         if let group = groups.first(where: { $0.id.text == name || $0.id.isHashtag && $0.name == name }) {
             return group
         }
-        let key = GroupWords.key(name)
+        let key = GroupWord.key(name)
         let found = groups.filter { group in
-            let names = [group.label.name, GroupNames.long(group.label.name, of: group.id), group.id.topic]
-            return group.title == name || names.contains { GroupWords.key($0) == key }
+            let names = [group.label.name, group.label.longName, group.id.topic]
+            return group.title == name || names.contains { GroupWord.key($0) == key }
         }
         guard found.count <= 1 else {
             let ids = found.map(\.id.text).joined(separator: ", ")

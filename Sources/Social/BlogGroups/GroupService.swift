@@ -100,7 +100,11 @@ package struct GroupService: BlogService {
                 last += steps.set(TopicRight.restricted, nil, true)
             }
         }
-        try await change.commit(posters + [last], "changed")
+        let hasNewName = !group.label.keys.contains(GroupWord.key(GroupWord.name(ofTitle: new.plainTitle)))
+        let marks = group.members.names.filter { hasNewName && needsConfirmation(actor) && $0 != actor.name }.map {
+            steps.set(.unconfirmed, $0, true)
+        }
+        try await change.commit(marks + posters + [last], "changed")
     }
 
     /// The posts stay, for their authors alone.
@@ -115,7 +119,8 @@ package struct GroupService: BlogService {
         if !group.isPrivate { last += steps.set(TopicRight.isPrivate, nil, true) }
         last += steps.set(TopicRight.restricted, nil, true) + steps.set(.deleted, nil, true)
         try await change.commit(unmarked.map { steps.set(.joined, $0, true) } + [last], "deleted", isEssential: true)
-        let marks = [GroupMark.owner, .left, .removed, .askedBack].map(\.rawValue)
+        try await database.takeAll(GroupPin.template(in: group.id), BlogSpaces.settings)
+        let marks = [GroupMark.owner, .askedBack, .unconfirmed].map(\.rawValue)
         for spelling in Spelling.all(ofTopic: group.spelling ?? group.id.topic) {
             for tag in [TopicRight.reader, TopicRight.poster] + marks {
                 try await database.takeAll(TopicRight.grants(tag, in: spelling), BlogSpaces.topics)
@@ -126,8 +131,10 @@ package struct GroupService: BlogService {
     private static func profile(_ settings: GroupSettings, of group: TopicState) throws(BlogError) -> GroupProfile {
         let isNewTitle = !group.isGroup || settings.title != group.label.title
         if let problem = (isNewTitle ? settings.titleProblem : nil) ?? settings.descriptionProblem { throw problem }
-        let name = GroupWords.name(ofTitle: settings.plainTitle)
-        guard !isNewTitle || GroupWords.key(name) != GroupID.everybody.text else { throw .reservedGroupTitle }
+        let name = GroupWord.name(ofTitle: settings.plainTitle)
+        guard !isNewTitle || !GroupLabel(id: .everybody).keys.contains(GroupWord.key(name)) else {
+            throw .reservedGroupTitle
+        }
         let names = [name] + (group.profile?.names ?? []).filter { $0 != name }
         guard names.count <= GroupLimits.names else {
             throw BlogError(
@@ -160,8 +167,10 @@ package struct GroupService: BlogService {
         }
         let (asked, added) = (people.filter(group[.left].contains), people.filter { !group[.left].contains($0) })
         try await checkRoom(for: added, in: group)
+        let isByMember = needsConfirmation(actor)
         let parts = added.map {
-            [steps.require(.left, $0, false)] + steps.admit($0) + GroupWelcome.steps(for: $0, in: id, by: actor)
+            [steps.require(.left, $0, false)] + steps.admit($0) + steps.set(.unconfirmed, $0, isByMember)
+                + GroupWelcome.steps(for: $0, in: id, by: actor)
         }
         let requests = asked.filter { !group[.askedBack].contains($0) }.map {
             steps.set(.askedBack, $0, true) + GroupWelcome.steps(for: $0, in: id, by: actor)
@@ -176,21 +185,19 @@ package struct GroupService: BlogService {
         let name = try await account(name).name
         if case .user(let user) = actor, user.name == name { return try await leave(id, as: user) }
         guard change.group.isKnown(to: name) else { throw Self.isNoMember(name) }
-        try await change.commit([change.steps.dismiss(name, as: .removed)], "removed a member", isEssential: true)
+        try await change.commit([change.dismiss(name, as: .removed)], "removed a member", isEssential: true)
     }
 
     package func setOwner(_ name: AccountName, _ isOwner: Bool, of id: GroupID, by actor: Administrator) async throws {
-        let change = try await managingPeople(of: id, by: actor)
+        var change = try await managingPeople(of: id, by: actor)
         let (group, steps, name) = (change.group, change.steps, try await account(name).name)
         guard group.isMember(name) else { throw Self.isNoMember(name) }
         guard isOwner || group.owners != [name] else { throw Self.needsOwner }
-        // A member who has inherited the group would lose it to the new owner.
+        // An heir whose succession is not written yet would lose the group to the new owner.
         var all = group.owners.filter { !group[.owner].contains($0) }.flatMap { steps.setOwner($0, true) }
-        if group.profile == nil {
-            // With a profile, a private topic can never be opened again.
-            all += steps.set(GroupProfile(title: group.label.title, description: "", names: []))
-        }
+        all += steps.keepPrivate
         all += [steps.require(TopicRight.reader, name, true)] + steps.setOwner(name, isOwner)
+        if !isOwner, name == actor.name { change.resign() }
         try await change.commit([all], "changed owners")
     }
 
@@ -211,7 +218,7 @@ package struct GroupService: BlogService {
         let change = try await GroupChange(of: id, by: .user(user), in: database)
         let (group, name) = (change.group, user.name)
         guard group.isMember(name) || group[.askedBack].contains(name) else { return }
-        let steps = change.steps.dismiss(name, as: .left)
+        let steps = change.dismiss(name, as: .left)
         guard group.isPrivate, !id.isHashtag, group.members.names.elementsEqual([name]) else {
             return try await change.commit([steps], "left", isEssential: true)
         }
@@ -225,9 +232,15 @@ package struct GroupService: BlogService {
     private func managingPeople(of id: GroupID, by actor: Administrator) async throws -> GroupChange {
         guard id != .everybody else {
             throw BlogError(
-                .invalid, "This group is for everybody on the site, and the admins own it. That cannot be changed.")
+                .invalid, "This group is for all members of the site, and the admins own it. That cannot be changed.")
         }
         return try await GroupChange(managing: id, by: actor, in: database)
+    }
+
+    /// See `GroupMark.unconfirmed`.
+    private func needsConfirmation(_ actor: Administrator) -> Bool {
+        guard case .user(let user) = actor else { return false }
+        return user.account.role != .admin && database.offers(.unconfirmedMembers)
     }
 
     private func checkRoom(for names: [AccountName], in group: TopicState) async throws {

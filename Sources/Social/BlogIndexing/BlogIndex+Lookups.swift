@@ -76,6 +76,9 @@ extension BlogIndex.State {
         return accounts.isDeleted(key: key) || !people.hasPosts(by: name) ? nil : .stranger(name)
     }
 
+    /// Whether `account` finds one. For a local account, this copies nothing.
+    func hasAccount(_ name: AccountName) -> Bool { accounts.contains(key: name.key) || account(name) != nil }
+
     /// The author whom a reader means: `ANN` and `@ann` mean ann, unless there are posts by exactly that name.
     package func readName(ofUser name: AccountName) -> AccountName {
         if let person = person(name), !person.posts.isEmpty { return name }

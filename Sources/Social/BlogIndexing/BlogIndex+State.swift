@@ -53,6 +53,7 @@ extension BlogIndex {
         package let requests = FollowRequests()
         /// Follows, mutes and blocks that several tuples state.
         let repeated = RepeatedFacts()
+        let timedMutes = TimedMutes()
         /// Posts for followers that also went to followers at other instances.
         let sharedPosts = StoredValues<TupleID, [AccountName]>()
         package let polls = PollTable()

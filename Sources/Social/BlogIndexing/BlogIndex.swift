@@ -57,6 +57,14 @@ import TupleSpace
     /// Changes the state without an event. No stream or cache hears of it.
     func write<Result: Sendable>(_ body: (State) -> Result) -> Result { lock.writing { body(state) } }
 
+    /// Like `write`, but caches hear of the change.
+    func revise(_ body: (State) -> Void) {
+        write { state in
+            body(state)
+            changes.add(1, ordering: .releasing)
+        }
+    }
+
     @usableFromInline package func read<Result: Sendable>(
         file: StaticString = #fileID, line: UInt = #line, _ body: (State) -> Result
     ) -> Result {

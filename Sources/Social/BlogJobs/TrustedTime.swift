@@ -4,7 +4,7 @@ import InputFiles
 import PluralNouns
 import StarlingThreads
 
-/// The time by which this server lets data expire. A site may have only one server, and the clocks of several may be wrong together.
+/// The time by which this server deletes expired data. A site may have only one server, and the clocks of several may be wrong together.
 ///
 /// It follows the cluster's clock, unless that jumps ahead by more than a day. Then it advances twice as fast as the monotonic clock until it has
 /// caught up. A file carries it across restarts, so a long outage counts as a jump.
@@ -25,7 +25,7 @@ package actor TrustedTime {
         let file: String
         var description: String {
             "the time has jumped ahead by \(hours, "hour"), or this server was off for so long. Check the clock. Until this server has caught up, it "
-                + "ends suspensions and deletes remote data late. If the clock is right, you may stop the server, delete \(file), and start it"
+                + "deletes expired data late. If the clock is right, you may stop the server, delete \(file), and start it"
         }
     }
 

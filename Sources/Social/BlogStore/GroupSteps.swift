@@ -6,30 +6,40 @@ import TupleSpace
 package struct GroupSteps {
     private let group: TopicState
     private let onlyOwnersPost: Bool
+    private let spelling: String
 
-    package init(_ group: TopicState) {
+    /// - Parameter spelling: the name of a topic that may have no tuples yet.
+    package init(_ group: TopicState, spelling: String? = nil) {
+        self.spelling = spelling ?? group.spelling ?? group.id.topic
         self.group = group
         onlyOwnersPost = group.settings.onlyOwnersPost
     }
 
     /// Makes somebody an ordinary member. None of these steps can fail.
-    package func admit(_ name: AccountName) -> [Transaction.Step] {
+    /// - Parameter withPosting: false leaves a private topic's posters as they are.
+    package func admit(_ name: AccountName, withPosting: Bool = true) -> [Transaction.Step] {
         guard group.id != .everybody else { return set(.left, name, false) + set(.joined, name, true) }
         let stale = [GroupMark.left, .removed, .askedBack, .owner]
         return stale.flatMap { set($0, name, false) } + set(.joined, name, true) + set(TopicRight.reader, name, true)
-            + (onlyOwnersPost ? [] : setPoster(name, true))
+            + (onlyOwnersPost || !withPosting ? [] : setPoster(name, true))
     }
 
     /// - Parameter reason: `left` or `removed`.
-    package func dismiss(_ name: AccountName, as reason: GroupMark) -> [Transaction.Step] {
+    package func dismiss(_ name: AccountName, as reason: GroupMark, withPosting: Bool = true) -> [Transaction.Step] {
         guard group.id != .everybody else { return set(reason, name, true) }
-        return [TopicRight.reader, TopicRight.poster].flatMap { set($0, name, false) }
-            + [GroupMark.owner, .askedBack].flatMap { set($0, name, false) }
+        let rights = withPosting ? [TopicRight.reader, TopicRight.poster] : [TopicRight.reader]
+        return rights.flatMap { set($0, name, false) }
+            + [GroupMark.owner, .askedBack, .unconfirmed].flatMap { set($0, name, false) }
             + [.joined, reason].flatMap { set($0, name, true) }
     }
 
     package func setOwner(_ name: AccountName, _ isOwner: Bool) -> [Transaction.Step] {
         set(.owner, name, isOwner) + (onlyOwnersPost ? setPoster(name, isOwner) : [])
+    }
+
+    /// Gives a private topic a profile. It can then never be opened.
+    package var keepPrivate: [Transaction.Step] {
+        group.profile == nil ? set(GroupProfile(title: group.label.title, description: "", names: [])) : []
     }
 
     /// Programs write to a private topic themselves, so the policies must know its posters.
@@ -50,16 +60,10 @@ package struct GroupSteps {
         Self.set(mark.fields(group.id, name), isSet)
     }
 
+    /// Each right is stored under up to three spellings: see `Spelling`.
     /// - Parameter right: a tag of `TopicRight`.
     package func set(_ right: String, _ name: AccountName?, _ isSet: Bool) -> [Transaction.Step] {
-        Self.set(right, in: spelling, name, isSet)
-    }
-
-    /// Each right is stored under up to three spellings: see `Spelling`.
-    package static func set(_ right: String, in topic: String, _ name: AccountName?, _ isSet: Bool) -> [Transaction
-        .Step]
-    {
-        Spelling.all(ofTopic: topic).flatMap { set(TopicRight.fields(right, topic: $0, user: name), isSet) }
+        Spelling.all(ofTopic: spelling).flatMap { Self.set(TopicRight.fields(right, topic: $0, user: name), isSet) }
     }
 
     package func require(_ mark: GroupMark, _ name: AccountName?, _ isSet: Bool) -> Transaction.Step {
@@ -70,7 +74,10 @@ package struct GroupSteps {
         Self.require(TopicRight.fields(right, topic: spelling, user: name), isSet)
     }
 
-    private var spelling: String { group.spelling ?? group.id.topic }
+    /// An heir and an admin have no mark, and own the group only as its members.
+    package func require(owner name: AccountName) -> Transaction.Step {
+        group[.owner].contains(name) ? require(.owner, name, true) : require(TopicRight.reader, name, true)
+    }
 
     private static func require(_ fields: [Value], _ isSet: Bool) -> Transaction.Step {
         isSet

@@ -24,7 +24,8 @@ struct IrreversibleJobs: BlogService {
         let jobs: [@Sendable () async -> Void] = [
             publishScheduledPosts, deleteOldPosts, finishPostDeletions, finishAccountDeletions, endDecisions,
             pruneDecisions, pruneReports, prunePreviews, maintainFederation, pruneRemoteData, deleteUnusedFiles,
-            resizeProfilePictures, giveUpConversions, keepLatestState, continueImports, correctEvents,
+            resizeProfilePictures, giveUpConversions, keepLatestState, continueImports, correctEvents, passGroupsOn,
+            tellOfHiddenEvents, repeatEvents,
         ]
         await withTaskGroup(of: Void.self) { group in
             for job in jobs { group.addTask { await job() } }
@@ -44,6 +45,27 @@ struct IrreversibleJobs: BlogService {
         let corrector = EventCorrector(posts: blog.posts)
         await runner.run("keep events at their local times", every: .seconds(5), if: { corrector.search() }) {
             await corrector.correct($0)
+        }
+    }
+
+    private func tellOfHiddenEvents() async {
+        let events = HiddenEvents(posts: blog.posts)
+        await runner.run("tell of hidden events", every: .seconds(5), if: { events.search() }) {
+            try await events.tell($0)
+        }
+    }
+
+    private func repeatEvents() async {
+        let events = WeeklyEvents(posts: blog.posts)
+        await runner.run("repeat weekly events", every: .seconds(5), if: { events.isDue }) {
+            await events.postNextDates($0)
+        }
+    }
+
+    private func passGroupsOn() async {
+        let succession = GroupSuccession(database: database)
+        await runner.run("pass groups on", every: .seconds(5), if: { succession.isDue }) { _ in
+            try await succession.settle()
         }
     }
 
@@ -86,7 +108,7 @@ struct IrreversibleJobs: BlogService {
 
     private func endDecisions() async {
         let isDue = { index.read { $0.moderation.hasExpiredDecisions(at: clock.now) } }
-        await runner.run("end limits and suspensions", every: .seconds(5), if: isDue) {
+        await runner.run("end limits and suspensions", every: .seconds(1), if: isDue) {
             try await blog.decisions.endDecisions($0)
         }
     }

@@ -39,6 +39,7 @@ package final class Microblog: Sendable {
     package let mail: MailService
     package let site: SiteService
     package let backups: BackupService
+    package let logCopy: LogCopyService
     package let restoring: RestoreService
     package let restoreChoice: RestoreChoice
     let trustedTime: TrustedTime
@@ -91,6 +92,8 @@ package final class Microblog: Sendable {
         package var foundPosition: (@Sendable () -> Position)?
         /// The server's place for backups; nil for commands, and in most tests.
         package var backups: (any SiteBackups)?
+        /// Whether the server refuses everybody but operators until the first account exists.
+        package var needsAdmin = false
         /// The data of another cluster, if this server began with it.
         package var restored: RestoredData?
         /// The feature level that all servers of the cluster support; nil while it is unknown.
@@ -149,7 +152,8 @@ package final class Microblog: Sendable {
             database: database, pictures: pictures, timelines: timelines, federation: federation,
             undoWindow: settings.undoWindow)
         let accounts = AccountService(
-            database: database, pictures: pictures, sessions: sessions, timelines: timelines)
+            database: database, pictures: pictures, sessions: sessions, timelines: timelines,
+            needsAdmin: settings.needsAdmin)
         let moderation = ModerationService(
             database: database, pictures: pictures, sessions: sessions, posts: posts, accounts: accounts)
         self.database = database
@@ -180,9 +184,12 @@ package final class Microblog: Sendable {
         }
         site = SiteService(database: database, accounts: accounts, data: settings.directory)
         mail = MailService(
-            database: database, sessions: sessions, unread: notifications.unread, transport: settings.mail,
+            database: database, sessions: sessions, notifications: notifications, posts: posts,
+            transport: settings.mail,
             restored: settings.restored?.time)
-        backups = BackupService(database: database, site: site, store: settings.backups)
+        backups = BackupService(
+            database: database, site: site, store: settings.backups, restored: settings.restored?.time)
+        logCopy = LogCopyService(database: database, backups: backups)
         restoring = RestoreService(
             database: database, sessions: sessions, posts: posts, accounts: accounts, backups: backups,
             data: settings.directory, restored: settings.restored)
@@ -201,6 +208,7 @@ package final class Microblog: Sendable {
 
     /// Runs the index, the search and all background work until the task is cancelled. Work that cannot be undone belongs in `IrreversibleJobs`.
     package func run() async {
+        log.setAwaitsLeader(true)
         await withDiscardingTaskGroup { group in
             group.addTask { [self] in
                 await index.follow(database.store) { self.log.record($0, failingTo: "update the index") }
@@ -212,15 +220,20 @@ package final class Microblog: Sendable {
             group.addTask { await self.converter?.run() }
             group.addTask { await self.screen?.recordRefusals(in: self.database) }
             group.addTask { await self.posts.endPolls() }
+            group.addTask { await self.relationships.endMutes() }
             group.addTask { await IrreversibleJobs(self).run() }
             group.addTask { await self.restoring.finishRestore() }
             group.addTask { await self.restoreChoice.run() }
             group.addTask { await self.backups.run() }
+            group.addTask { await self.logCopy.run() }
             group.addTask { await self.mail.run() }
             await timelines.words.follow(database.store, index)
         }
     }
 
-    /// Saves the latest state while a stopping server still answers. Otherwise, a restore would revoke the newest tokens.
-    package func saveBeforeStop() async { await restoring.saveBeforeStop(IrreversibleJobs(self).runner) }
+    /// Saves the last changes beside the backups while a stopping server still answers.
+    package func saveBeforeStop() async {
+        await logCopy.copyBeforeStop()
+        await restoring.saveBeforeStop(IrreversibleJobs(self).runner)
+    }
 }

@@ -187,6 +187,9 @@ static const unsigned char file_cat_jpg[] = {
 static const unsigned char file_harbour_jpg[] = {
 #embed "Sample/harbour.jpg"
 };
+static const unsigned char file_minutes_pdf[] = {
+#embed "Sample/minutes.pdf"
+};
 static const unsigned char file_moon_jpg[] = {
 #embed "Sample/moon.jpg"
 };
@@ -281,6 +284,7 @@ const struct web_resource web_assets[] = {
     {"bread.jpg", file_bread_jpg, sizeof file_bread_jpg},
     {"cat.jpg", file_cat_jpg, sizeof file_cat_jpg},
     {"harbour.jpg", file_harbour_jpg, sizeof file_harbour_jpg},
+    {"minutes.pdf", file_minutes_pdf, sizeof file_minutes_pdf},
     {"moon.jpg", file_moon_jpg, sizeof file_moon_jpg},
     {"starlings.jpg", file_starlings_jpg, sizeof file_starlings_jpg},
     {"viewer.css", file_viewer_css, sizeof file_viewer_css},

@@ -37,6 +37,9 @@ static const unsigned char file_admintabs_mustache[] = {
 static const unsigned char file_admintopics_mustache[] = {
 #embed "Templates/admintopics.mustache"
 };
+static const unsigned char file_agenda_mustache[] = {
+#embed "Templates/agenda.mustache"
+};
 static const unsigned char file_announcement_mustache[] = {
 #embed "Templates/announcement.mustache"
 };
@@ -57,6 +60,9 @@ static const unsigned char file_backups_mustache[] = {
 };
 static const unsigned char file_blocklists_mustache[] = {
 #embed "Templates/blocklists.mustache"
+};
+static const unsigned char file_calendaraddress_mustache[] = {
+#embed "Templates/calendaraddress.mustache"
 };
 static const unsigned char file_cluster_mustache[] = {
 #embed "Templates/cluster.mustache"
@@ -139,6 +145,9 @@ static const unsigned char file_filter_mustache[] = {
 static const unsigned char file_filters_mustache[] = {
 #embed "Templates/filters.mustache"
 };
+static const unsigned char file_firststep_mustache[] = {
+#embed "Templates/firststep.mustache"
+};
 static const unsigned char file_follows_mustache[] = {
 #embed "Templates/follows.mustache"
 };
@@ -156,6 +165,9 @@ static const unsigned char file_groupfields_mustache[] = {
 };
 static const unsigned char file_grouphead_mustache[] = {
 #embed "Templates/grouphead.mustache"
+};
+static const unsigned char file_grouplink_mustache[] = {
+#embed "Templates/grouplink.mustache"
 };
 static const unsigned char file_groupmembers_mustache[] = {
 #embed "Templates/groupmembers.mustache"
@@ -207,6 +219,9 @@ static const unsigned char file_lists_mustache[] = {
 };
 static const unsigned char file_mailbox_mustache[] = {
 #embed "Templates/mailbox.mustache"
+};
+static const unsigned char file_mailedanswer_mustache[] = {
+#embed "Templates/mailedanswer.mustache"
 };
 static const unsigned char file_mailserver_mustache[] = {
 #embed "Templates/mailserver.mustache"
@@ -348,6 +363,7 @@ const struct web_resource web_templates[] = {
     {"adminperson.mustache", file_adminperson_mustache, sizeof file_adminperson_mustache},
     {"admintabs.mustache", file_admintabs_mustache, sizeof file_admintabs_mustache},
     {"admintopics.mustache", file_admintopics_mustache, sizeof file_admintopics_mustache},
+    {"agenda.mustache", file_agenda_mustache, sizeof file_agenda_mustache},
     {"announcement.mustache", file_announcement_mustache, sizeof file_announcement_mustache},
     {"announcements.mustache", file_announcements_mustache, sizeof file_announcements_mustache},
     {"answer.mustache", file_answer_mustache, sizeof file_answer_mustache},
@@ -355,6 +371,7 @@ const struct web_resource web_templates[] = {
     {"authenticator.mustache", file_authenticator_mustache, sizeof file_authenticator_mustache},
     {"backups.mustache", file_backups_mustache, sizeof file_backups_mustache},
     {"blocklists.mustache", file_blocklists_mustache, sizeof file_blocklists_mustache},
+    {"calendaraddress.mustache", file_calendaraddress_mustache, sizeof file_calendaraddress_mustache},
     {"cluster.mustache", file_cluster_mustache, sizeof file_cluster_mustache},
     {"clusterfigures.mustache", file_clusterfigures_mustache, sizeof file_clusterfigures_mustache},
     {"code.mustache", file_code_mustache, sizeof file_code_mustache},
@@ -382,12 +399,14 @@ const struct web_resource web_templates[] = {
     {"fieldtyping.mustache", file_fieldtyping_mustache, sizeof file_fieldtyping_mustache},
     {"filter.mustache", file_filter_mustache, sizeof file_filter_mustache},
     {"filters.mustache", file_filters_mustache, sizeof file_filters_mustache},
+    {"firststep.mustache", file_firststep_mustache, sizeof file_firststep_mustache},
     {"follows.mustache", file_follows_mustache, sizeof file_follows_mustache},
     {"form.mustache", file_form_mustache, sizeof file_form_mustache},
     {"group.mustache", file_group_mustache, sizeof file_group_mustache},
     {"groupadding.mustache", file_groupadding_mustache, sizeof file_groupadding_mustache},
     {"groupfields.mustache", file_groupfields_mustache, sizeof file_groupfields_mustache},
     {"grouphead.mustache", file_grouphead_mustache, sizeof file_grouphead_mustache},
+    {"grouplink.mustache", file_grouplink_mustache, sizeof file_grouplink_mustache},
     {"groupmembers.mustache", file_groupmembers_mustache, sizeof file_groupmembers_mustache},
     {"grouppager.mustache", file_grouppager_mustache, sizeof file_grouppager_mustache},
     {"groups.mustache", file_groups_mustache, sizeof file_groups_mustache},
@@ -405,6 +424,7 @@ const struct web_resource web_templates[] = {
     {"listfields.mustache", file_listfields_mustache, sizeof file_listfields_mustache},
     {"lists.mustache", file_lists_mustache, sizeof file_lists_mustache},
     {"mailbox.mustache", file_mailbox_mustache, sizeof file_mailbox_mustache},
+    {"mailedanswer.mustache", file_mailedanswer_mustache, sizeof file_mailedanswer_mustache},
     {"mailserver.mustache", file_mailserver_mustache, sizeof file_mailserver_mustache},
     {"measures.mustache", file_measures_mustache, sizeof file_measures_mustache},
     {"messages.mustache", file_messages_mustache, sizeof file_messages_mustache},

@@ -6,7 +6,7 @@ import ZoneInfo
 /// The fields of the event form as their author typed them, and the problem of each.
 struct EnteredEvent {
     enum Field: String, CaseIterable {
-        case title, start, startOffset, end, endOffset, zone, place, description, audience, key
+        case title, start, startOffset, end, endOffset, zone, place, description, audience, key, weekly
     }
 
     private var values: [Field: String] = [:]
@@ -32,10 +32,20 @@ struct EnteredEvent {
         values = [
             .title: String(title), .description: String(text[title.endIndex...].drop(while: \.isNewline)),
             .start: plan.start.localText, .startOffset: plan.start.offsetText, .zone: plan.occasion.zone,
-            .place: plan.occasion.place,
+            .place: plan.occasion.place, .weekly: plan.occasion.isWeekly ? "yes" : "",
         ]
         (values[.end], values[.endOffset]) = (plan.end?.localText, plan.end?.offsetText)
     }
+
+    /// A copy is a single event, at the same time in a later week.
+    init(copying event: ShownEvent, now: WallTime) {
+        self.init(event)
+        let next = zone?.repeating(event.plan.occasion, after: now)
+        (values[.start], values[.end]) = (next?.start.localText, next?.end?.localText)
+        for field in [Field.startOffset, .endOffset, .weekly] { values[field] = nil }
+    }
+
+    var isWeekly: Bool { self[.weekly] == "yes" }
 
     /// The text of the post.
     var text: String { self[.description].isEmpty ? self[.title] : "\(self[.title])\n\n\(self[.description])" }
@@ -46,15 +56,10 @@ struct EnteredEvent {
     func times(_ field: Field) -> [EventTime]? { zone?.times(showing: self[field]) }
 
     /// Checks all fields.
+    /// - Parameter textLimit: nil if the form has no title and description.
     /// - Returns: nil if any has a problem.
-    mutating func plan(replacing former: EventPlan?, textLimit: Int, now: WallTime) -> EventPlan? {
-        if PostRules.plain(title: self[.title]).isEmpty {
-            problems[.title] = Phrase("Give the event a title.")
-        } else if let problem = PostRules.problem(message: self[.title], limit: textLimit) {
-            problems[.title] = problem.phrase.sentence
-        } else {
-            problems[.description] = PostRules.problem(message: text, limit: textLimit)?.phrase.sentence
-        }
+    mutating func plan(replacing former: EventPlan?, textLimit: Int?, now: WallTime) -> EventPlan? {
+        if let textLimit { checkWords(textLimit: textLimit) }
         problems[.place] = Occasion.problem(place: self[.place])
         let zone: ZoneRules
         do { zone = try ZoneTables.system.zone(ofEvent: self[.zone]) } catch {
@@ -69,8 +74,20 @@ struct EnteredEvent {
         guard let start = time(.start, offset: .startOffset, in: zone, stored: stored?.start) else { return nil }
         if start.moment != former?.start.moment { problems[.start] = Occasion.problem(start: start, now: now) }
         if let end { problems[.end] = Occasion.problem(end: end, after: start, now: now) }
-        let occasion = Occasion(start: start, end: end, zone: zone.name, place: PostRules.plain(title: self[.place]))
+        let occasion = Occasion(
+            start: start, end: end, zone: zone.name, place: PostRules.plain(title: self[.place]), isWeekly: isWeekly)
+        if problems[.end] == nil { problems[.end] = occasion.problemOfRepeating }
         return problems.isEmpty ? EventPlan(occasion, edition: zone.edition) : nil
+    }
+
+    private mutating func checkWords(textLimit: Int) {
+        if PostRules.plain(title: self[.title]).isEmpty {
+            problems[.title] = Phrase("Give the event a title.")
+        } else if let problem = PostRules.problem(message: self[.title], limit: textLimit) {
+            problems[.title] = problem.phrase.sentence
+        } else {
+            problems[.description] = PostRules.problem(message: text, limit: textLimit)?.phrase.sentence
+        }
     }
 
     private mutating func time(_ field: Field, offset: Field, in zone: ZoneRules, stored: EventTime?) -> EventTime? {

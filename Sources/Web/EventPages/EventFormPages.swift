@@ -7,29 +7,25 @@ import Sodium
 import TupleSpace
 import WebPages
 
-/// The forms by which authors post, change and cancel events.
+/// The forms by which authors post, change and cancel events. A group's owners use them, too, but keep the words.
 struct EventFormPages: PageArea {
     let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         viewers.onPage(&routes, "/events/new", needs: .user) { context, viewer, user in
-            var entered = EnteredEvent()
+            var entered = try await proposal(context, viewer, user)
             entered[.key] = FormKey.random()
-            let topic = try context.query(allowing: "group")["group"]
-            entered[.audience] = topic.map(Readers.value) ?? ""
-            let topics = [topic].compactMap { $0 } + groups.groups(of: user).map(\.id.topic)
-            entered[.zone] = topics.lazy.compactMap { self.events.usualZone(inTopic: $0, for: user.reader) }.first ?? ""
             return try await page(entered, of: nil, viewer, user)
         }
         routes.on(.post, "/events/new") { try await post($0) }
         viewers.onPage(&routes, "/events/:id/edit", needs: .user) { context, viewer, user in
-            let event = try await ownEvent(context, user)
+            let event = try await changeableEvent(context, user)
             return try await page(EnteredEvent(event), of: event, viewer, user)
         }
         routes.on(.post, "/events/:id/edit") { try await change($0) }
         routes.on(.post, "/events/:id/cancel") { context in
             let (form, viewer, user) = try await forms.submitted(context)
-            let event = try await ownEvent(context, user)
+            let event = try await changeableEvent(context, user)
             do { try await events.setCancelled(form["cancelled"] != "no", event.id, as: user) } catch {
                 return try await page(EnteredEvent(event), of: event, viewer, user, refusal: error)
             }
@@ -37,9 +33,30 @@ struct EventFormPages: PageArea {
         }
     }
 
+    private func proposal(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser) async throws
+        -> EnteredEvent
+    {
+        let query = try context.query(allowing: "group", "copy")
+        if let copied = query["copy"] {
+            guard let number = UInt64(copied) else { throw BlogError.noPost }
+            let event = try await events.event(TupleID(number), for: user.reader)
+            var entered = EnteredEvent(copying: event, now: clock.now)
+            entered[.audience] = Readers.value(of: event.post)
+            return entered
+        }
+        var entered = EnteredEvent()
+        let topic = query["group"]
+        entered[.audience] = topic.map(Readers.value(ofTopic:)) ?? (viewer.access == .open ? "" : Readers.allMembers)
+        let topics = [topic].compactMap { $0 } + groups.groups(of: user).map(\.id.topic)
+        entered[.zone] = topics.lazy.compactMap { self.events.usualZone(inTopic: $0, for: user.reader) }.first ?? ""
+        return entered
+    }
+
     private func post(_ context: RequestContext) async throws -> Response {
         let (form, viewer, user) = try await forms.submitted(context)
         var entered = EnteredEvent(form)
+        // The form of 0.4.0 had two options for all members.
+        if entered[.audience] == "group-\(GroupID.everybody.topic)" { entered[.audience] = Readers.allMembers }
         let readers = possibleReaders(viewer, user).first { $0.value == entered[.audience] }
         if readers == nil { entered.problems[.audience] = Phrase("Choose who can read the event.") }
         guard let plan = entered.plan(replacing: nil, textLimit: viewer.postLength, now: clock.now), let readers else {
@@ -51,7 +68,10 @@ struct EventFormPages: PageArea {
         draft.details.language = viewer.writtenLanguage ?? viewer.say.code
         draft.details.question = .event(events.areCorrected ? plan : EventPlan(plan.occasion))
         do {
-            guard try await posts.audience(of: draft, as: user).group?.topic == readers.topic else {
+            let audience = try await posts.audience(of: draft, as: user)
+            guard
+                readers.value == Readers.allMembers ? audience.kind == .members : audience.group?.topic == readers.topic
+            else {
                 entered.problems[.audience] = Phrase("The text names a group. Choose that group, or remove its name.")
                 return try await page(entered, of: nil, viewer, user)
             }
@@ -71,24 +91,25 @@ struct EventFormPages: PageArea {
 
     private func change(_ context: RequestContext) async throws -> Response {
         let (form, viewer, user) = try await forms.submitted(context)
-        let event = try await ownEvent(context, user)
+        let event = try await changeableEvent(context, user)
         var entered = EnteredEvent(form)
+        let isAuthor = event.status.account.name == user.name
         // The post may be from a time with a higher limit.
         let limit = max(viewer.postLength, PostRules.length(of: event.post.ownText))
-        guard let plan = entered.plan(replacing: event.plan, textLimit: limit, now: clock.now) else {
+        guard let plan = entered.plan(replacing: event.plan, textLimit: isAuthor ? limit : nil, now: clock.now) else {
             return try await page(entered, of: event, viewer, user)
         }
         let text = context.origin.withLocalNames(entered.text, isMarkdown: event.post.details.isMarkdown)
-        do { try await events.change(event.id, to: plan, saying: text, as: user) } catch {
+        do { try await events.change(event.id, to: plan, saying: isAuthor ? text : nil, as: user) } catch {
             return try await page(entered, of: event, viewer, user, refusal: error)
         }
         return .redirect(PagePath.id(ofPost: event.id))
     }
 
-    private func ownEvent(_ context: RequestContext, _ user: SignedInUser) async throws -> ShownEvent {
+    private func changeableEvent(_ context: RequestContext, _ user: SignedInUser) async throws -> ShownEvent {
         let event = try await events.event(try context.postID(), for: user.reader)
-        guard event.status.account.name == user.name else {
-            throw BlogError(.notAllowed, "Only the author can change a post.")
+        guard event.status.account.name == user.name || event.post.isInOwnedGroup else {
+            throw BlogError(.notAllowed, "Only the author and the group’s owners can do that.")
         }
         return event
     }
@@ -104,12 +125,16 @@ struct EventFormPages: PageArea {
         let heading = event == nil ? say("New event") : say("Change the event")
         let action = event.map { PagePath.event($0.id) + "/edit" } ?? "/events/new"
         let audiences = event == nil ? possibleReaders(viewer, user).map { (value: $0.value, label: $0.label) } : nil
-        let view = EventFormView(
+        let keptTitle = event.flatMap { $0.status.account.name == user.name ? nil : $0.title }
+        let isSeries = event?.plan.occasion.isWeekly == true
+        let mayRepeat = isSeries || events.mayRepeat && keptTitle == nil && event?.plan.hasNextDate != true
+        var view = EventFormView(
             frame: await frames.frame(heading, at: action, viewer), heading: heading, action: action,
-            key: entered[.key], problem: problem?.text,
+            keptTitle: keptTitle, key: entered[.key], problem: problem?.text,
             hasProblems: problem != nil || !entered.problems.isEmpty,
-            fields: EventFormView.fields(entered, audiences: audiences, say),
+            fields: EventFormView.fields(entered, audiences: audiences, hasWords: keptTitle == nil, say),
             cancelling: event.map { .init(url: PagePath.event($0.id) + "/cancel", isCancelled: $0.plan.isCancelled) })
+        if mayRepeat { view.weekly = .init(isOn: entered.isWeekly, isSeries: isSeries) }
         return .page(
             view, template: "eventform", status: problem?.status ?? (view.hasProblems ? .unprocessableContent : .ok))
     }
@@ -121,12 +146,23 @@ struct EventFormPages: PageArea {
         var topic: String?
         var areMembers = true
 
-        static func value(ofTopic topic: String) -> String { "group-\(topic)" }
+        static let allMembers = "members-public"
+
+        /// Empty if no option has exactly this post's readers. The form then asks.
+        static func value(of post: PostContent) -> String {
+            guard !post.visibility.isClosed else { return "" }
+            if let group = post.group { return value(ofTopic: group.id.topic) }
+            return post.isInPrivateTopic ? "" : post.details.isMembersOnly ? allMembers : "public"
+        }
+
+        static func value(ofTopic topic: String) -> String {
+            topic == GroupID.everybody.topic ? allMembers : "group-\(topic)"
+        }
     }
 
     private func possibleReaders(_ viewer: Viewer, _ user: SignedInUser) -> [Readers] {
         let say = viewer.say
-        let own = groups.groups(of: user).filter(\.mayPost)
+        let own = groups.groups(of: user).filter { $0.mayPost && $0.id != .everybody }
         let byTitle = Dictionary(grouping: own) { $0.label.shownTitle(say) }
         var all = own.map { group in
             let suffix = byTitle[group.label.shownTitle(say)]?.count == 1 ? "" : " (\(group.name))"
@@ -134,9 +170,12 @@ struct EventFormPages: PageArea {
                 value: Readers.value(ofTopic: group.id.topic), label: group.label.audience(say) + suffix,
                 topic: group.id.topic)
         }
-        all.append(Readers(value: "members-public", label: say("Members only")))
+        all.append(Readers(value: Readers.allMembers, label: say(AudienceKind.members.label)))
         if viewer.access != .closed {
-            all.append(Readers(value: "public", label: say("Everybody, also visitors"), areMembers: false))
+            all.append(
+                Readers(
+                    value: "public", label: say(AudienceKind.public.label) + ": " + say("Anyone on the Internet"),
+                    areMembers: false))
         }
         return all
     }

@@ -14,21 +14,42 @@ struct EventFormView: FramedView {
         var isCancelled: Bool
     }
 
+    struct Weekly: Encodable, Sendable {
+        var isOn: Bool
+        /// Whether the stored event repeats.
+        var isSeries: Bool
+    }
+
+    /// The fields in the three parts of the form.
+    struct Fields: Encodable, Sendable {
+        var first: [Field]
+        var zone: Field
+        /// The chosen zone. If there is one, the form folds the list away.
+        var zoneLabel: String?
+        var last: [Field]
+    }
+
     var frame: Frame
     var heading: String
     var action: String
+    /// The title of somebody else's event, whose words the viewer cannot change.
+    var keptTitle: String?
     var key: String
     /// A problem that belongs to no field.
     var problem: String?
     var hasProblems: Bool
-    var fields: [Field]
+    var fields: Fields
     /// Nil for a new event.
     var cancelling: Cancelling?
+    /// Nil if the viewer cannot change that.
+    var weekly: Weekly?
     let zoneScript = Asset.zoneScript.url
 
     /// - Parameter audiences: nil for an event that exists.
-    static func fields(_ entered: EnteredEvent, audiences: [(value: String, label: String)]?, _ say: Language)
-        -> [Field]
+    static func fields(
+        _ entered: EnteredEvent, audiences: [(value: String, label: String)]?, hasWords: Bool, _ say: Language
+    )
+        -> Fields
     {
         func field(_ name: EnteredEvent.Field, _ label: String, _ type: String = "text") -> Field {
             Field(
@@ -54,15 +75,17 @@ struct EventFormView: FramedView {
         if let zone = entered.zone?.name, !zones.contains(where: { $0.value == zone }) {
             zones.append((zone, zone))
         }
-        let all: [Field?] = [
+        let first: [Field?] = [
             audiences.map { list(.audience, say("Who can read it"), $0) },
-            field(.title, say("Title")), field(.start, say("Begins"), "datetime-local"),
+            hasWords ? field(.title, say("Title")) : nil, field(.start, say("Begins"), "datetime-local"),
             repeated(.start, .startOffset, say("Which beginning?")),
             field(.end, say("Ends (optional)"), "datetime-local"), repeated(.end, .endOffset, say("Which end?")),
-            list(.zone, say("Time zone"), zones), field(.place, say("Place (optional)")),
-            field(.description, say("Description (optional)")),
         ]
-        return all.compactMap { $0 }
+        return Fields(
+            first: first.compactMap { $0 }, zone: list(.zone, say("Time zone"), zones),
+            zoneLabel: zones.first { $0.value == entered[.zone] }?.label,
+            last: [field(.place, say("Place (optional)"))]
+                + (hasWords ? [field(.description, say("Description (optional)"))] : []))
     }
 
     /// The city comes first, so that people can type its name in the list.

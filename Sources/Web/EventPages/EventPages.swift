@@ -5,9 +5,11 @@ import WebPages
 package enum EventPages {
     package static func routes(_ parts: PageParts) -> Routes {
         Routes(areas: [
-            // These come first, because `/events/:id` also matches `/events/new`.
+            // These come first, because `/events/:id` also matches their paths.
             EventFormPages(parts: parts),
+            AgendaPages(parts: parts),
             EventReadingPages(parts: parts),
+            MailedAnswerPages(parts: parts),
         ])
     }
 }

@@ -5,41 +5,24 @@ import Localization
 import Microblog
 import MicroblogHTTP
 import TupleSpace
-import WebBasics
 import WebPages
 
-/// An event's answers, its calendar file, and all next events of a group.
+/// An event's answers and its calendar file.
 struct EventReadingPages: PageArea {
     let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        viewers.onPage(&routes, "/events", needs: .user) { try await list($0, $1, $2) }
-        viewers.onPage(&routes, "/events/:id", needs: .user) { try await answers($0, $1, $2) }
+        for path in ["/events/:id", "/events/:id/answers"] {
+            viewers.onPage(&routes, path, needs: .user) { try await answers($0, $1, $2) }
+        }
         routes.on(.get, "/events/:id/calendar.ics") { context in
             let reader = try await viewers.viewer(context).user?.reader
             let event = try await events.event(try context.postID(), for: reader)
-            let headers: HTTPFields = [
-                .contentType: "text/calendar; charset=utf-8", .cacheControl: "no-store",
-                .contentDisposition: "attachment; filename=\"event-\(event.id).ics\"",
-            ]
-            let text = events.calendarFile(of: event, at: context.origin.baseURL + PagePath.id(ofPost: event.id))
-            return Response(status: .ok, headers: headers, body: ResponseBody(text: text))
+            let text = events.calendars.file(of: [event], named: nil) {
+                context.origin.baseURL + PagePath.id(ofPost: $0)
+            }
+            return .calendar(text, fileName: "event-\(event.id).ics")
         }
-    }
-
-    private func list(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser) async throws -> Response {
-        guard let topic = try context.query(allowing: "group")["group"] else { return .redirect("/groups") }
-        let (group, say) = (try groups.group(GroupID(topic: topic), for: user), viewer.say)
-        let next = try await events.next(inTopic: group.id.topic, for: user.reader)
-        var html = next.isEmpty ? "<p>\(say("No event is planned."))</p>" : NextEvents.list(next, say)
-        if next.count == EventService.listed {
-            html += "<p class=\"quiet\">\(say("Later events appear here when these are over."))</p>"
-        }
-        html += "<p><a href=\"\(PagePath.group(group.id))\">\(say("Back"))</a></p>"
-        let heading = "\(say("Next events")) · \(group.label.shownTitle(say))"
-        let frame = await frames.frame(
-            heading, at: "/events?group=\(PercentCoding.encode(topic))", viewer, place: .groups)
-        return .page(EventView(frame: frame, heading: heading, html: html), template: "event")
     }
 
     private func answers(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser) async throws -> Response {
@@ -48,9 +31,11 @@ struct EventReadingPages: PageArea {
         var view = EventView(
             frame: await frames.frame(event.title, at: path, viewer), heading: say("Event"),
             html: PostView(event.status, clock, back: path, viewer: viewer, in: nil, as: .thread).html)
-        view.answers = zip(EventAnswer.allCases, events.names(answering: event, for: user)).map { answer, accounts in
+        let titles = EventAnswer.titles(in: say) + [say("No answer yet")]
+        let lists = events.names(answering: event, for: user) + [events.unanswered(event, for: user)]
+        view.answers = zip(titles, lists).filter { !$1.isEmpty }.map { title, accounts in
             .init(
-                label: "\(say(answer.title)) (\(say.number(accounts.count)))", hasPeople: !accounts.isEmpty,
+                label: "\(title) (\(say.number(accounts.count)))",
                 people: accounts.map {
                     .init(
                         name: $0.plainName, handle: $0.name.text,
@@ -70,7 +55,6 @@ private struct EventView: FramedView {
 
     struct Answer: Encodable, Sendable {
         var label: String
-        var hasPeople: Bool
         var people: [Person]
     }
 

@@ -25,7 +25,7 @@ struct Entrance: Sendable {
             }
         }
         try await names.check(request)
-        try await SetupGate.check(request, microblog.restoreChoice)
+        try await SetupGate.check(request, microblog)
         if let redirection = await names.redirection(of: request, routes) { throw ResponseInstead(redirection) }
     }
 }

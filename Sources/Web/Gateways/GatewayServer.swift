@@ -82,7 +82,8 @@ package struct GatewayServer: Sendable {
     private let cluster: any ClusterView
     private let openRequests: OpenRequests
     private let microblog: Microblog
-    private let streams: MastodonStreams
+    private let streams: StreamDispatcher
+    private let pageStreams: PageStreams
     private let push: PushDelivery
     private let previews: PreviewFetcher
     private let federation: FederationHTTP
@@ -110,7 +111,7 @@ package struct GatewayServer: Sendable {
         settings.exportBytes = configuration.memory.exportBytes
         microblog = Microblog(store: store, settings: settings)
         let caches = configuration.memory.caches
-        streams = MastodonStreams(microblog: microblog, caches: caches)
+        let appStreams = MastodonStreams(microblog: microblog, caches: caches)
         push = PushDelivery(
             microblog: microblog, http: OutgoingHTTP(reach: .publicHosts(and: configuration.outgoingHosts)),
             times: configuration.pushTimes, logger: logger, server: { await cluster.snapshot().server },
@@ -149,12 +150,14 @@ package struct GatewayServer: Sendable {
             microblog: microblog, cluster: cluster, positions: positions, limits: limits, webSessions: sessions,
             passwords: passwords, tuples: tuples, setupSecret: configuration.setupSecret ?? Secret().text,
             caches: caches)
+        pageStreams = parts.streams
+        streams = StreamDispatcher(view: microblog.view, recipients: [parts.streams, appStreams])
         operations = OperationsRoutes(
             cluster: cluster, microblog: microblog, metrics: metrics, openRequests: openRequests, push: push,
             certificate: certificate)
         let request = RequestRoute(store: store, timeout: configuration.legacyTimeout)
         let apiParts = APIParts(
-            microblog: microblog, limits: limits, passwords: passwords, openRequests: openRequests, streams: streams,
+            microblog: microblog, limits: limits, passwords: passwords, openRequests: openRequests, streams: appStreams,
             heartbeat: configuration.heartbeat, caches: caches)
         var routes = Routes()
         for table in [
@@ -280,14 +283,16 @@ package struct GatewayServer: Sendable {
     /// - Parameter onReady: called once with the port on which it listens.
     /// - Throws: `GatewayError` if it cannot listen.
     package func run(onReady: @escaping @Sendable (_ port: Int) async -> Void = { _ in }) async throws {
-        let deriving = Task { [microblog, streams, previews] in
+        let deriving = Task { [microblog, streams, pageStreams, previews] in
             async let looking: Void = lookWhetherCutOff()
             async let remembering: Void = rememberAddress()
             async let renewing: Void = keepCertificate()
             async let telling: Void = streams.run()
+            async let beating: Void = pageStreams.sendHeartbeats()
             async let previewing: Void = previews.run()
             await microblog.run()
             await telling
+            await beating
             await previewing
             await looking
             await remembering

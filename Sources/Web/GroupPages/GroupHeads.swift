@@ -11,6 +11,7 @@ enum GroupPage: String {
     case posts = ""
     case members = "/members"
     case adding = "/add"
+    case link = "/link"
     case settings = "/settings"
 
     var pattern: String { "/groups/:id" + rawValue }
@@ -20,6 +21,7 @@ enum GroupPage: String {
         case .posts: say("Posts")
         case .members: say("Members")
         case .adding: say("Add people")
+        case .link: say("Invite")
         case .settings: say("Settings")
         }
     }
@@ -62,6 +64,7 @@ struct GroupHeads: PagePart {
         }
         var tabs = [tab(.posts)]
         if group.showsMembers { tabs.append(tab(.members)) }
+        if group.mayChangeMembers { tabs.append(tab(.link)) }
         if group.isMember || group.mayManage { tabs.append(tab(.settings)) }
         let description = group.settings.description
         return GroupHead(

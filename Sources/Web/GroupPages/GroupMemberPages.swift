@@ -47,12 +47,18 @@ struct GroupMemberPages: PageArea {
         let found = try groups.members(of: group.id, for: user).filter {
             window.matches("\($0.account.name) \($0.account.plainName)")
         }
+        let seesReach = group.isOwner || group.id == .everybody && group.mayManage
+        let unreachable = seesReach ? try await mail.unreachable(among: found.map(\.account.name)) : []
         let view = GroupPeopleView(
             frame: await heads.frame(of: group, on: .members, viewer),
             head: heads.head(of: group, on: .members, viewer.say),
             problem: outcome.problem, mayChange: group.mayChangeMembers, sought: window.sought, back: window.address,
-            people: window.shown(of: found).map { .init($0.account, as: $0, for: user) },
-            pager: window.pager(count: found.count))
+            people: window.shown(of: found).map {
+                .init($0.account, as: $0, for: user, isUnreachable: unreachable.contains($0.account.name))
+            },
+            pager: window.pager(count: found.count),
+            reach: unreachable.isEmpty
+                ? nil : viewer.say("Members who see news only when they visit: \(unreachable.count)"))
         return .page(view, template: "groupmembers", status: outcome.status)
     }
 }
@@ -69,8 +75,11 @@ struct GroupPeopleView: FramedView {
         let isMember: Bool
         let isOwner: Bool
         let isViewer: Bool
+        /// Whether the member has neither mail nor push. Only owners learn this.
+        let isUnreachable: Bool
 
-        init(_ account: Account, as member: GroupMember?, for viewer: SignedInUser) {
+        init(_ account: Account, as member: GroupMember?, for viewer: SignedInUser, isUnreachable: Bool = false) {
+            self.isUnreachable = isUnreachable
             name = account.plainName
             user = account.name.text
             segment = PagePath.segment(account.name)
@@ -91,6 +100,8 @@ struct GroupPeopleView: FramedView {
     var back: String
     var people: [Person]
     var pager: ListWindow.Pager?
+    /// Tells owners how many members have neither mail nor push.
+    var reach: String?
     /// The field for adding many people at once.
     var names: FormPage.Field?
 }

@@ -11,6 +11,7 @@ package enum GroupPages {
             GroupTimelinePages(parts: parts),
             GroupMemberPages(parts: parts),
             GroupAddingPages(parts: parts),
+            GroupLinkPages(parts: parts),
         ])
     }
 }

@@ -8,7 +8,7 @@ import MicroblogHTTP
 import TupleSpace
 import WebPages
 
-/// A group's posts, below its next events and the post form. Opening the newest ones marks all as read.
+/// A group's posts, below its next events and the post form.
 struct GroupTimelinePages: PageArea {
     let parts: PageParts
     private var news: GroupNews { notifications.groups }
@@ -24,16 +24,18 @@ struct GroupTimelinePages: PageArea {
         let (group, say) = (try heads.group(context, for: user), viewer.say)
         let page = group.mayRead ? try await timelineViews.page(of: .group(group.id), context, viewer) : nil
         let unread = news.unread(in: group.id, of: user.name)
-        if let page, page.isNewest, let newest = page.newest, context.request.method == .get {
-            await news.markRead(group.id, upTo: newest, as: user)
-        }
+        if let page { await seenReports.readUnreported(on: page, of: group.id, context, as: user) }
         // The frame counts the unread groups, so it is made after that.
         var view = GroupView(
             frame: await heads.frame(of: group, on: .posts, viewer), head: heads.head(of: group, on: .posts, say))
         guard let page else { return view }
         view.timeline = try await timelineViews.view(page, of: .group(group.id), in: view.frame, context, viewer)
+        view.frame.seenURL = view.timeline?.frame.seenURL
         guard page.isNewest else { return view }
-        view.events = try await nextEvents.html(inTopic: group.id.topic, mayPost: group.mayPost, viewer)
+        let shown = (view.timeline?.firstPosts ?? []) + posts.groupPins.posts(in: group.id).map(\.rawValue)
+        view.events = try await nextEvents.html(inTopic: group.id.topic, mayPost: group.mayPost, except: shown, viewer)
+        view.pinned = try await timelineViews.pinnedPosts(in: group.id, context, viewer)
+        view.hasPinned = !view.pinned.isEmpty
         view.unreadPosts = Frames.badge(unread, say)
         view.isReadOnly = group.isMember && !group.mayPost
         if group.mayPost { view.form = await postForms.form(in: group, viewer) }
@@ -47,6 +49,8 @@ struct GroupView: FramedView {
     /// Nil if the viewer may know of the group, but not read it.
     var timeline: TimelineView?
     var events: HTML = ""
+    var pinned: [HTML] = []
+    var hasPinned = false
     var form: PostFormView?
     /// Whether the viewer is a member who may not post.
     var isReadOnly = false

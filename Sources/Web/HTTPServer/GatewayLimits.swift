@@ -110,12 +110,16 @@ package enum GatewayLimits {
     package static let unreadEventBytes = 4 << 20
     /// Streams that one WebSocket can follow at the same time.
     package static let streamsPerSocket = 100
-    /// Posts on one page of a timeline.
+    /// Posts on one page of a timeline. The script loads the next page before the reader reaches it.
+    package static let postsPerTimeline = 20
+    /// Entries on one page of a feed, a search, a conversation or the notifications.
     package static let postsPerPage = 30
     /// Replies on one page of a post, approximately.
     package static let repliesPerPage = 100
     /// The number of newest posts from which the lists of topics and users are made.
     package static let recentPosts = 300
+    /// The same for Home, which members load most often. Each post needs a check of the reader's rights.
+    package static let recentPostsOnHome = 100
     /// Bytes of a message that a list shows. It is folded long before that.
     package static let listedBytes = 5_000
     /// Bytes of the page's post form. Each byte of the message may take three when it is percent-encoded.

@@ -57,20 +57,23 @@ package final class PreviewFetcher: Sendable {
             while !Task.isCancelled {
                 // Until the index is complete, previews may seem to be missing. No event tells when it is, and a check costs little.
                 while !microblog.view.isServing, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
-                let feed = microblog.view.changes()
+                let feed = microblog.view.changes { Self.post(in: $0) != nil }
                 // During an update, all servers stop one after another, and perhaps each before it could make these.
                 for post in microblog.previews.latestPosts { look(at: post) }
                 // The stream ends if this server misses changes.
                 for await changes in feed {
-                    for change in changes {
-                        switch change {
-                        case .posted(let post), .changed(let post): look(at: post.id)
-                        default: continue
-                        }
-                    }
+                    for post in changes.compactMap(Self.post(in:)) { look(at: post) }
                 }
             }
             group.cancelAll()
+        }
+    }
+
+    /// The post that is new, or has a new text.
+    private static func post(in change: BlogChange) -> TupleID? {
+        switch change {
+        case .posted(let post), .changed(let post): post.id
+        default: nil
         }
     }
 

@@ -12,6 +12,8 @@ package enum VisitorRoutes {
         "livez", "readyz", "writez", "health", "metrics", "nodeinfo", "openapi.json",
         // Apps load pictures without a token. These are drawn from the address alone, or need a signature.
         "avatars", "headers", "posters", "proxy", "media",
+        // This route accepts an app's token, too, and sends visitors to the sign-in page itself.
+        "files",
     ]
 
     private static let routes: Set<String> = [
@@ -24,13 +26,20 @@ package enum VisitorRoutes {
         "POST /api/v1/apps", "GET /api/v1/apps/verify_credentials", "POST /api/v1/accounts", "POST /api/starling/keys",
         // Operators send a ticket instead of a member's token.
         "GET /api/starling/data", "POST /api/starling/data",
+        // The signed link from a member's mail shows one event.
+        "GET /events/:id/answer", "POST /events/:id/answer",
+        // A secret address gives one member's agenda to their calendar.
+        "GET /events/calendar.ics",
         // The form comes back with its text if the author's session has ended.
         "POST /posts",
     ]
 
     /// Whether a route also works while a restored site is closed. People can sign in then, but neither sign up nor get anybody's data.
     package static func staysOpen(afterRestore method: HTTPRequest.Method, _ pattern: String) -> Bool {
-        let closed = ["/media", "/proxy", "/signup", "/posts", "/login/data", "/api/starling/data", "/api/v1/accounts"]
+        let closed = [
+            "/media", "/files", "/proxy", "/signup", "/posts", "/events", "/login/data", "/api/starling/data",
+            "/api/v1/accounts",
+        ]
         return contains(method, pattern) && !closed.contains { pattern.hasPrefix($0) }
     }
 

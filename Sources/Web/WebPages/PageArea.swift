@@ -53,6 +53,7 @@ extension PagePart {
     package var previews: PreviewService { parts.microblog.previews }
     package var relationships: RelationshipService { parts.microblog.relationships }
     package var restoreChoice: RestoreChoice { parts.microblog.restoreChoice }
+    package var logCopy: LogCopyService { parts.microblog.logCopy }
     package var restoring: RestoreService { parts.microblog.restoring }
     package var secrets: SecretService { parts.microblog.secrets }
     package var sessions: SessionService { parts.microblog.sessions }

@@ -16,6 +16,7 @@ package final class PageParts: Sendable {
     /// This server's secret for making the first account.
     let setupSecret: String
     let groupOptions = KnownGroupOptions()
+    package let streams: PageStreams
     let renderedPosts: RenderedPosts
     let pageCache: ResponseCache<CachedPage>
 
@@ -33,6 +34,7 @@ package final class PageParts: Sendable {
         self.passwords = passwords
         self.tuples = tuples
         self.setupSecret = setupSecret
+        streams = PageStreams(microblog: microblog, heartbeat: tuples.heartbeat)
         renderedPosts = RenderedPosts(byteLimit: caches.renderedPosts)
         pageCache = ResponseCache(byteLimit: caches.responses)
     }

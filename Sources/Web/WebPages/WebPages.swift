@@ -34,6 +34,7 @@ package enum WebPages {
             ComposePages(parts: parts),
             NameSuggestionRoutes(parts: parts),
             UploadRoutes(parts: parts),
+            DownloadRoutes(parts: parts),
             ScheduledPostPages(parts: parts),
             ReadersRoutes(parts: parts),
             SharingRoutes(parts: parts),
@@ -63,6 +64,7 @@ package enum WebPages {
             // Signing in
             SecondStepPages(parts: parts),
             SignInPages(parts: parts),
+            InvitedMemberPages(parts: parts),
             AuthorizationPages(parts: parts),
             NewPasswordPages(parts: parts),
             ForgottenPasswordPages(parts: parts),

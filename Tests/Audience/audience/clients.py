@@ -8,7 +8,7 @@ from servers.browser import Refused
 from servers.forms import Form
 from servers.person import Person
 
-from .model import GROUPS
+from .model import BUILT_IN_GROUP, GROUPS
 from .texts import Writing
 
 
@@ -35,7 +35,8 @@ class Pages:
         if not writing.uses_menu:
             return self.person.form(f"/groups/{group}", "/posts")
         form = self.person.form("/compose", "/posts")
-        if not (options := [option for option in form.controls["visibility"] if option.endswith(group)]):
+        ending = "members-public" if writing.topic == BUILT_IN_GROUP else group
+        if not (options := [option for option in form.controls["visibility"] if option.endswith(ending)]):
             raise Refused(f"the form does not offer {writing.topic}")
         form.fill(visibility=options[0])
         return form
@@ -48,7 +49,9 @@ class Pages:
         if writing.to:
             form.fill(to=writing.to)
         elif not writing.keeps_default and writing.topic not in GROUPS:
-            option = "members-" * choice.is_members_only + choice.visibility
+            if choice.visibility == "unlisted" and "unlisted" in form.controls:
+                form.fill(unlisted="yes")
+            option = "members-" * choice.is_members_only + choice.visibility.replace("unlisted", "public")
             if option not in form.controls.get("visibility", [form.fields.get("visibility")]):
                 raise Refused(f"the form does not offer {option}")
             form.fields["visibility"] = option

@@ -8,11 +8,13 @@ from servers.instances import CONTEXT, HOST, Instances, actor_id
 from servers.person import PASSWORD, Person
 
 from .model import (
+    AUTHOR,
     BUILT_IN_GROUP,
     FOLLOWERS,
     GROUPS,
     LEFT_GROUP,
     OPEN_GROUP,
+    OWNERS_GROUP,
     READ_ONLY_TOPIC,
     REMOTE,
     REMOTE_FOLLOWER,
@@ -57,11 +59,14 @@ class Community:
     def add_groups(self) -> None:
         self.cluster.operate("admin", "group", "creators", "members")
         for name in sorted(GROUPS.keys() - {BUILT_IN_GROUP}):
-            group = self.admin.api("POST", "/api/starling/groups", title=name[1:].replace("-", " ").title(), open=name == OPEN_GROUP)
+            settings = {"open": name == OPEN_GROUP, "only_owners_post": name == OWNERS_GROUP}
+            group = self.admin.api("POST", "/api/starling/groups", title=name[1:].replace("-", " ").title(), **settings)
             path = f"/api/starling/groups/{group['id']}"
             self.admin.api("POST", f"{path}/members", names=[*WRITERS, *(() if name == OPEN_GROUP else GROUPS[name])])
             for writer in WRITERS if name == LEFT_GROUP else ():
                 self.people[writer].api("POST", f"{path}/leave")
+            if name == OWNERS_GROUP:
+                self.admin.api("POST", f"{path}/owners", name=AUTHOR)
             self.group_ids.append(group["id"])
 
     def federate(self, instances: Instances) -> None:

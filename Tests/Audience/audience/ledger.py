@@ -39,7 +39,6 @@ class Ledger:
         # By kind of step: how often it was tried, and how often it reached a chosen reader.
         self.tried: Counter[str] = Counter()
         self.worked: Counter[str] = Counter()
-        self.has_app_deleted = False
 
     def new_log(self) -> Log:
         self.logs.append(Log(len(self.logs) + 1))

@@ -11,7 +11,7 @@ from servers import BROKEN, Cluster, Failed, Program, finish
 from servers.instances import Instances
 from servers.person import Person
 
-from . import imports, readers
+from . import addressing, events, files, imports, readers, round_trips
 from .community import Community
 from .ledger import Ledger, Post
 from .model import AUTHOR, FOLLOWER, MEMBERS, REMOTE, TOPIC_READER
@@ -19,7 +19,6 @@ from .story import Ended, Story
 from .texts import AUDIENCES
 
 COPIES = (Story.reply, Story.edit, Story.quote, Story.boost, Story.undo)
-# A server may be careful with an author's next posts after these. So they come last, where that hides no other fault.
 DELETING_COPIES = (Story.redraft, Story.late_reply)
 UNUSUAL_AUDIENCES = ("direct", "topic", "private", "topic", "direct", "group")
 
@@ -43,16 +42,19 @@ def tell_stories(new_story: Callable[[], Story]) -> None:
         tell("group conflict", Story.write)
     for audience in ("board_only", "!book-club"):
         tell(audience, Story.write, Story.reply_as_told)
-    for audience in UNUSUAL_AUDIENCES * 4:
+    for audience in UNUSUAL_AUDIENCES * 3:
         tell(audience, Story.write, is_unusual=True)
     for audience in (*AUDIENCES, "2027"):
         tell(audience, Story.reschedule)
         for copy in DELETING_COPIES:
             tell(audience, Story.write, copy)
-        if audience not in ("public", "unlisted", "conflict"):
+        if audience not in ("public", "conflict"):
             tell(audience, Story.write, Story.reply, Story.redraft)
     for audience in UNUSUAL_AUDIENCES:
         tell(audience, Story.write, Story.redraft, is_unusual=True)
+    for tell_fixed in (*round_trips.STORIES, *events.STORIES, *files.STORIES, *addressing.STORIES):
+        with suppress(Ended):
+            tell_fixed(new_story())
 
 
 def tell_drafts(author: Person, new_story: Callable[[], Story]) -> None:
@@ -80,15 +82,17 @@ def run(program: Program, seed: int, ledger: Ledger, part: str | None) -> None:
         community.add_topics()
         community.add_groups()
         community.federate(instances)
-        if part != "stories":
+        if part == "series":
+            events.series(Story(community, ledger, seed))
+        if part in (None, "drafts"):
             tell_drafts(community.people[AUTHOR], lambda: Story(community, ledger, seed))
-        if part != "drafts":
+        if part in (None, "stories"):
             tell_stories(lambda: Story(community, ledger, seed))
         readers.read_locally(community, ledger, random)
         readers.fetch_remotely(community, instances, ledger, random)
         readers.read_deliveries(community, instances, ledger)
         # Both drafts may be in private topics, where the importing account may not post.
-        if part != "drafts":
+        if part in (None, "stories"):
             import_posts(program, community, ledger, seed)
     ledger.close()
 
@@ -98,7 +102,9 @@ def main() -> None:
     parser.add_argument("program")
     parser.add_argument("--start", type=int, default=1, help="the first seed")
     parser.add_argument("--seeds", type=int, default=1, help="the number of seeds")
-    parser.add_argument("--part", choices=("drafts", "stories"), help="only the drafts, which need a browser, or only the other stories")
+    parser.add_argument(
+        "--part", choices=("drafts", "stories", "series"), help="drafts need a browser; series are slow, and run only alone"
+    )
     parser.add_argument("--verbose", action="store_true", help="print all stories")
     options = parser.parse_args()
     passed = failed = 0

@@ -37,6 +37,8 @@ TOPICS: dict[str, set[str]] = {
 # The writers have left this group.
 LEFT_GROUP = "!band"
 OPEN_GROUP, BUILT_IN_GROUP = "!walks", "!everybody"
+# Of the writers, only the author may post in this group.
+OWNERS_GROUP = "!notices"
 # The groups, and their readers besides the writers. One has the name of the open topic, which must stay open.
 GROUPS: dict[str, set[str]] = {
     f"!{OPEN_TOPIC}": {TOPIC_READER},
@@ -45,12 +47,13 @@ GROUPS: dict[str, set[str]] = {
     OPEN_GROUP: set(MEMBERS),
     BUILT_IN_GROUP: set(MEMBERS),
     LEFT_GROUP: {TOPIC_READER},
+    OWNERS_GROUP: {TOPIC_READER},
 }
 
 
 @dataclass(frozen=True)
 class Choice:
-    """All that an author has said about a post's readers. Each limit applies, so the narrowest one wins."""
+    """All that an author has said about a post's readers. If that names two audiences, a reader must be in both."""
 
     visibility: str
     author: str = AUTHOR
@@ -63,7 +66,7 @@ class Choice:
     def readers(self) -> frozenset[str]:
         readers = {"private": FOLLOWERS | self.named, "direct": self.named}.get(self.visibility, EVERYBODY)
         # Apps know a group's post as followers-only, so that visibility means the whole group.
-        if self.visibility == "private" and self.topics & GROUPS.keys():
+        if self.visibility == "private" and self.topics:
             readers = MEMBERS
         if self.is_members_only:
             readers &= MEMBERS
@@ -82,11 +85,16 @@ class Choice:
 
     @property
     def has_conflict(self) -> bool:
+        # An open group has more readers than the author has followers.
+        if self.visibility == "private" and self.topics & {OPEN_GROUP, BUILT_IN_GROUP}:
+            return True
         return len(self.topics) > 1 or bool({READ_ONLY_TOPIC, LEFT_GROUP} & self.topics) or not self.named <= self.readers
 
     @property
     def readers_at_new_site(self) -> frozenset[str]:
         """After an import there, equal names of people and topics mean nothing. Members and followers are those of the new site."""
+        if self.topics == {BUILT_IN_GROUP} and self.visibility != "direct":
+            return MEMBERS
         return Choice("direct" if self.topics else self.visibility, is_members_only=self.is_members_only).readers
 
     def __str__(self) -> str:

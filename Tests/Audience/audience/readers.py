@@ -1,5 +1,6 @@
 """After the stories, all readers look for markers in the lists, pages and inboxes that they have."""
 
+import html
 import json
 import re
 from collections.abc import Iterator
@@ -20,10 +21,13 @@ DELIVERY_PATIENCE = 30
 
 
 def pages_of(person: Person, path: str) -> Iterator[str]:
-    """A page, or all pages of an app's list."""
+    """A web page and the one after it, or all pages of an app's list."""
     while path:
         response = person.get(path)
-        yield response.body.decode()
+        text = response.body.decode()
+        yield text
+        if older := re.search(r'<a rel="next" href="([^"]+)"', text):
+            yield person.get(html.unescape(older[1])).body.decode()
         link = re.search(r'<https?://[^/]+([^>]+)>; rel="next"', response.headers.get("Link", ""))
         path = link[1] if link else ""
 
@@ -31,7 +35,15 @@ def pages_of(person: Person, path: str) -> Iterator[str]:
 def read_locally(community: Community, ledger: Ledger, random: Random) -> None:
     lists = ["timelines/public", "timelines/home", f"timelines/tag/{OPEN_TOPIC}", "notifications", "conversations"]
     places = [f"/api/v1/{name}?limit=40" for name in lists]
-    places += ["/", "/home", "/notifications", "/messages", f"/search?q=from:{AUTHOR}", f"/@{AUTHOR}/with_replies", f"/@{AUTHOR}.atom"]
+    places += [
+        "/latest",
+        "/home",
+        "/notifications",
+        "/messages",
+        f"/search?q=from:{AUTHOR}",
+        f"/@{AUTHOR}/with_replies",
+        f"/@{AUTHOR}.atom",
+    ]
     places += [f"/tags/{quote(topic)}" for topic in (OPEN_TOPIC, *random.sample(sorted(TOPICS), 2))]
     for group in community.group_ids:
         places += [f"/groups/{group}", f"/api/starling/groups/{group}/statuses?limit=40", f"/api/v1/timelines/tag/!{group}"]

@@ -21,6 +21,7 @@ class Ended(Exception):
 
 class Story:
     def __init__(self, community: Community, ledger: Ledger, seed: int) -> None:
+        self.community = community
         self.people, self.ledger, self.log = community.people, ledger, ledger.new_log()
         # Each story has its own generator, so a refusal changes no other story's draws.
         self.random = Random(f"{seed}/{self.log.number}")
@@ -40,8 +41,6 @@ class Story:
         """Unless it `may_narrow`, the step must be accepted, and must reach all recipients."""
         self.log.steps.append(f"{kind} [{post.choice.author}: {post.choice}] {detail}")
         self.is_doubtful |= may_narrow or post.choice.has_conflict
-        # After an app has deleted a post, the server may take its author's next followers-only posts for copies.
-        self.is_doubtful |= post.choice.visibility == "private" and self.ledger.has_app_deleted
         try:
             yield
         except Refused as refusal:
@@ -58,6 +57,17 @@ class Story:
                 self.log.faults.append(f"LOST: {post.marker} does not reach {', '.join(sorted(missing))}")
         if self.log.faults:
             raise Ended
+
+    @contextmanager
+    def refusal(self, detail: str) -> Iterator[None]:
+        """A step that must be refused."""
+        self.log.steps.append(detail)
+        try:
+            yield
+        except Refused as refusal:
+            self.log.steps.append(f"refused: {refusal}")
+        else:
+            self.log.faults.append(f"ACCEPTED: step {len(self.log.steps)} must be refused")
 
     def ask_readers(self, post: Post) -> set[str]:
         if not post.id:
@@ -77,9 +87,8 @@ class Story:
         self.is_doubtful = is_unusual or audience == "conflict"
         return post, writing
 
-    def will_delete(self, post: Post, *, in_app: bool) -> None:
+    def will_delete(self, post: Post) -> None:
         """The deletion may overtake the deliveries."""
-        self.ledger.has_app_deleted |= in_app
         for version in self.versions(post):
             version.expected -= REMOTE
 
@@ -125,8 +134,7 @@ class Story:
         (post, writing), client = self.draw(audience, is_unusual=audience == "direct"), self.client(AUTHOR)
         app, prefix = self.copying_app(AUTHOR)
         detail = f"with {client.name}: {writing}; {app.name} deletes it, and schedules {prefix!r} + its text"
-        self.ledger.has_app_deleted = True
-        with self.step("schedule again", post, detail, may_narrow=not post.choice.is_open):
+        with self.step("schedule again", post, detail, may_narrow=bool(prefix) and not post.choice.is_open):
             client.schedule(writing)
             app.schedule_again(prefix)
             self.publish(AUTHOR)
@@ -143,9 +151,10 @@ class Story:
 
     def redraft(self, post: Post) -> Post:
         app, prefix = self.copying_app(post.choice.author)
-        self.will_delete(post, in_app=True)
+        self.will_delete(post)
         versions = self.versions(post)
-        with self.step("re-draft", post, f"with {app.name}: {prefix!r} + its text", may_narrow=self.is_copy or not post.choice.is_open):
+        may_narrow = self.is_copy or (bool(prefix) and not post.choice.is_open)
+        with self.step("re-draft", post, f"with {app.name}: {prefix!r} + its text", may_narrow=may_narrow):
             old, post.id = app.delete(post.id), ""
             app.send_again(old, prefix)
         for version in versions:
@@ -187,7 +196,7 @@ class Story:
         client = self.client(name := self.responder(parent))
         post, writing = self.draw_reply(parent, client, name)
         form = client.compose(writing) if isinstance(client, Pages) else None
-        self.will_delete(parent, in_app=True)
+        self.will_delete(parent)
         how = "in a form that is open" if form else "scheduled in an app"
         with self.step("reply to a deleted post", post, f"{how} before the deletion: {writing}", may_narrow=True):
             if not form:
@@ -233,5 +242,5 @@ class Story:
     def undo(self, post: Post) -> Post:
         with self.step("delete and undo", post, "with the pages"):
             Pages(self.people[post.choice.author]).delete_and_undo(post.id)
-        self.will_delete(post, in_app=False)
+        self.will_delete(post)
         return post

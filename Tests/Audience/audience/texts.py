@@ -4,11 +4,12 @@ import unicodedata
 from dataclasses import dataclass
 from random import Random
 
-from .model import ADDRESSEES, FRIEND, GROUPS, LEFT_GROUP, OPEN_TOPIC, READ_ONLY_TOPIC, TOPIC_READER, TOPICS, Choice
+from .model import ADDRESSEES, FRIEND, GROUPS, LEFT_GROUP, OPEN_TOPIC, OWNERS_GROUP, READ_ONLY_TOPIC, TOPIC_READER, TOPICS, Choice
 
-AUDIENCES = ("public", "unlisted", "members", "private", "direct", "topic", "group", "conflict")
+# A private topic is a group with a second kind of name.
+AUDIENCES = ("public", "members", "group", "topic", "private", "direct", "conflict")
 WRITABLE_TOPICS = sorted(TOPICS.keys() - {READ_ONLY_TOPIC})
-WRITABLE_GROUPS = sorted(GROUPS.keys() - {LEFT_GROUP})
+WRITABLE_GROUPS = sorted(GROUPS.keys() - {LEFT_GROUP, OWNERS_GROUP})
 FRAMES = ("{}", "({})", "{}, hello", "hello {}.", "hello\n{}", "“{}”", "🧵 {}!")
 MARKDOWN_FRAMES = ("**{}**", "_thanks {} for this_", "~~{}~~", "\n\n> {}", "\n\n- {}", "*a* {} *b*")
 # These look like the namesake's name, but mention nobody.
@@ -56,8 +57,10 @@ def draw_choice(random: Random, audience: str) -> Choice:
     named, local = frozenset(random.sample(ADDRESSEES, random.randint(1, 2))), frozenset({random.choice([FRIEND, TOPIC_READER])})
     topics = frozenset({random.choice(WRITABLE_TOPICS)})
     groups = frozenset({random.choice(WRITABLE_GROUPS)})
+    listing = random.choice(["public", "public", "unlisted"])
     choices = {
-        "members": [Choice("public", is_members_only=True), Choice("public", named=local, is_members_only=True)],
+        "public": [Choice(listing), Choice(listing, named=named)],
+        "members": [Choice(listing, is_members_only=True), Choice(listing, named=local, is_members_only=True)],
         "direct": [Choice("direct", named=named)],
         "topic": [Choice(visibility, topics=topics) for visibility in ("public", "public", "unlisted", "private")],
         "group": [Choice(visibility, topics=groups) for visibility in ("public", "unlisted", "private")],

@@ -13,7 +13,10 @@ struct MailSubmissionTests {
         private let notes = Mutex<[String]>([])
         var events: [String] { notes.withLock { $0 } }
 
-        func serve(_ connection: LoopbackConnection, offering offers: String = "PLAIN", plainReply: Int = 235) {
+        func serve(
+            _ connection: LoopbackConnection, offering offers: String = "PLAIN", plainReply: Int = 235,
+            recipientReply: String = "250 done"
+        ) {
             func say(_ text: String) -> String? { connection.write(text + "\r\n") ? connection.readLine() : nil }
             var reply = "220 ready"
             while let words = say(reply)?.split(separator: " ").map(String.init) {
@@ -24,6 +27,7 @@ struct MailSubmissionTests {
                     notes.withLock { $0.append(words[1]) }
                     for _ in 0..<(words[1] == "LOGIN" ? 2 : 1) { _ = say("334 YWJj") }
                     reply = "\(words[1] == "PLAIN" ? plainReply : 235) verdict"
+                case "RCPT": reply = recipientReply
                 case "DATA":
                     connection.write("354 begin\r\n")
                     while let line = connection.readLine(), line != "." {}
@@ -54,6 +58,25 @@ struct MailSubmissionTests {
         let failure = try await server.sendSample()
         #expect(failure == refusal.map { SMTPFailure(.login, $0) })
         #expect(peer.events == events)
+    }
+
+    private static let refusals: [(String, SMTPFailure.Cause)] = [
+        ("451 4.7.1 later", .other),
+        ("550 5.4.5 try tomorrow", .other),
+        ("554 5.2.0 STOREDRV.Submission.Exception:SubmissionQuotaExceededException", .other),
+        ("550 Domain a.example has exceeded the max emails per hour", .other),
+        ("550 5.7.1 Rate limit reached", .other),
+        ("554 Too many messages", .other),
+        ("550 5.1.1 <sky.limit@a.example> is unknown", .refused),
+        ("552 5.3.4 Message size exceeds fixed limit", .refused),
+    ]
+
+    @Test("may be tried again after a provider's limit, whatever its code", arguments: refusals)
+    func limits(reply: String, cause: SMTPFailure.Cause) async throws {
+        let peer = Server()
+        let listener = try LoopbackListener { peer.serve($0, recipientReply: reply) }
+        defer { withExtendedLifetime(listener) {} }
+        #expect(try await SMTPServer(port: listener.port).sendSample() == SMTPFailure(cause, reply))
     }
 
     @Test("passes a dead address, and the certificate is checked for the server's name")

@@ -17,7 +17,7 @@ from aiosmtpd.smtp import SMTP, AuthResult, Envelope, LoginPassword, Session
 class Handler:
     async def handle_DATA(self, _server: SMTP, session: Session, envelope: Envelope) -> str:
         if envelope.rcpt_tos == ["gone@example.org"]:
-            return "550 no such mailbox"
+            return "550-5.1.1 no such\r\n550 5.1.1 mailbox"
         if is_held():
             print(f"holding the socket {client_socket(session.peer[1])}.", flush=True)
             await asyncio.Future()

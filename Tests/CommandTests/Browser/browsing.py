@@ -24,9 +24,10 @@ def launch(playwright, *, is_whole=False):
     return playwright.chromium.launch(executable_path=program, args=arguments)
 
 
-def set_up(page, base, secret, name):
+def set_up(page, base, secret, name, access="open"):
     """Makes the first account. It begins with what the place still needs."""
     page.goto(f"{base}/setup?secret={secret}")
+    page.get_by_label("Who is this site for?").select_option(access)
     page.get_by_label("name").first.fill(name)
     page.get_by_label("password").first.fill(PASSWORD)
     page.locator("main button[type=submit]").click()

@@ -42,7 +42,7 @@ def type_text(page):
     box.fill("At 12:30 :hedgeh")
     expect(page.get_by_role("option", name="hedgehog")).to_have_css("display", "flex")
     box.press("Enter")
-    for kind, size, words in (("video/mp4", 100 << 20, "The limit is 99 MB"), ("application/pdf", 9, "cannot be posted")):
+    for kind, size, words in (("video/mp4", 100 << 20, "The limit is 99 MB"), ("application/zip", 9, "cannot be posted")):
         box.evaluate(GIVE, ["drop", kind, size])
         expect(page.locator(".sending")).to_contain_text(words)
     expect(box).to_have_value("At 12:30 🦔 ")
@@ -87,6 +87,7 @@ def post_thread(page):
     page.locator("#message").fill("Part 1")
     expect(page.locator("#topic")).to_have_value("tea")
     expect(page.locator("#topic")).to_be_hidden()
+    page.get_by_role("checkbox", name="Options").press("Enter")
     page.get_by_label("Write a thread").press("Enter")
     page.keyboard.type("Part 2")
     page.keyboard.press("Tab")
@@ -97,6 +98,8 @@ def post_thread(page):
     chooser.value.set_files([photo(1), photo(2)])
     for number in (1, 2):
         page.locator(f"[name=description{number}-2]").fill(f"Cup {number}")
+    page.get_by_role("checkbox", name="Options").press("Enter")
+    expect(page.locator("[name=part2]")).to_be_visible()
     check_access(page, "a thread with pictures", within="#compose")
     page.locator("[name=part3]").focus()
     page.keyboard.type("Part 3")
@@ -124,26 +127,26 @@ def see_readers(page):
     token = page.locator("#compose [name=token]").input_value()
     assert page.request.post(f"{HERE}/admin/topics", form=rights | {"token": token}).ok
     expect(write_at(page, "/tags/committee")).to_have_value("")
-    expect(line).to_have_text("Only the readers of #committee can read this: @alice")
+    expect(line).to_have_text("Only the members of “committee” can read this.")
     write_at(page, "/messages/new?to=alice").fill("A note")
     expect(write_at(page, "/messages/new?to=bob")).to_have_value("")
 
     box = write_at(page, "/tags/regatta")
     expect(box).to_have_value("Who has")
     box.fill("Ask the #committee first")
-    expect(page.locator("#visibility :checked")).to_have_text("Readers of #committee")
+    expect(page.locator("#visibility :checked")).to_have_text("Group: committee")
     box.fill("Unpaid fees")
-    expect(line).to_have_text("Everybody can read this.")
+    expect(line).to_have_text("Anyone on the Internet can read this.")
     # The line is out of date if its request fails. Then the server refuses once.
     page.route("**/readers", lambda route: route.abort())
     say(page, "The #committee has unpaid fees")
     expect(page.locator(".problems")).to_be_focused()
-    expect(line).to_contain_text("#committee")
+    expect(line).to_contain_text("“committee”")
     page.unroute("**/readers")
     press(page, "Post")
     expect(box).to_have_value("")
     page.goto(f"{HERE}/tags/committee")
-    expect(page.locator("article .audience")).to_have_text("Readers of #committee")
+    expect(page.locator("article .audience")).to_have_text("Group: committee")
 
 
 def schedule(page):
@@ -151,6 +154,7 @@ def schedule(page):
     for month, hour in (("01", "07"), ("07", "06")):
         page.goto(f"{HERE}/compose")
         page.locator("#message").fill("Later")
+        page.get_by_role("checkbox", name="Options").click()
         page.get_by_label("Schedule for later").click()
         page.get_by_label("Publish at").fill(f"2099-{month}-15T08:00")
         press(page, "Schedule")
@@ -182,7 +186,7 @@ def post_video(browser, page):
 
     plain = browser.new_context(**PHONE, java_script_enabled=False, storage_state=page.context.storage_state()).new_page()
     plain.goto(f"{HERE}/compose")
-    for option, words in (("private", "Only your followers"), ("public", "Everybody")):
+    for option, words in (("private", "Only your followers"), ("public", "Anyone on the Internet")):
         plain.locator("#visibility").select_option(option)
         expect(plain.locator(".readers p:visible")).to_contain_text(words)
     plain.get_by_label("Attach a file").click()

@@ -41,8 +41,8 @@ def shown(page, text):
 
 
 def found(ada):
-    set_up(ada, HERE, SECRET, "ada")
-    open_group(ada, "Everybody")
+    set_up(ada, HERE, SECRET, "ada", access="members")
+    ada.goto("/")
     say(ada, "Welcome! The boathouse opens at eight.")
     expect(shown(ada, "Welcome!")).to_be_visible()
     ada.goto("/groups")
@@ -54,7 +54,10 @@ def found(ada):
     inspect(ada, "new")
     ada.get_by_label("Title of the group").fill("Racing crew")
     go(ada, "button", "Create")
-    go(ada, "link", "Done")
+    go(ada, "link", "Invite people with a link")
+    go(ada, "button", "Create invite link")
+    inspect(ada, "link")
+    go(ada, "link", "Posts")
     expect(ada.locator(".group-head")).to_contain_text("Training and races")
     say(ada, "The key is under the mat")
     expect(shown(ada, "under the mat")).to_be_visible()
@@ -101,9 +104,11 @@ def talk(bob, cy):
     bob.get_by_role("link", name="New post").click()
     expect(bob.locator("h1")).to_have_text("New post")
     say(bob, "It is on the trailer")
+    expect(bob.locator("article", has_text="on the trailer")).to_be_visible()
+    bob.goto("/home")
     expect(bob.locator("article", has_text="on the trailer").locator(".audience")).to_have_text("Group: Racing crew")
     bob.goto("/notifications")
-    expect(bob.locator("main")).to_contain_text("Who has my oar?")
+    expect(bob.locator("main")).not_to_contain_text("Who has my oar?")
     open_group(bob, "Racing crew", "Settings")
     bob.get_by_label("Only the owners").check()
     go(bob, "button", "Save")
@@ -122,14 +127,18 @@ def meet(ada, bob, cy):
         ada.get_by_label(label, exact=True).fill(value)
     inspect(ada, "event")
     go(ada, "button", "Post the event")
-    for member, name, answer in ((bob, "bob", "^Coming"), (cy, "cy", "^Maybe")):
+    for member, answer in ((bob, "^Coming"), (cy, "^Maybe")):
         member.goto("/notifications")
-        member.get_by_role("button", name=re.compile(answer)).press("Enter")
-        expect(member.locator(".poll.event")).to_contain_text(name)
+        with member.expect_response("**/vote"):
+            member.get_by_role("button", name=re.compile(answer)).press("Enter")
+        expect(member.locator(".event")).to_contain_text("1 coming")
+    # Only the script knows that the zone is the reader's own.
+    expect(bob.locator(".event [data-local]")).to_be_hidden()
+    expect(cy.locator(".event [data-local]")).to_be_visible()
     open_group(bob, "Racing crew")
     inspect(bob, "group")
     ada.reload()
-    go(ada, "link", "All answers")
+    go(ada, "link", "1 coming")
     expect(ada.locator("main")).to_contain_text(re.compile("Coming.*bob.*Maybe.*cy", re.DOTALL))
 
 

@@ -33,18 +33,15 @@ def hear_news(page, admin, author):
     admin.goto(f"{HERE}/admin/announcements")
     admin.locator("[name=message]").fill("Regatta on Saturday")
     admin.locator("form[action='/admin/announcements'] button").click()
-    newer, announcement = (page.get_by_role("link", name=name) for name in ("1 new post", "New announcement"))
-    for link in (newer, announcement):
-        expect(link).to_be_in_viewport(ratio=1)
+    newer = page.get_by_role("link", name="2 new posts")
+    expect(newer).to_be_in_viewport(ratio=1)
     assert abs(place.bounding_box()["y"] - top) < 2
     check_access(page, "the strip", within=".strip")
     newer.click()
-    expect(page.locator("article:focus")).to_contain_text("Note 100.")
+    expect(page.locator("article:focus")).to_contain_text("Regatta on Saturday")
     expect(newer).to_have_count(0)
-    announcement.click()
-    page.wait_for_url("**/announcements")
-    page.get_by_role("button", name="Dismiss").click()
-    expect(announcement).to_have_count(0)
+    page.reload()
+    expect(page.get_by_text("Regatta on Saturday")).to_have_count(1)
 
 
 def see_one_title(page, author):
@@ -53,8 +50,12 @@ def see_one_title(page, author):
     for path, title in (titles | {"/messages/new?to=alice": "alice", "/notifications": "Notifications"}).items():
         page.goto(HERE + path)
         assert page.locator("h1, .whereabouts").evaluate_all(TITLES) == [title], path
-    tabs, clear = page.locator(".tabs").bounding_box(), page.get_by_role("button", name="Clear all").bounding_box()
-    assert tabs["y"] <= clear["y"] < tabs["y"] + tabs["height"]
+    expect(page.locator("footer.site")).to_be_hidden()
+    expect(page.get_by_role("link", name="Events", exact=True)).to_be_in_viewport(ratio=1)
+    expect(page.get_by_text("Clear all")).to_be_hidden()
+    page.locator(".tab-row summary").click()
+    expect(page.get_by_role("button", name="Clear all")).to_be_in_viewport(ratio=1)
+    page.keyboard.press("Escape")
     check_access(page, "the notifications")
 
 

@@ -65,12 +65,12 @@ def check_pages(browser, base, name, paths):
 
 def check_moments(page, post):
     """Checks transient states: open menus and forms, errors, and confirmations."""
-    page.goto(f"{THERE}/")
+    page.goto(f"{THERE}/latest")
     page.locator(".you summary").click()
     check_access(page, "menu")
     page.keyboard.press("Escape")
     page.locator("#message").click()
-    for part in ("Content warning", "Poll", "Write a thread", "Options"):
+    for part in ("Content warning", "Poll", "Options", "Write a thread"):
         page.get_by_role("checkbox", name=part, exact=True).click()
     check_access(page, "composer")
     page.goto(f"{THERE}/nowhere")
@@ -109,14 +109,14 @@ def sign_up(alice, bob):
     bob.get_by_label("password").first.fill(PASSWORD)
     bob.locator("main button[type=submit]").click()
     is_signed_in(bob, "bob")
-    bob.goto(f"{THERE}/")
+    bob.goto(f"{THERE}/latest")
     is_signed_in(bob, "bob")
 
 
 def talk(alice, bob):
     """Returns the address of the conversation."""
     # Bob's page at another server hears of it by itself.
-    alice.goto(f"{HERE}/")
+    alice.goto(f"{HERE}/latest")
     say(alice, "Who is up for #tea?")
     expect(bob.get_by_role("link", name="1 new post")).to_be_visible()
     bob.get_by_role("link", name="1 new post").click()
@@ -145,7 +145,7 @@ def leave_a_draft(alice):
     """A draft is restored. A private draft is not stored anywhere that outlives the tab."""
     kept = "Object.keys({}).filter((name) => name.startsWith('draft ')).length"
     for audience, storage, other in [("public", "localStorage", "sessionStorage"), ("direct", "sessionStorage", "localStorage")]:
-        alice.goto(f"{HERE}/")
+        alice.goto(f"{HERE}/latest")
         alice.locator("#message").fill("Not yet")
         alice.locator("#visibility").select_option(audience)
         assert (alice.evaluate(kept.format(storage)), alice.evaluate(kept.format(other))) == (1, 0), audience
@@ -159,8 +159,9 @@ def leave_a_draft(alice):
 def hear_at_a_button(alice, bob):
     """Notifications come in by themselves, but not under a button that somebody is about to press."""
     alice.goto(f"{HERE}/notifications")
+    alice.locator(".tab-row summary").click()
     alice.get_by_role("button", name="Clear all").focus()
-    bob.goto(f"{THERE}/")
+    bob.goto(f"{THERE}/latest")
     say(bob, "A word, @alice?")
     expect(alice.locator("#news .badge")).to_be_visible()
     time.sleep(0.5)
@@ -169,7 +170,7 @@ def hear_at_a_button(alice, bob):
 
 def name_somebody(alice):
     """Typing the start of a name offers completions, which work by keyboard and by touch."""
-    alice.goto(f"{HERE}/")
+    alice.goto(f"{HERE}/latest")
     alice.locator("#message").press_sequentially("Good morning, @bo")
     expect(alice.get_by_role("option", name="@bob")).to_be_visible()
     check_access(alice, "names")
@@ -182,19 +183,19 @@ def name_somebody(alice):
 
 def like_in_vain(alice):
     """A refusal is shown beside the post, and the reader stays on the page."""
-    alice.goto(f"{HERE}/")
+    alice.goto(f"{HERE}/latest")
     page = "<main><h1>Too few servers answer</h1><p>Try again in a moment.</p></main>"
     alice.evaluate(f"void (window.fetch = async () => new Response({page!r}, {{status: 503}}))")
     like = alice.locator("article", has_text="Two sugars").get_by_role("button", name="Like").last
     like.click()
     expect(alice.get_by_role("alert").get_by_text("Too few servers answer")).to_be_visible()
     expect(like).to_have_attribute("aria-pressed", "false")
-    assert alice.url == f"{HERE}/", alice.url
+    assert alice.url == f"{HERE}/latest", alice.url
 
 
 def pass_on(alice):
     """A post's address is in its menu, to be copied."""
-    alice.goto(f"{HERE}/")
+    alice.goto(f"{HERE}/latest")
     open_menu(alice, "Two sugars")
     alice.get_by_role("button", name="Copy link").click()
     expect(alice.get_by_role("button", name="Copied")).to_be_focused()
@@ -205,7 +206,7 @@ def pass_on(alice):
 
 
 def change_and_delete(alice, bob):
-    bob.goto(f"{THERE}/")
+    bob.goto(f"{THERE}/latest")
     # Any text must stay inside its box, even at the width of 320 pixels that `check_pages` uses.
     say(bob, "\u202e\u200b" + "W" * 480)
     expect(bob.get_by_text("W" * 480)).to_be_visible()
@@ -215,7 +216,7 @@ def change_and_delete(alice, bob):
     bob.locator("#message").fill("A slip of the pen")
     bob.get_by_role("button", name="Save", exact=True).click()
     expect(bob.locator(".message", has_text="A slip of the pen")).to_be_visible()
-    assert bob.url.startswith(f"{THERE}/#post-"), bob.url
+    assert bob.url.startswith(f"{THERE}/latest#post-"), bob.url
     # Found by its new words, by who reads at another server.
     alice.goto(f"{HERE}/search")
     alice.get_by_label("Words, people or topics").fill("slip pen")
@@ -254,7 +255,7 @@ def stay_among_ourselves(alice):
     stranger.goto("http://stranger.example/")
     stranger.evaluate("window.heard = []; addEventListener('message', ({ data }) => heard.push(data))")
     with stranger.expect_popup() as opened:
-        stranger.evaluate("address => { window.ours = open(address) }", f"{HERE}/")
+        stranger.evaluate("address => { window.ours = open(address) }", f"{HERE}/latest")
     ours = opened.value
     ours.locator("#message").fill("Between us")
     ours.evaluate("window.count = 0; addEventListener('message', () => { count += 1 })")
@@ -270,7 +271,7 @@ def stay_among_ourselves(alice):
 
 
 def picture_and_repeated_form(alice):
-    alice.goto(f"{HERE}/")
+    alice.goto(f"{HERE}/latest")
     alice.locator("#message").click()
     # They are asked for at once.
     with alice.expect_file_chooser():
@@ -297,7 +298,7 @@ def picture_and_repeated_form(alice):
 
 def write_on_meanwhile(alice):
     """Text that is typed while a post is being sent becomes a separate post."""
-    alice.goto(f"{HERE}/")
+    alice.goto(f"{HERE}/latest")
     alice.evaluate(
         """{
             const send = fetch
@@ -317,7 +318,7 @@ def write_on_meanwhile(alice):
 
 
 def moderate(alice, bob):
-    bob.goto(f"{THERE}/")
+    bob.goto(f"{THERE}/latest")
     say(bob, "Buy my pills")
     expect(bob.get_by_text("Buy my pills")).to_be_visible()
     alice.goto(f"{HERE}/@bob")
@@ -384,7 +385,7 @@ def open_in_a_thread(browser):
 
 def watch_the_tuplespace(alice, bob):
     alice.goto(f"{HERE}/spaces/blog")
-    bob.goto(f"{THERE}/")
+    bob.goto(f"{THERE}/latest")
     say(bob, "A tuple more")
     expect(alice.get_by_role("log").get_by_text("A tuple more")).to_be_visible()
     check_access(alice, "live events")
@@ -395,8 +396,8 @@ def many_tabs(alice):
     tabs = [alice.context.new_page() for _ in range(7)]
     for tab in tabs:
         tab.add_init_script("window.isHidden = true; Object.defineProperty(document, 'hidden', {get: () => window.isHidden})")
-        tab.goto(f"{HERE}/")
-    alice.goto(f"{HERE}/")
+        tab.goto(f"{HERE}/latest")
+    alice.goto(f"{HERE}/latest")
     say(alice, "With many tabs open")
     expect(alice.locator("article", has_text="With many tabs open")).to_be_visible()
     tabs[0].evaluate("window.isHidden = false; document.dispatchEvent(new Event('visibilitychange'))")
@@ -436,7 +437,7 @@ def outlive_a_machine(browser, bob):
     with page.expect_response("**/live?*"):
         page.goto(f"http://127.0.0.1:{proxy.server_port}/")
     Proxy.leads_to = THERE
-    bob.goto(f"{THERE}/")
+    bob.goto(f"{THERE}/latest")
     say(bob, "The lights went out")
     expect(bob.get_by_text("The lights went out")).to_be_visible()
     page.clock.fast_forward(45_000)
@@ -452,7 +453,7 @@ def add_picture(page, description):
 
 
 def sign_out_elsewhere(bob):
-    bob.goto(f"{THERE}/")
+    bob.goto(f"{THERE}/latest")
     bob.locator("#message").fill("Written while signed out")
     add_picture(bob, "A door")
     other = bob.context.new_page()
@@ -485,7 +486,7 @@ def hear_as_an_app(browser, alice):
         })""",
         [f"ws{THERE.removeprefix('http')}/api/v1/streaming?stream=user", token(THERE, "bob")],
     )
-    alice.goto(f"{HERE}/")
+    alice.goto(f"{HERE}/latest")
     say(alice, "Do you hear me, @bob?")
     page.wait_for_function("heard.some((one) => one.event === 'notification' && one.payload.includes('hear me'))", timeout=PATIENCE)
     page.close()
@@ -545,7 +546,7 @@ def journey(browser):
     lead_from_the_page(alice)
 
     # By the keyboard alone: to the next post and into the page's links.
-    alice.goto(f"{HERE}/")
+    alice.goto(f"{HERE}/latest")
     alice.keyboard.press("Tab")
     skip = alice.get_by_text("Skip to the content")
     expect(skip).to_be_focused()
@@ -556,7 +557,10 @@ def journey(browser):
     expect(alice.locator("article.post").first).to_be_focused()
 
     check_pages(
-        browser, THERE, "bob", ["/", "/home", thread, "/@alice", "/tags/tea", "/notifications", "/search?q=tea", "/account", "/cluster"]
+        browser,
+        THERE,
+        "bob",
+        ["/latest", "/home", thread, "/@alice", "/tags/tea", "/notifications", "/search?q=tea", "/account", "/cluster"],
     )
 
     # The pages for visitors, and those for a user's own data.
@@ -580,7 +584,7 @@ def journey(browser):
     )
 
     # Her server dies while she writes: the page says so. She goes on at the next, where her cookie is good, with her text and her picture.
-    alice.goto(f"{HERE}/")
+    alice.goto(f"{HERE}/latest")
     alice.locator("#message").fill("Still here")
     add_picture(alice, "Some noise")
     # Somebody else who used this browser left a draft, which is not for her.
@@ -591,12 +595,12 @@ def journey(browser):
     expect(alice.locator(".sending").get_by_role("link").first).to_be_visible()
     goes_on(alice, alice.locator(".sending").get_by_role("link").first).close()
     # The browser's own page for a server that is gone has the same links.
-    alice.goto(f"{HERE}/")
+    alice.goto(f"{HERE}/latest")
     goes_on(alice, alice.locator("#offline").get_by_role("link").first).close()
     # For any address, the links must lead to the cluster's own servers.
     alice.goto(f"{HERE}//stranger.example/")
     assert alice.locator("#offline a").first.evaluate("link => link.hostname") == "127.0.0.1"
-    alice.goto(f"{HERE}/")
+    alice.goto(f"{HERE}/latest")
     there = goes_on(alice, alice.locator(".servers").get_by_role("link").first)
     alice.close()
     alice = there

@@ -21,8 +21,8 @@ def follow_a_forged_link(page):
     """Only the cluster's own pages may bring actions."""
     state = {"readerPath": "/@alice", "actions": [[heart(page, -1).get_attribute("id"), heart(page, -1).get_attribute("value")]]}
     other = page.context.new_page()
-    other.goto(f"{THERE}/#moved={quote(json.dumps(state))}", referer="http://stranger.example/")
-    expect(other).to_have_url(f"{THERE}/")
+    other.goto(f"{THERE}/latest#moved={quote(json.dumps(state))}", referer="http://stranger.example/")
+    expect(other).to_have_url(f"{THERE}/latest")
 
 
 with sync_playwright() as playwright:
@@ -31,7 +31,7 @@ with sync_playwright() as playwright:
     set_up(page, HERE, SECRET, "alice")
     app = app_of(THERE, "alice")
     posts = [post(app, HERE, f"Post number {number}")["id"] for number in range(60)]
-    page.goto(f"{HERE}/")
+    page.goto(f"{HERE}/latest")
     follow_a_forged_link(page)
     page.evaluate("navigator.serviceWorker.ready.then(() => {})")
     page.evaluate("localStorage.setItem('draft /@alice ', JSON.stringify([['message', 'Half a thought']]))")

@@ -71,7 +71,7 @@ def get_past_faults(context, server: str) -> None:
     """context: a browser in which somebody is signed in."""
     relay = Relay(server)
     page = context.new_page()
-    page.goto(f"{relay.address}/")
+    page.goto(f"{relay.address}/latest")
     page.evaluate("navigator.serviceWorker.ready.then(() => {})")
 
     # A slow page is requested once, and a lost request is repeated.
@@ -82,7 +82,7 @@ def get_past_faults(context, server: str) -> None:
         assert len(relay.times(f"GET {path}")) == count, relay.requests
 
     # A busy server gets the post again when it has asked for it. Meanwhile the text stays, and the page says why.
-    page.goto(f"{relay.address}/")
+    page.goto(f"{relay.address}/latest")
     relay.faults["POST /posts"] = "busy"
     say(page, "Refused at first")
     expect(page.locator(".post-form .sending")).to_contain_text("Too busy right now – keep this page open")

@@ -23,6 +23,9 @@ SECRET, HERE, FOLDER = sys.argv[1], sys.argv[2], Path(sys.argv[3])
 RESOURCES = Path(__file__).parents[3] / "Sources/Social/WebResources"
 # A first visit takes at most so many bytes, whatever the browser loads.
 FIRST_VISIT = 40_000
+# A member's first visit misses that limit by at most this much. The number may only fall.
+KNOWN_EXCESS = 20_000
+PICTURES = ["*/avatars/*", "*/media/*", "*/site/*"]
 SCREENS = {"phone": {"width": 390, "height": 844}, "desktop": {"width": 1280, "height": 860}}
 
 
@@ -93,7 +96,7 @@ def found_a_place(anna, album):
     anna.locator("input[name=posters]").last.fill("anna")
     anna.get_by_role("button", name="Save", exact=True).last.click()
     expect(anna.get_by_text("only anna can post there.").first).to_be_visible()
-    anna.goto(f"{HERE}/")
+    anna.goto(f"{HERE}/latest")
     say(anna, "We sing on Thursday at seven. Bring water and a pencil. #rehearsals")
     expect(anna.locator("article", has_text="Bring water")).to_be_visible()
     return invitation
@@ -163,7 +166,7 @@ def talk(paula, anna, album):
     expect(paula.get_by_text("Of course!")).to_be_visible()
     album.add(paula, "phone-messages", "Phone: a private conversation")
 
-    paula.goto(f"{HERE}/")
+    paula.goto(f"{HERE}/latest")
     pills = paula.locator("article", has_text="Buy my pills")
     open_menu(paula, "Buy my pills")
     album.add(paula, "phone-menu", "Phone: the menu of a post")
@@ -258,7 +261,7 @@ def listen(context, invitation, album):
     expect(own).to_be_focused()
     expect(own.locator(".content")).to_have_attribute("lang", "ja")
     album.add(sora, "reader-home", "Screen reader: home in Japanese")
-    sora.goto(f"{HERE}/")
+    sora.goto(f"{HERE}/latest")
     sora.keyboard.press("j")
     sora.keyboard.press("j")
     expect(sora.locator(":focus .content")).to_have_attribute("lang", "en")
@@ -299,7 +302,7 @@ def read_a_lot(theo, apps, album):
     expect(theo.get_by_text("Filter saved.")).to_be_visible()
     post(apps["jonas"], HERE, "AI wrote my shopping list")
     post(apps["claire"], HERE, "J'ai faim", language="fr")
-    theo.goto(f"{HERE}/")
+    theo.goto(f"{HERE}/latest")
     expect(theo.get_by_text("J'ai faim")).to_be_visible()
     expect(theo.get_by_text("AI wrote my shopping list")).to_have_count(1)
     expect(theo.get_by_text("AI wrote my shopping list")).to_be_hidden()
@@ -368,23 +371,52 @@ class Scale:
             sink.shutdown(socket.SHUT_WR)
 
 
+def weigh(page, path):
+    """All responses together, with their headers, for a browser that has never been here."""
+    scale = Scale()
+    page.goto(scale.address + path)
+    expect(page.locator("article").first).to_be_visible()
+    weight = 0
+    # Until nothing more comes.
+    while weight != sum(scale.weights):
+        weight = sum(scale.weights)
+        time.sleep(1)
+    scale.socket.close()
+    return weight
+
+
 def weigh_a_first_visit(browser, album):
-    """All requests together, with their headers, of a browser that has never been here."""
     for screen, size in SCREENS.items():
-        scale = Scale()
         page = browser.new_context(viewport=size).new_page()
-        page.goto(f"{scale.address}/")
-        expect(page.locator("article").first).to_be_visible()
-        weight = 0
-        # Until nothing more comes.
-        while weight != sum(scale.weights):
-            weight = sum(scale.weights)
-            time.sleep(1)
+        weight = weigh(page, "/")
         album.add(page, f"visitor-{screen}", f"A first visit ({screen}): {weight} bytes")
         print(f"a first visit on a {screen} takes {weight} bytes")
         assert weight <= FIRST_VISIT, weight
         page.context.close()
-        scale.socket.close()
+
+
+def weigh_a_members_first_visit(browser, name, apps):
+    """A full page of Home, without photos and avatars. The member follows everybody for the time of the visit."""
+    own = app_of(HERE, name)
+    people = [app.get(f"{HERE}/api/v1/accounts/verify_credentials", timeout=60).json()["id"] for app in apps.values()]
+    assert all(own.post(f"{HERE}/api/v1/accounts/{person}/follow", timeout=60).ok for person in people)
+    # Signing in happens elsewhere, so that this browser's cache is empty.
+    other = browser.new_page()
+    sign_in(other, HERE, name)
+    context = browser.new_context(viewport=SCREENS["phone"])
+    context.add_cookies(other.context.cookies())
+    other.close()
+    page = context.new_page()
+    tools = context.new_cdp_session(page)
+    tools.send("Network.enable")
+    tools.send("Network.setBlockedURLs", {"urls": PICTURES})
+    weight = weigh(page, "/home")
+    is_signed_in(page, name)
+    expect(page.get_by_role("link", name="Older posts")).to_have_count(1)
+    print(f"a member's first visit takes {weight} bytes")
+    assert weight <= FIRST_VISIT + KNOWN_EXCESS, weight
+    context.close()
+    assert all(own.post(f"{HERE}/api/v1/accounts/{person}/unfollow", timeout=60).ok for person in people)
 
 
 def journey(playwright, browser):
@@ -396,6 +428,7 @@ def journey(playwright, browser):
         form = {"name": name, "password": PASSWORD, "invitation": invitation}
         assert requests.post(f"{HERE}/signup", data=form, timeout=60, allow_redirects=False).status_code == 303, name
     weigh_a_first_visit(browser, album)
+    weigh_a_members_first_visit(browser, "troll_77", apps)
     post(app_of(HERE, "troll_77"), HERE, "Buy my pills")
     phone = {key: value for key, value in playwright.devices["Pixel 7"].items() if key != "default_browser_type"}
     paula = come_by_phone(browser.new_context(**phone, color_scheme="dark"), invitation, album)

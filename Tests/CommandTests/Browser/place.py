@@ -30,6 +30,7 @@ def join(page, invitation):
     expect(note(page, 1)).to_be_visible()
     expect(page.get_by_role("link", name="Add a passkey")).to_be_visible()
     page.get_by_role("button", name="Hide this").click()
+    page.locator(".steps:not([open]) > summary").click()
     expect(page.get_by_role("link", name="Set up notifications")).to_be_visible()
     check_access(page, "the first Home")
 
@@ -162,7 +163,7 @@ with sync_playwright() as playwright:
     requests.post(f"{HERE}/signup", data={"name": "bob", "password": PASSWORD, "invitation": code}, timeout=60)
     bob = app_of(HERE, "bob")
     for place in range(140, 0, -1):
-        post(bob, HERE, f"Note {place}.")
+        post(bob, HERE, f"Note {place}.", visibility="public")
     maria = chromium.new_context(viewport=PHONE).new_page()
     join(maria, code)
     read_until(maria, 100)

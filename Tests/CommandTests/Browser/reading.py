@@ -15,7 +15,7 @@ PHONE, DESKTOP = {"width": 360, "height": 700}, {"width": 1280, "height": 700}
 
 def open_by_click(page, bob):
     written = post(bob, HERE, "Selectable words")
-    page.goto(f"{HERE}/")
+    page.goto(f"{HERE}/latest")
     words, start = page.get_by_text("Selectable words"), {"x": 10, "y": 10}
     words.dblclick(position=start)
     page.wait_for_timeout(600)
@@ -23,7 +23,7 @@ def open_by_click(page, bob):
     # The first click only ends the selection.
     words.click()
     page.wait_for_timeout(600)
-    assert page.url == f"{HERE}/"
+    assert page.url == f"{HERE}/latest"
     words.click()
     page.wait_for_url(written["url"])
     say(page, "Indeed")
@@ -33,7 +33,7 @@ def open_by_click(page, bob):
 def use_keys(page, bob):
     written = post(bob, HERE, "The gardener did it", spoiler_text="The ending")
     for key in ("Enter", "o"):
-        page.goto(f"{HERE}/")
+        page.goto(f"{HERE}/latest")
         page.keyboard.type("jx")
         expect(page.get_by_text("The gardener did it")).to_be_visible()
         page.keyboard.press(key)
@@ -83,18 +83,18 @@ def watch_an_animation(page):
     }"""
     for motion in ("reduce", "no-preference"):
         page.emulate_media(reduced_motion=motion)
-        page.goto(f"{HERE}/")
+        page.goto(f"{HERE}/latest")
         page.evaluate(add)
         page.wait_for_timeout(300)
         expect(page.locator("video")).to_have_js_property("paused", motion == "reduce")
-    page.locator("footer").scroll_into_view_if_needed()
+    page.evaluate("scrollTo(0, document.body.scrollHeight)")
     expect(page.locator("video")).to_have_js_property("paused", True)
 
 
 def recognize_a_remote_animation(page):
     """Only the poster's response tells a remote GIF from a video."""
     page.context.route(lambda url: url.endswith("/gif?as=still"), lambda route: route.fulfill(headers={"Starling-Loops": "?1"}, body=""))
-    page.goto(f"{HERE}/")
+    page.goto(f"{HERE}/latest")
     page.evaluate("""() => {
         const video = Object.assign(document.createElement("video"), { poster: "/gif?as=still" });
         video.srcObject = document.createElement("canvas").captureStream();
@@ -115,7 +115,7 @@ def see_icons_in_menus(page):
 def reach_everything(page):
     for size in (DESKTOP, PHONE):
         page.set_viewport_size(size)
-        page.goto(f"{HERE}/")
+        page.goto(f"{HERE}/latest")
         open_menu(page, "Selectable words")
         expect(page.get_by_role("link", name="Report @bob")).to_be_in_viewport(ratio=0.9)
         page.goto(f"{HERE}/account")
@@ -123,7 +123,7 @@ def reach_everything(page):
             page.get_by_text("All settings").click()
         page.locator(".sections").get_by_text("Filters").click()
         expect(page.get_by_role("heading", level=1)).to_have_text("Filters")
-    expect(page.locator(".bar span")).to_have_text(["Home", "Groups", "Everyone", "New post", "Notifications", "Messages"])
+    expect(page.locator(".bar span")).to_have_text(["Home", "Groups", "New post", "Notifications", "Messages"])
     page.emulate_media(color_scheme="dark")
     for path in ("/notifications", "/directory"):
         page.goto(HERE + path)

@@ -348,6 +348,8 @@ import Waiting
         try await withCluster(servers: 1) { cluster in
             let first = try cluster.startJoining("d")
             try await cluster.waitUntil("d", says: "waits to be added")
+            try await cluster.waitUntil("d", says: "get 503 until this server has caught up")
+            #expect(!cluster.log("d").contains("could not"), "nothing has failed")
             cluster.kill("d")
             let base = try cluster.startJoining("d", base: Ports.base())
             #expect(base != first)

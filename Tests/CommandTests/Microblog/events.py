@@ -1,13 +1,16 @@
-"""Events in the forms of a browser without JavaScript, in Mastodon.py, and in an independent reader of calendar files.
+"""Events in the forms of a browser without JavaScript, in Mastodon.py, and in two independent readers of calendar files.
 
 usage: events.py SETUP_SECRET URL 0
 """
 
+import html
+import re
 from datetime import UTC, date, datetime, timedelta
 
 import icalendar
 import mastodon
 import requests
+import vobject
 
 from conversation import a, alice, b, base, bob, function, try_all
 
@@ -73,10 +76,64 @@ def moving_and_cancelling():
     assert send(f"/events/{event}/edit", start=f"{YEAR}-12-01T19:00").status == 303
     moved = entry(event)
     assert (first.start.hour, moved.start.hour) == (17, 18) and moved["UID"] == first["UID"] and moved["SEQUENCE"] > first["SEQUENCE"]
-    assert b.notifications(types=["update"])[0]["status"]["id"] == event
+    assert "Moved: Regatta" in b.notifications(types=["mention"])[0]["status"]["content"]
     alice.fill_in(f"/events/{event}/edit", f"/events/{event}/cancel")
     assert entry(event)["STATUS"] == "CANCELLED" and b.poll(event)["expired"]
     assert "cancelled an event" in bob.get("/notifications").text
+
+
+def subscribed(address: str) -> dict[str, tuple[object, ...]]:
+    """The events at a secret address, by their ids. Both libraries must read the same."""
+    reply = requests.get(address, timeout=30)
+    assert reply.status_code == 200
+    assert not any(line.replace(b"\\\\", b"").endswith(b"\\") for line in reply.content.split(b"\r\n")), "folded within an escape"
+    one = {
+        str(e["UID"]): (e["SEQUENCE"], e["STATUS"], e.start, e.end, e["DESCRIPTION"])
+        for e in icalendar.Calendar.from_ical(reply.content).walk("VEVENT")
+    }
+    other = {
+        e.uid.value: (int(e.sequence.value), e.status.value, e.dtstart.value, e.dtend.value, e.description.value)
+        for e in vobject.readOne(reply.text, validate=True).contents.get("vevent", [])
+    }
+    assert one == other
+    return {uid.rpartition("-")[2]: facts for uid, facts in one.items()}
+
+
+@function
+def agenda() -> None:
+    bob.fill_in("/events/calendar", "/events/calendar")
+    address = base + html.unescape(re.findall(r'/events/calendar\.ics\?[^"]+', bob.get("/events/calendar").text)[0])
+    day, words = f"{YEAR}-01-10", "," * 50 + "x" + ";" * 50 + "漕ぐ"
+    event = post(title="Rowing", start=f"{day}T19:00", description=words, weekly="yes")
+    assert all(f'/{event}"' in bob.get(page).text for page in ("/events", "/events?group=!everybody"))
+    assert 'class="next-event"' not in bob.get("/home").text, "Home shows the event twice"
+    for number in range(5):
+        b.status_post(f"Later {number}")
+    assert re.search(rf'class="next-event">\s*<a href="/posts/{event}"', bob.get("/home").text)
+    assert "@bob" in bob.get(f"/events/{event}").text.partition("No answer yet (")[2]
+    versions = [subscribed(address)[event]]
+    for action, fields in (("edit", {"start": f"{day}T20:00"}), ("cancel", {})):
+        alice.fill_in(f"/events/{event}/edit", f"/events/{event}/{action}", **fields)
+        versions.append(subscribed(address)[event])
+    expected = [("CONFIRMED", "18:00", "21:00"), ("CONFIRMED", "19:00", "22:00"), ("CANCELLED", "19:00", "22:00")]
+    assert [v[1:] for v in versions] == [(status, utc(day, start), utc(day, end), f"Rowing\n\n{words}") for status, start, end in expected]
+    assert [v[0] for v in versions] == sorted({v[0] for v in versions})
+    assert requests.get(address + "x", timeout=30).status_code == 404
+    bob.fill_in("/events/calendar", "/events/calendar/revoke")
+    assert requests.get(address, timeout=30).status_code == 404
+
+
+@function
+def weekly_in_apps() -> None:
+    event = post(weekly="yes")
+    source = a.status_source(event)["text"]
+    assert "weekly" not in a.status_update(event, source)["content"]
+    poll = a.make_poll([option["title"] for option in a.poll(event)["options"]], expires_in=86_400)
+    a.status_delete(event)
+    assert "no longer repeats" in alice.get("/notifications").text
+    form = f"/events/{a.status_post(source, poll=poll)['id']}/edit"
+    assert alice.form(form, form).fields["weekly"] == "yes"
+    assert "no longer repeats" not in alice.get("/notifications").text
 
 
 @function
@@ -88,7 +145,7 @@ def apps():
         b.poll_vote(event, [choice])
     poll = a.make_poll([option["title"] for option in shown["poll"]["options"]], expires_in=86_400)
     for sent in (poll, None):
-        edited = a.status_update(event, a.status_source(event)["text"] + "!", poll=sent)["poll"]
+        edited = a.status_update(event, a.status_source(event)["text"].replace("Regatta", "Regatta!"), poll=sent)["poll"]
         assert edited["expires_at"] == shown["poll"]["expires_at"] and [option["votes_count"] for option in edited["options"]] == [0, 1, 0]
     try:
         a.status_update(event, "Tea?", poll=a.make_poll(["Yes", "No"], expires_in=600))
@@ -99,7 +156,7 @@ def apps():
     assert "cannot change" in refusal
     copy = a.status_post(a.status_delete(event)["text"], poll=poll)
     assert copy["poll"]["expires_at"] == shown["poll"]["expires_at"] and "Boathouse" in copy["content"]
-    assert "was deleted: Regatta!!" in bob.get("/notifications").text
+    assert "Cancelled: Regatta!!" in bob.get("/notifications").text
     assert "Answers show names." not in a.status_post("In secret?", poll=poll)["content"]
 
 

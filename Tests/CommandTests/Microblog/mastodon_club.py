@@ -63,7 +63,7 @@ def the_choir_talks():
     question = a.status_post("Who has the key? !choir")
     answer = b.status_reply(b.timeline_home()[0], "I do.")
     for post in (question, answer):
-        assert ">Choir</a>" in carol.status(post)["content"] and post["id"] in ids(carol.timeline_home())
+        assert ">!choir</a>" in carol.status(post)["content"] and post["id"] in ids(carol.timeline_home())
         assert refusal(outsider.status, post) == 404 and post["id"] not in ids(outsider.timeline_home() + outsider.timeline_local())
     assert notified(carol, question) == ["status"] and notified(a, answer) == ["mention"]
 
@@ -89,7 +89,7 @@ def they_plan_a_concert():
     fields = {"title": "Concert", "start": f"{day}T19:00", "zone": "Europe/Berlin", "place": "Boathouse"}
     assert alice.fill_in("/events/new", "/events/new", **fields, audience=f"group-{choir['topic']}").status == 303
     event = b.timeline_home()[0]
-    assert all(words in event["content"] for words in ("Choir", "Concert", "Boathouse", "Answers show names")), event["content"]
+    assert all(words in event["content"] for words in ("!choir", "Concert", "Boathouse", "Answers show names")), event["content"]
     for app, choice in ((b, 1), (b, 0), (carol, 2)):
         app.poll_vote(event["poll"], choice)
     counts = {option["title"]: option["votes_count"] for option in a.poll(event["poll"])["options"]}
@@ -97,8 +97,10 @@ def they_plan_a_concert():
     assert refusal(outsider.poll_vote, event["poll"], 0) == 404
     form = f"/events/{event['id']}/edit"
     assert alice.fill_in(form, form, place="Town hall").status == 303
-    eventually("bob hears of the change", lambda: "update" in notified(b, event))
-    assert "Town hall" in b.status(event)["content"] and "update" not in notified(carol, event)
+    news = b.timeline_home()[0]
+    assert "Moved: Concert" in news["content"]
+    eventually("both hear of the change", lambda: notified(b, news) == notified(carol, news) == ["mention"])
+    assert "Town hall" in b.status(event)["content"] and "update" not in notified(b, event)
 
 
 @function

@@ -43,7 +43,7 @@ class Person(Browser):
         return response
 
     def set_up(self, secret: str) -> None:
-        self.require(self.fill_in(f"/setup?secret={secret}", "/setup", name=self.name, password=self.password), 303)
+        self.require(self.fill_in(f"/setup?secret={secret}", "/setup", access="open", name=self.name, password=self.password), 303)
 
     def invite(self) -> str:
         self.follow(self.fill_in("/account/password", "/account/invite"))

@@ -40,7 +40,9 @@ private final class PlaceInMemory: BackupLocation {
     func backups() async throws -> [SavedBackup] {
         state.withLock { state in
             defer { meanwhile(&state) }
-            return state.backups.keys.sorted().map { SavedBackup(name: $0, time: .epoch, byteCount: 0) }
+            return state.backups.keys.sorted().map {
+                SavedBackup(name: $0, time: SavedBackup.time(ofName: $0) ?? .epoch, byteCount: 0)
+            }
         }
     }
     func save(_ snapshot: String, as name: String) async throws { state.withLock { $0.backups[name] = needed } }
@@ -72,6 +74,12 @@ private final class PlaceInMemory: BackupLocation {
     }
     func latestState(of cluster: ClusterID, upTo count: Int?) async throws -> [UInt8]? { nil }
     func save(latestState: [UInt8], of cluster: ClusterID) async throws {}
+    func deleteLatestState(of cluster: ClusterID) async throws {}
+    func prepareLog() async throws {}
+    func logFiles(of history: SiteHistory?, from index: LogIndex) async throws -> [LogFile] { [] }
+    func content(of file: LogFile) async throws -> [UInt8]? { nil }
+    func save(_ content: [UInt8], as file: LogFile) async throws {}
+    func delete(_ file: LogFile) async throws {}
 }
 
 @Suite("Backup destinations")
@@ -89,7 +97,7 @@ struct BackupPlaceTests {
             .init(
                 backups: [Self.names[0]: unused, Self.names[1]: [old]], pictures: unused.union([old, new]),
                 locked: [Self.names[1], new.description]))
-        let added = try await place.add("", needing: [], as: Self.names[2], kept: 1) { _ in nil }
+        let added = try await place.add("", needing: [], as: Self.names[2], .init(kept: 1)) { _ in nil }
         #expect(added.undeleted?.contains("locked") == true)
         #expect(place.names == [Self.names[1], Self.names[2]])
         #expect(try await place.pictures() == [old, new])
@@ -100,13 +108,13 @@ struct BackupPlaceTests {
         let earlier = Dictionary(uniqueKeysWithValues: Self.names.prefix(2).map { ($0, Set([old])) })
         let place = PlaceInMemory(.init(backups: earlier, pictures: [old]), needed: [new])
         await #expect(throws: Full.self) {
-            _ = try await place.add("", needing: place.needed, as: Self.names[2], kept: 2) { _ in
+            _ = try await place.add("", needing: place.needed, as: Self.names[2], .init(kept: 2)) { _ in
                 #expect(place.names.count == 2, "a stop at this moment would leave a backup without its picture")
                 throw Full()
             }
         }
         #expect(place.names == Array(Self.names.prefix(2)))
-        let added = try await place.add("", needing: place.needed, as: Self.names[2], kept: 2) { _ in [2] }
+        let added = try await place.add("", needing: place.needed, as: Self.names[2], .init(kept: 2)) { _ in [2] }
         #expect(place.names == Array(Self.names.suffix(2)) && added.new == 1 && added.missing == 0)
     }
 
@@ -114,7 +122,7 @@ struct BackupPlaceTests {
     func wrongClock() async throws {
         let later = Dictionary(uniqueKeysWithValues: Self.names.suffix(2).map { ($0, Set<BlobID>()) })
         let place = PlaceInMemory(.init(backups: later, pictures: []))
-        _ = try await place.add("", needing: place.needed, as: Self.names[0], kept: 2) { _ in nil }
+        _ = try await place.add("", needing: place.needed, as: Self.names[0], .init(kept: 2)) { _ in nil }
         #expect(place.names == [Self.names[0], Self.names[2]])
     }
 
@@ -123,8 +131,31 @@ struct BackupPlaceTests {
         let earlier = Dictionary(uniqueKeysWithValues: Self.names.prefix(2).map { ($0, Set<BlobID>()) })
         let place = PlaceInMemory(
             .init(backups: earlier, pictures: []), makers: [Self.names[0]: ClusterID(2)])
-        _ = try await place.add("", needing: place.needed, as: Self.names[2], kept: 1) { _ in nil }
+        _ = try await place.add("", needing: place.needed, as: Self.names[2], .init(kept: 1)) { _ in nil }
         #expect(place.names == [Self.names[0], Self.names[2]])
+    }
+
+    @Test("Backups from before a restore rotate, but not those that the former cluster has made since")
+    func earlierHistory() async throws {
+        let earlier = Dictionary(uniqueKeysWithValues: Self.names.prefix(2).map { ($0, Set<BlobID>()) })
+        let place = PlaceInMemory(
+            .init(backups: earlier, pictures: []), makers: earlier.mapValues { _ in ClusterID(2) })
+        let began = try #require(SavedBackup.time(ofName: Self.names[0])) + .hours(1)
+        let rotation = BackupRotation(kept: 1, began: began, formerClusters: ["\(ClusterID(2))"])
+        _ = try await place.add("", needing: [], as: Self.names[2], rotation) { _ in nil }
+        #expect(place.names == Array(Self.names.suffix(2)))
+    }
+
+    @Test("Extra backups replace only each other, and go with the nightly ones of their time")
+    func extra() async throws {
+        let place = PlaceInMemory(.init(backups: [Self.names[0]: []], pictures: []))
+        let night = try #require(SavedBackup.time(ofName: Self.names[0]))
+        let extras = (1...3).map { SavedBackup.name(at: night + .hours($0), isExtra: true) }
+        for name in extras { _ = try await place.add("", needing: [], as: name, .init(kept: nil)) { _ in nil } }
+        _ = try await place.add("", needing: [], as: Self.names[1], .init(kept: 2)) { _ in nil }
+        #expect(place.names == [Self.names[0], extras[2], Self.names[1]])
+        _ = try await place.add("", needing: [], as: Self.names[2], .init(kept: 2)) { _ in nil }
+        #expect(place.names == Array(Self.names.suffix(2)))
     }
 
     @Test("Cleaning up keeps the pictures of a backup that another server makes at the same time")
@@ -199,10 +230,10 @@ struct BackupPlaceTests {
     func rotation() async throws {
         let earlier = Dictionary(uniqueKeysWithValues: Self.names.prefix(2).map { ($0, Set<BlobID>()) })
         let place = PlaceInMemory(.init(backups: earlier, pictures: [], damaged: [Self.names[1]]))
-        _ = try await place.add("", needing: place.needed, as: Self.names[2], kept: 2) { _ in nil }
+        _ = try await place.add("", needing: place.needed, as: Self.names[2], .init(kept: 2)) { _ in nil }
         #expect(place.names == Self.names)
         let next = "starling-2026-12-24-030000.snapshot"
-        _ = try await place.add("", needing: place.needed, as: next, kept: 2) { _ in nil }
+        _ = try await place.add("", needing: place.needed, as: next, .init(kept: 2)) { _ in nil }
         #expect(place.names == [Self.names[2], next])
     }
 

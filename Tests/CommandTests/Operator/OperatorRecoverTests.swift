@@ -170,6 +170,33 @@ private struct Posts: Decodable {
         }
     }
 
+    @Test("A damaged entry that the snapshot covers costs neither a salvage nor a start any later post")
+    func coveredDamage() async throws {
+        try await withCluster(servers: 1) { cluster in
+            func post(_ text: String) async throws {
+                try #require(try await cluster.run(["post", "--user", "alice", "--topic", "last", text]).code == 0)
+            }
+            try await post("early message")
+            cluster.send(SIGUSR1, to: "a")
+            try await cluster.waitUntil("a", says: "took a snapshot")
+            try await post("late message")
+            #expect(try await cluster.stop("a") == 0)
+            let file = URL(fileURLWithPath: "\(cluster.directory.path)/data-a/segment-0000000000000001")
+            var bytes = try Data(contentsOf: file)
+            bytes[try #require(bytes.firstRange(of: Data("early message".utf8))).lowerBound] ^= 1
+            try bytes.write(to: file)
+
+            let verified = try await operate(cluster, ["log", "verify", "data-a"])
+            #expect(verified.code == 1 && verified.output.contains("does not need the damaged"), "\(verified)")
+            let salvaged = try await operate(cluster, ["salvage", "--data", "data-a", "--to", "saved", "--out", "new"])
+            #expect(salvaged.code == 0 && salvaged.output.contains("Nothing is lost."), "\(salvaged)")
+            try cluster.start("a")
+            try await cluster.waitUntilReady("a")
+            let records = try await operate(cluster, ["log", "inspect", "data-a", "--records"]).output
+            #expect(records.contains("late message") && !records.contains("damage"), "\(records)")
+        }
+    }
+
     @Test("A snapshot that a running server was told to take is saved, and restored as a new cluster of one")
     func saveAndRestore() async throws {
         try await withCluster(servers: 1) { cluster in

@@ -59,6 +59,24 @@ import Waiting
         #expect(backups(in: "other", cluster).count == 1)
     }
 
+    @Test("A backup that has moved with its folder is not gone")
+    func movedFolder() async throws {
+        let cluster = try await TestCluster(servers: 1)
+        defer { cluster.end() }
+        try await startWithBackup(cluster, folders: ["a": "safe"])
+        let name = try #require(backups(in: "safe", cluster).first)
+        #expect(try await cluster.stop("a") == 0)
+        let path = cluster.directory.path
+        try FileManager.default.moveItem(atPath: "\(path)/safe", toPath: "\(path)/moved")
+        try cluster.start("a", ["--backups", "moved"])
+        try await cluster.waitUntilReady("a")
+        #expect(try await cluster.run(["admin", "policy", "set", "settings", "{}"]).code == 0)
+        try await eventually("the record names the new folder") {
+            try await cluster.run(["tuple", "read", "settings", #"["backup",null]"#]).output.contains("moved/\(name)")
+        }
+        #expect(!cluster.log("a").contains("is gone"))
+    }
+
     /// The id of the server that looks after the last backup.
     private func backupKeeper(_ cluster: TestCluster) async throws -> String {
         let opened = try await cluster.run(["admin", "policy", "set", "settings", "{}"], at: ["b", "c"])

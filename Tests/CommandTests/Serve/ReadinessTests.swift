@@ -4,6 +4,7 @@ import HTTPServer
 import Raft
 import Replica
 import Testing
+import TupleSpace
 
 @testable import Cluster
 @testable import starling
@@ -76,6 +77,29 @@ import Testing
         #expect(failed(status).map { $0.prefix { $0 != ":" } } == ["disk-has-room", "may-vote", "caught-up"])
     }
 
+    @Test("A damaged server promises a repair only if it has a leader") func repair() {
+        var status = status()
+        status.mayVote = false
+        #expect(failed(status, for: .ready).joined().hasSuffix("it is being repaired by the leader"))
+        status.leader = nil
+        #expect(failed(status, for: .ready).joined().contains("only a leader can repair it, and there is none"))
+        status.cluster.members.removeLast(2)
+        #expect(failed(status, for: .ready).joined().contains("starling operator salvage"))
+    }
+
+    @Test("A full disk is not called slow") func fullDisk() {
+        var status = status()
+        (status.isDiskFull, status.overload) = (true, .disk)
+        #expect(failed(status).first == "commits-in-time: its disk is full")
+        let meters = Meters()
+        let board = StatusBoard(status, meters: meters, clock: ClusterClock())
+        for isFull in [false, true] {
+            meters.setDiskFull(isFull)
+            #expect(board.isMisleading(.disksAreSlow([NodeID(1)])) == isFull)
+            #expect(board.isMisleading(.overloaded(.disk)) == isFull && !board.isMisleading(.overloadEnded))
+        }
+    }
+
     @Test("If a server cannot commit, a check and a metric say why") func overload() {
         func causes(_ status: ServerStatus) -> [String] {
             let family = ServerMetrics.families(status).first { $0.name == "starling_server_overloaded" }
@@ -86,7 +110,9 @@ import Testing
         #expect(causes(status).isEmpty)
         status.overload = .followers([NodeID(3), NodeID(2)])
         #expect(
-            failed(status) == ["commits-in-time: it waits for b and c, whose links or disks are too slow for the load"])
+            failed(status) == [
+                "commits-in-time: it waits for b and c, whose links or disks are too slow for the load, or whose disks are full"
+            ])
         #expect(causes(status) == [#"starling_server_overloaded{cause="followers"} 1"#])
         status = self.status()
         status.cluster.isCutOff = true

@@ -49,18 +49,15 @@ import Waiting
             #expect(suspended.code == 0, "\(suspended.errors)")
             // The server notes that beside the backup a moment later.
             let folder = "\(cluster.directory.path)/safe"
-            func isNoted(_ text: String) -> Bool {
-                let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
-                return names.contains { name in
-                    name.hasPrefix("latest-state-")
-                        && FileManager.default.contents(atPath: "\(folder)/\(name)")?.range(of: Data(text.utf8)) != nil
+            try await eventually("the suspension is copied") {
+                ((try? FileManager.default.contentsOfDirectory(atPath: folder + "/copied-log")) ?? []).contains {
+                    name in
+                    let bytes = FileManager.default.contents(atPath: "\(folder)/copied-log/\(name)")
+                    return name.hasSuffix(".log") && bytes?.range(of: Data("suspended".utf8)) != nil
                 }
             }
-            try await eventually("the suspension is noted") { isNoted("suspended") }
-            // A token is no tuple. The server notes its end all the same.
-            #expect(isNoted(digest))
+            // A token is no tuple, and a stop copies the last entries.
             #expect(try await cluster.run(["admin", "token", "revoke", digest]).code == 0)
-            try await eventually("the revocation is noted") { !isNoted(digest) }
             #expect(try await cluster.stop("a") == 0)
             let backup = try #require(
                 try FileManager.default.contentsOfDirectory(atPath: folder).first { $0.hasSuffix(".snapshot") })
@@ -80,7 +77,47 @@ import Waiting
             let page = try await browse(cluster, "/admin/backups")
             #expect(page.contains("on the same disk as everything else"))
             #expect(page.contains("What the restore undid") && page.contains("bob was suspended"), "\(page)")
+            #expect(page.contains("A token of ann was revoked") && page.contains("The restore knows the site until"))
+            #expect(
+                try !FileManager.default.contentsOfDirectory(atPath: folder).contains { $0.hasPrefix("latest-state") })
             #expect(!FileManager.default.fileExists(atPath: "\(cluster.directory.path)/new-data/restored-accepted"))
+        }
+    }
+
+    @Test("Going back to before an earlier restore keeps a suspension from after it", .timeLimit(.minutes(5)))
+    func acrossRestore() async throws {
+        try await withCluster(servers: 1, ["--backups", "safe"]) { cluster in
+            func restore(_ source: String, to data: String, histories: Int) async throws {
+                try await eventually("the log of each history is copied") {
+                    let names = try? FileManager.default.contentsOfDirectory(
+                        atPath: cluster.directory.path + "/safe/copied-log")
+                    return Set((names ?? []).filter { $0.hasSuffix(".log") }.map { $0.split(separator: "-")[2] }).count
+                        == histories
+                }
+                try #require(try await cluster.stop("a") == 0)
+                let restored = try await Program.run(
+                    ["operator", "snapshot", "restore", source, "--data", data, "--plan", "plan/a.plan.json"],
+                    in: cluster.directory)
+                try #require(restored.code == 0, "\(restored)")
+                try await cluster.startAll(["--backups", "safe", "--data", data])
+                try await eventually("the site opens by itself") {
+                    try await browse(cluster, "/api/v1/timelines/public").hasPrefix("[")
+                }
+            }
+            for (name, role) in [("ann", "admin"), ("bob", "user")] {
+                let made = try await cluster.run(
+                    ["admin", "user", "create", name, "--role", role], input: Self.password + "\n")
+                try #require(made.code == 0, "\(made.errors)")
+            }
+            let folder = cluster.directory.path + "/safe"
+            try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+            try #require(try await cluster.run(["operator", "snapshot", "save", "--out", "safe/first"]).code == 0)
+            try await restore("safe", to: "second", histories: 1)
+            #expect(try await !cluster.run(["admin", "user", "list"]).output.contains("suspended"))
+            try #require(try await cluster.run(["admin", "user", "disable", "bob"]).code == 0)
+            try #require(try await cluster.run(["operator", "snapshot", "save", "--out", "safe/second"]).code == 0)
+            try await restore("safe/first", to: "third", histories: 2)
+            #expect(try await cluster.run(["admin", "user", "list"]).output.contains("suspended"))
         }
     }
 }

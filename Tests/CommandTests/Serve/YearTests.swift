@@ -274,10 +274,10 @@ private final class Site {
     func suspend(_ name: String) async throws {
         try await run(["admin", "user", "disable", name])
         try await eventually("the suspension is noted beside the backups", within: .seconds(90)) {
-            try FileManager.default.contentsOfDirectory(atPath: path("backups")).contains { file in
-                file.hasPrefix("latest-state-")
-                    && FileManager.default.contents(atPath: path("backups/\(file)"))?.range(of: Data("suspended".utf8))
-                        != nil
+            ((try? FileManager.default.contentsOfDirectory(atPath: path("backups/copied-log"))) ?? []).contains {
+                file in
+                let bytes = FileManager.default.contents(atPath: path("backups/copied-log/\(file)"))
+                return file.hasSuffix(".log") && bytes?.range(of: Data("suspended".utf8)) != nil
             }
         }
     }

@@ -119,6 +119,30 @@ import WriteAheadLog
         #expect(FileManager.default.fileExists(atPath: disk + ".before-now/identity"))
     }
 
+    @Test("A reset leaves the backups, and warns if they are in the data directory")
+    func backups() throws {
+        let reset = SetupReset(name: "a", paths: paths)
+        for (folder, note) in [("safe", "The backups stay in"), ("data/a/backups", "move with the data")] {
+            _ = try directory.write("", to: "\(folder)/monday.snapshot")
+            _ = try directory.write("backups: \(directory.path)/\(folder)\n", to: "etc/a.yaml")
+            #expect(reset.noteOnBackups(of: "a")?.contains(note) == true)
+        }
+    }
+
+    @Test("A new server with a public name needs an admin, and one that exists goes on as it is")
+    func needsAdmin() throws {
+        func setUp(_ flags: [String]) throws -> String? {
+            let text = try #require(try files(try draft(flags)).files.last).text
+            return try ConfigFile(path: directory.write(text, to: "etc/a.yaml")).values[.needsAdmin]
+        }
+        let named = ["--public-address", "https://starling.example", "--proxy", "10.0.0.9"]
+        #expect(try setUp([]) == nil)
+        #expect(try setUp(named) == nil)
+        _ = try directory.write("backups: /mnt/safe\n", to: "etc/a.yaml")
+        #expect(try setUp(named) == "yes")
+        #expect(try setUp([]) == "yes")
+    }
+
     @Test("With several servers, a reset needs a name, and keeps the files that the others use")
     func severalServers() throws {
         for file in ["a.yaml", "b.yaml", "client.json"] { _ = try directory.write("", to: "etc/\(file)") }

@@ -23,7 +23,7 @@ import Testing
         #expect(
             try read(plan) == [
                 .plan: "/etc/starling/a.plan.json", .open: "yes", .peer: "10.0.0.1:7440", .client: "10.0.0.1:7460",
-                .http: "*:7480", .backups: "/var/lib/starling/a/backups",
+                .http: "*:7480", .backups: "/var/backups/starling",
             ])
         #expect(plan.page == "http://10.0.0.1:7480/")
     }

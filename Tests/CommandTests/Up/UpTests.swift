@@ -191,7 +191,7 @@ import Waiting
             "a", cluster.serveArguments("a"), environment: ["NOTIFY_SOCKET": path, "WATCHDOG_USEC": "300000"])
         // Its port stays open while the next program starts.
         #expect(try await listener.next() == "FDSTORE=1\nFDNAME=http")
-        #expect(try await listener.next() == "READY=1\nSTATUS=server a serves")
+        #expect(try await listener.next() == "READY=1\nSTATUS=server a runs")
         for _ in 0..<3 { #expect(try await listener.next() == "WATCHDOG=1") }
         cluster.send(SIGTERM, to: "a")
         var last: String?

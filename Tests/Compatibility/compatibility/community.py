@@ -7,12 +7,12 @@ import urllib.parse
 
 from servers.forms import MULTIPART, multipart
 from servers.instances import ACTIVITY, Document
+from servers.mail_server import MailServer
 
 from . import mail, second_factors
 from .cluster import Cluster
 from .federating import ADA, BEA, CARL, PUBLIC, Federating, activity, admin, note, summary, to_ada, until
 from .filling import PASSWORD, Filling, signed_in
-from .mail_server import MailServer
 from .peer import Peer
 from .pictures import square
 

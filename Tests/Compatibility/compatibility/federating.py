@@ -8,9 +8,9 @@ from collections.abc import Callable
 from typing import Any, TypeVar
 
 from servers import wait_until
+from servers.clock import Clock
 from servers.instances import ACTIVITY, CONTEXT, SITE, Delivery, Document, actor_id, is_signed
 
-from .clock import Clock
 from .cluster import ANSWERING, Cluster
 from .filling import Filling
 from .peer import Peer

@@ -4,15 +4,21 @@ import json
 import re
 
 from servers.instances import SITE, Document
+from servers.mail_server import PASSWORD as MAIL_PASSWORD
+from servers.mail_server import MailServer
 
 from .cluster import Cluster
 from .federating import admin, until
 from .filling import PASSWORD, signed_in
-from .mail_server import LOGIN, MailServer
-from .mail_server import PASSWORD as MAIL_PASSWORD
+from .peer import PORT_OFFSET
 
 # The first user's mail waits. The second user asks for one after the start.
 ADDRESSES = {"fay": "fay@example.org", "gus": "gus@example.org"}
+
+
+def mail_server(cluster: Cluster) -> MailServer:
+    """The mock, at the port that the stored settings name."""
+    return MailServer(cluster.folder, cluster.servers[cluster.names[0]].web_port + PORT_OFFSET + 1)
 
 
 def link(server: MailServer, name: str, path: str) -> str:
@@ -31,8 +37,7 @@ def status(cluster: Cluster) -> Document:
 
 def fill(cluster: Cluster, server: MailServer) -> None:
     """Leaves a mail with a password link in the queue."""
-    place = ["127.0.0.1", "--port", str(server.port), "--security", "tls", "--authority", str(server.certificate)]
-    admin(cluster, "mail", "set", *place, "--from", "club@blog.example", "--login", LOGIN, given=MAIL_PASSWORD + "\n")
+    admin(cluster, "mail", "set", *server.options, given=MAIL_PASSWORD + "\n")
     for name, address in ADDRESSES.items():
         browser = signed_in(cluster, name, "/account/email")
         browser.submit("/account/email", address=address, password=PASSWORD.format(name))

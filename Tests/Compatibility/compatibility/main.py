@@ -15,6 +15,7 @@ from . import (
     killed_workers,
     library,
     metrics,
+    old_readers,
     packages,
     recorded,
     routes,
@@ -106,7 +107,7 @@ def run():
     choice = parser.add_mutually_exclusive_group()
     choice.add_argument("--old-program", type=existing, action="append", help="only a rolling upgrade from this program; may be repeated")
     choice.add_argument("--killed-workers", action="store_true", help="only workers of several releases on one queue, under kills")
-    choice.add_argument("--only", default="", metavar="TEXT", help="only checks against recordings with this in their names, such as data/")
+    parser.add_argument("--only", default="", metavar="TEXT", help="only checks against recordings with this in their names, such as data/")
     choice.add_argument("--part", choices=parts, metavar="NAME", help="only this part, one check at a time")
     choice.add_argument("--list-parts", action="store_true", help="only print the names of the parts")
     arguments = parser.parse_args()
@@ -117,7 +118,7 @@ def run():
         parser.error("name the starling program")
     # A script's background process ignores Ctrl-C, and all programs that are started here would inherit that.
     signal.signal(signal.SIGINT, signal.default_int_handler)
-    upgrades = [upgrade_check(arguments.program, old) for old in arguments.old_program or []]
+    upgrades = [make(arguments.program, old) for old in arguments.old_program or [] for make in (upgrade_check, readers_check)]
     kills = [kill_check(arguments.program)] if arguments.killed_workers else []
     checks = upgrades or kills or recorded_checks(arguments.program, arguments.modules)
     chosen = [check for check in checks if arguments.only in check.file and arguments.part in (None, part_of(check))]
@@ -164,6 +165,15 @@ def upgrade_check(path, old):
         yield from upgrade_on_disk.check(*programs, f"{folder}/on-disk")
 
     return Check(f"Servers of {old} are replaced one by one, and nothing is lost, doubled or refused", "rolling upgrade", check)
+
+
+def readers_check(path, old):
+    """Returns the check of old posts' readers."""
+    return Check(
+        f"Each kind of post of {old} keeps its readers, and reaches no further Home",
+        "old readers",
+        lambda folder: old_readers.check(program_in(folder, path, "new"), program_in(folder, old, "old"), f"{folder}/site"),
+    )
 
 
 def record():

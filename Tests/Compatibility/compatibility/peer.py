@@ -1,8 +1,8 @@
 """The hosts that a recorded cluster talks to: two ActivityPub servers, a relay, a blocklist and a push service."""
 
+from servers.clock import Clock
 from servers.instances import Document, Instances
 
-from .clock import Clock
 from .cluster import Cluster
 
 HOSTS = ("b.example", "c.example", "relay.example", "lists.example", "push.example")

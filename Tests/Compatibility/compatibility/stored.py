@@ -39,8 +39,15 @@ def answer(cluster, question, keys, number=0):
     if "as" in question:
         headers["Authorization"] = "Bearer " + keys[question["as"]]
     server = cluster.names[number % len(cluster.names)]
-    status, body, _ = cluster.ask(question["method"], question["path"], question.get("body"), headers, server)
+    status, body, _ = cluster.ask(question["method"], with_own_types(question["path"]), question.get("body"), headers, server)
     return {"status": status, "body": without(anywhere(body, cluster), MOMENT | set(question.get("changes", [])))}
+
+
+def with_own_types(path: str) -> str:
+    """Stored notifications of Starling's own types must stay, but only apps that ask for them get them."""
+    if not re.fullmatch(r"/api/v[12]/notifications(\?.*)?", path):
+        return path
+    return path + ("&" if "?" in path else "?") + "supported_types[]=mention"
 
 
 def anywhere(value, cluster):

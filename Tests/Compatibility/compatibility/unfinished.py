@@ -9,14 +9,15 @@ from pathlib import Path
 from typing import Any
 
 from servers import Program
+from servers.clock import Clock
 from servers.instances import RETRY_AFTER
+from servers.mail_server import MailServer
 
 from . import community, federating, groups, jobs, queues, recorded, stored
-from .clock import Clock
 from .cluster import Cluster
 from .comparison import Difference, differences
 from .filling import Filling
-from .mail_server import MailServer
+from .mail import mail_server
 from .peer import Peer
 
 SETS = ("federating", "queues", "community", "groups", "jobs")
@@ -27,7 +28,7 @@ DOWNTIME = 2 * RETRY_AFTER
 def record(release: str, kind: str, program: Program, folder: Path) -> None:
     """Makes a set. Then starts the same program on it, and notes how it finishes the work."""
     name, clock = f"{release}-{kind}", Clock(program)
-    with Cluster(folder, program, stored.unused_port()) as cluster, Peer(cluster, clock) as peer, MailServer(cluster) as mail:
+    with Cluster(folder, program, stored.unused_port()) as cluster, Peer(cluster, clock) as peer, mail_server(cluster) as mail:
         cluster.start(options=options(name, peer))
         cluster.wait()
         filling, notes = fill(kind, peer, mail)
@@ -55,7 +56,7 @@ def restarted(name: str, known: dict[str, Any], program: Program, folder: Path) 
     clock = Clock(program)
     clock.move(known["time"] + DOWNTIME - clock.now())
     cluster = Cluster(folder, program)
-    with Peer(cluster, clock) as peer, MailServer(cluster) as mail, cluster:
+    with Peer(cluster, clock) as peer, mail_server(cluster) as mail, cluster:
         stored.reopen(cluster, options(name, peer))
         yield peer, mail
 

@@ -44,6 +44,32 @@ struct DiskFullTests {
         }
     }
 
+    @Test("A server that stops with a full disk says that entries are not saved")
+    func stop() async throws {
+        try await withSmallDisk(16) { disk in
+            try await withCluster(
+                3,
+                configure: { configuration in
+                    if configuration.plan.name == "s0" { configuration.dataDirectory = disk + "/data" }
+                }
+            ) { cluster in
+                try await cluster.leader()
+                try await eventually("s1 leads") {
+                    for server in 0..<3 { _ = await cluster[server].request(.transfer(to: cluster[1].node)) }
+                    return cluster[1].status.isLeader
+                }
+                try fill(disk, leaving: 300 << 10)
+                let large = Tuple([.string("large"), .bytes([UInt8](repeating: 7, count: 20_000))])
+                try await eventually("the disk is full") {
+                    for _ in 0..<10 { _ = try await cluster[1].store.write(large, to: "large", key: nil) }
+                    return cluster[0].status.isDiskFull
+                }
+                try await cluster.stop(0)
+                #expect(cluster.log.contains { $0.hasPrefix("s0: the disk is still full") })
+            }
+        }
+    }
+
     @Test("A leader whose disk is full hands over, refuses writes with the reason, serves local reads, and comes back")
     func fullAndBack() async throws {
         try await withSmallDisk(16) { disk in

@@ -223,6 +223,24 @@ struct ExactlyOnceTests {
         #expect(cluster.machine.tupleCount == 3, "the taken one is back")
     }
 
+    @Test("names an unknown token even if the first attempt to open its session had no reply")
+    func tokenIsNamedAfterLostReply() async throws {
+        let cluster = try TestCluster()
+        defer { cluster.stop() }
+        let client = try StarlingClient(servers: cluster.endpoints, settings: Self.settings())
+        cluster.set(0) {
+            $0.refusal = .unknownToken
+            $0.lostReplies = 100
+        }
+        let write = Task { _ = try await client.write(Self.job(0), to: "jobs") }
+        // The test cluster only counts lost replies, so the test polls for the first one.
+        while cluster.counters.repliesLost == 0 { try await Task.sleep(for: .milliseconds(5)) }
+        cluster.set(0) { $0.lostReplies = 0 }
+        let failure = await #expect(throws: Failure.self) { try await write.value }
+        #expect(failure?.code == .unknownToken)
+        await client.close()
+    }
+
     @Test("reports success for ending a caller-numbered session, even if the first reply was lost")
     func endOfNumberedSession() async throws {
         let cluster = try TestCluster()

@@ -208,7 +208,9 @@ struct OfflineRecoveryTests {
     func damagedSurvivor() throws {
         let server = try survivor()
         let name = try #require(try server.segmentNames.last)
-        server.files.rot("data/" + name, at: SegmentHeader.recordsBegin + 300)
+        let records = try LogInspection.inspect(testPath, files: server.files).segments.last?.records
+        let needed = try #require(records?.first { $0.kind == "entry" && $0.index > 20 })
+        server.files.rot("data/" + name, at: needed.offset + 50)
         let damaged = try start(server)
         #expect(!damaged.recovered.mayVote)
         let recovery = try recovery(server)

@@ -30,6 +30,8 @@ struct AccountListTests {
         #expect(
             following.leftOut.reasons.map(\.count) == [1]
                 && following.leftOut.reasons[0].examples == ["bob@social.example"])
+        let pages = try read(head + "https://starling.example/@ann\nhttps://b.example/users/bob\n", named: "a.csv")
+        #expect(pages.export.following == ["ann"] && pages.leftOut.reasons.map(\.count) == [1])
         // As a spreadsheet saves it.
         let muted = try read("\"Account address\";\"Hide notifications\"\n\"carol\";\"true\"\n", named: "b.csv")
         #expect(muted.export.muted == ["carol"])

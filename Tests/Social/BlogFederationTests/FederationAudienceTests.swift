@@ -172,7 +172,10 @@ struct FederationAudienceTests {
     func namedBefore() async throws {
         try await TestMicroblog.use({ $0.endpoint = { Site.endpoint } }) { test in
             let site = Site(test: test, alice: try await test.signIn("alice"), bob: try await test.signIn("bob"))
-            let secret = try await site.post("@carol, do you trust @bea@b.example?", .direct)
+            // A new message with such a name would be refused.
+            var draft = Draft(message: "@carol, do you trust @bea@b.example?")
+            (draft.visibility, draft.isStored) = (.direct, true)
+            let secret = try await site.blog.posts.post(draft, as: site.bob)
             try await site.prepare()
             try await site.federationAdmin.turnOn(by: site.alice)
             try await site.federationMaintenance.runMaintenance()

@@ -32,7 +32,8 @@ struct PostCodingTests {
         let start = EventTime(.epoch + .days(20_000), offsetMinutes: 60)
         let end = EventTime(.epoch + .days(20_001), offsetMinutes: 120)
         var details = PostDetails()
-        details.question = .event(EventPlan(Occasion(start: start, end: end, zone: "Europe/Oslo", place: "Hall")))
+        details.question = .event(
+            EventPlan(Occasion(start: start, end: end, zone: "Europe/Oslo", place: "Hall", isWeekly: true)))
         let entries = try #require(details.value.entries)
         #expect(entries.map(\.key) == ["event"])
         #expect(PostDetails(entries, mayBeEvent: true) == details)

@@ -21,6 +21,15 @@ struct MessagePartTests {
         arguments: [
             ("#a and (#b), @alice: see https://x.example/#c.", ["#a", "#b", "@alice", "https://x.example/#c"]),
             ("mail a@b.example, C# and &#39; and x#y", []),
+            ("@bob/@cleo&@dan", ["@bob", "@cleo", "@dan"]),
+            ("@bob@b.example/@cleo&@dan@d.example", ["@bob@b.example", "@cleo", "@dan@d.example"]),
+            ("x.example/@bob/@cleo @x.example/@cleo `@bob/@cleo`", []),
+            ("@bob/x/@cleo @dan/#a @eve/", ["@bob", "@dan", "@eve"]),
+            ("https://x.example/@bob/@cleo #a/@cleo", ["https://x.example/@bob/@cleo", "#a"]),
+            (
+                "https://a.example/52°31'N+13°24'E https://a.example°",
+                ["https://a.example/52°31'N+13°24'E", "https://a.example"]
+            ),
             ("#123 #1a #dist-sys- #-x ##z", ["#1a", "#dist-sys", "#z"]),
             ("`@media` @a `#include` #b", ["@a", "#b"]), ("```\n#if @x\n``` #c", ["#c"]), ("`` ` @x `` @a", ["@a"]),
             ("`open @a\n#b`", ["@a", "#b"]), ("it`s @a, isn`t it", ["@a"]),

@@ -12,7 +12,7 @@ import Waiting
 
 /// Backups that are only counted.
 final class CountedBackups: SiteBackups {
-    let serverName = "a"
+    let (serverName, cluster) = ("a", "c1")
     /// Whether native clients are refused; nil until the microblog has decided.
     let refusesClients = Mutex<Bool?>(nil)
     func setAwaitsRestore(_ awaits: Bool) { refusesClients.withLock { $0 = awaits } }
@@ -25,6 +25,7 @@ final class CountedBackups: SiteBackups {
     let isGone = Mutex(false)
     /// Whether the disk hangs.
     let hangs = Mutex(false)
+    let logState = Mutex(LogCopyState.current)
     var made: Int { count.withLock { $0 } }
     var warnings: [String] { said.withLock { $0 } }
     var place: String { "/backups" }
@@ -33,11 +34,11 @@ final class CountedBackups: SiteBackups {
 
     struct Full: Error, CustomStringConvertible { var description: String { "the disk is full" } }
 
-    func make(at time: WallTime, kept: Int) async throws -> BackupReport {
+    func make(at time: WallTime, kept: Int?, in history: SiteHistory) async throws -> BackupReport {
         if hangs.withLock({ $0 }) { try await Task.sleep(for: .seconds(3_600)) }
         guard !fails.withLock({ $0 }) else { throw Full() }
         count.withLock { $0 += 1 }
-        let name = SavedBackup.name(at: time)
+        let name = SavedBackup.name(at: time, isExtra: kept == nil)
         return BackupReport(.init(name: name, time: time, byteCount: 1), file: "/backups/\(name)", machine: "atlas")
     }
 
@@ -46,8 +47,13 @@ final class CountedBackups: SiteBackups {
         if hangs.withLock({ $0 }) { try await Task.sleep(for: .seconds(3_600)) }
         return []
     }
+    func copyLog(of history: SiteHistory, beside last: Backup, isFinal: Bool) async throws -> LogCopyState {
+        while hangs.withLock({ $0 }) { try await Task.sleep(for: .milliseconds(10)) }
+        guard !fails.withLock({ $0 }) else { throw Full() }
+        return logState.withLock { $0 }
+    }
     func copyLatestState(beside last: Backup?) async throws {}
-    func restore(_ name: String) async throws {}
+    func restore(_ name: String, to goal: RestoreGoal) async throws {}
     func restart() {}
     func warn(_ sentence: String) { said.withLock { $0.append(sentence) } }
     func open(_ name: String) async throws -> any OpenBlob { BytesInMemory([]) }

@@ -40,7 +40,7 @@ struct DemoSampleTests {
         try await running {
             _ = try await blog.demoSample.write()
             let guest = try #require(try await blog.demoAccounts.guest())
-            #expect(blog.groups.groups(of: guest).map(\.title) == ["Everybody", "Harbour choir"])
+            #expect(blog.groups.groups(of: guest).map(\.title) == ["All members", "Harbour choir"])
             try await blog.groups.join(try #require(blog.groups.otherGroups(for: guest).first).id, as: guest)
             for event in try await groupPosts() where event.original.post.details.event != nil {
                 _ = try await blog.posts.vote([EventAnswer.coming.rawValue], in: event.id, as: guest)

@@ -58,8 +58,11 @@ struct EventTests {
             return true
         }
 
-        func names(for reader: Reader?) async throws -> [[AccountName]]? {
-            try await blog.events.event(id, for: reader).post.results?.names.map { $0.map(\.name) }
+        func names(for reader: Reader) async throws -> [[AccountName]] {
+            let event = try await blog.events.event(id, for: reader)
+            return blog.index.read { $0.events.names(in: event.id, for: reader.name, upTo: .max) }.map {
+                $0.map(\.name)
+            }
         }
 
         func notifications(_ kind: NotificationKind, _ user: SignedInUser, at server: Microblog? = nil)
@@ -77,7 +80,7 @@ struct EventTests {
             var club = try await Club(
                 test: test, time: time, alice: test.signIn("alice"), bob: test.signIn("bob"),
                 carol: test.signIn("carol"),
-                plan: EventPlan(Occasion(start: start, end: nil, zone: "UTC", place: "Boathouse")))
+                plan: EventPlan(Occasion(start: start, end: nil, zone: "UTC", place: "Boathouse", isWeekly: false)))
             club.id = try await club.post()
             try await body(&club)
         }
@@ -89,7 +92,6 @@ struct EventTests {
             try await club.answer(.coming, as: club.alice)
             for answer in [EventAnswer.coming, .maybe, .maybe] { try await club.answer(answer, as: club.bob) }
             #expect(try await club.names(for: club.carol.reader) == [["alice"], ["bob"], []])
-            #expect(try await club.names(for: nil) == [])
             club.go(before: .zero)
             await expectProblem(.invalid) { try await club.answer(.coming, as: club.bob) }
             #expect(club.notifications(.poll, club.alice).isEmpty)
@@ -117,13 +119,15 @@ struct EventTests {
                     #expect(club.notifications(.eventReminder, club.bob, at: server) == first)
                     #expect(club.notifications(.eventReminder, club.carol, at: server).count == 1)
                     #expect(club.notifications(.eventReminder, club.alice, at: server).isEmpty)
-                    #expect(club.notifications(.eventChange, club.bob, at: server).count == 1)
+                    #expect(club.notifications(.update, club.bob, at: server).count == 1)
                 }
             }
         }
     }
 
-    @Test("keep their answers when they move, and remind at the new time unless cancelled", arguments: [false, true])
+    @Test(
+        "ask again when they move to another day, and remind at the new time unless cancelled",
+        arguments: [false, true])
     func changes(isCancelled: Bool) async throws {
         try await use { club in
             try await club.answer(.coming, as: club.bob)
@@ -134,8 +138,12 @@ struct EventTests {
             try await club.blog.events.change(club.id, to: club.plan, saying: "Regatta", as: club.alice)
             #expect(
                 club.notifications(.eventChange, club.bob).count == 1
-                    && club.notifications(.eventChange, club.carol).isEmpty)
-            #expect(try await club.names(for: club.bob.reader) == [["bob"], [], ["carol"]])
+                    && club.notifications(.eventChange, club.carol).count == 1)
+            #expect(try await club.names(for: club.bob.reader) == [[], [], []])
+            if !isCancelled {
+                try await club.answer(.coming, as: club.bob)
+                #expect(try await club.names(for: club.bob.reader) == [["bob"], [], []])
+            }
             club.go(before: .days(2))
             #expect(club.notifications(.eventReminder, club.bob).isEmpty)
             club.go(before: .zero)
@@ -148,16 +156,16 @@ struct EventTests {
         try await use { club in
             try await club.answer(.coming, as: club.bob)
             try await club.blog.posts.delete(club.id, canUndo: true, as: club.alice)
-            let deleted = club.notifications(.accountNotice, club.bob)
+            let deleted = club.notifications(.eventChange, club.bob)
             try await club.blog.posts.restore(club.id, as: club.alice)
-            let restored = club.notifications(.accountNotice, club.bob)
-            #expect(deleted.count == 1 && restored.count == 1 && deleted != restored)
+            let restored = club.notifications(.eventChange, club.bob)
+            #expect(deleted.count == 1 && restored.count == 2)
             club.go(before: .zero)
             #expect(club.notifications(.eventReminder, club.bob).count == 1)
         }
     }
 
-    @Test("tell those who are coming that they went with their author's account")
+    @Test("tell those who have answered that they went with their author's account")
     func deletedAuthor() async throws {
         try await use { club in
             var draft = Draft(message: "Picnic")
@@ -166,8 +174,8 @@ struct EventTests {
             try await club.answer(.coming, as: club.bob)
             try await club.answer(.notComing, as: club.alice)
             try await club.blog.accounts.deleteAccount(of: club.carol, password: TestMicroblog.password)
-            #expect(club.notifications(.accountNotice, club.bob).count == 1)
-            #expect(club.notifications(.accountNotice, club.alice).isEmpty)
+            #expect(club.notifications(.eventGone, club.bob).count == 1)
+            #expect(club.notifications(.eventGone, club.alice).count == 1)
         }
     }
 
@@ -181,7 +189,7 @@ struct EventTests {
                 try Poll(
                     options: ["Coming", "Maybe", "Not coming"], lasting: 600, from: blog.clock.now))
             let poll = try await blog.posts.post(draft, as: club.alice)
-            #expect(try await blog.posts.vote([0], in: poll, as: club.bob).original.post.results?.names == [])
+            _ = try await blog.posts.vote([0], in: poll, as: club.bob)
             await expectProblem(.invalid) { try await blog.posts.edit(poll, "Regatta", named, as: club.alice) }
             let forged = Fact(Fact.details(by: "alice", post: poll, named).fields)
             #expect(forged?.fields == Fact.details(by: "alice", post: poll, PostDetails()).fields)
@@ -239,7 +247,7 @@ struct EventTests {
                 next.index.endPolls(upTo: club.plan.start.moment)
                 for server in [club.blog, next] {
                     #expect(club.notifications(.eventReminder, club.bob, at: server) == reminders)
-                    #expect(club.notifications(.eventChange, club.bob, at: server).isEmpty)
+                    #expect(club.notifications(.update, club.bob, at: server).isEmpty)
                 }
             }
         }

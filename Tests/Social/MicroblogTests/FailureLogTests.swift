@@ -44,6 +44,23 @@ struct FailureLogTests {
             lines.all.dropFirst() == ["could not prune: the disk is full (disk-full)", "could not save: 1 wait (busy)"])
     }
 
+    @Test("A missing leader is no failure until the index has found one")
+    func firstLeader() async throws {
+        let (lines, noLeader) = (Lines(), Failure(.noLeader, "nobody leads"))
+        try await TestMicroblog.use { test in
+            var settings = Microblog.Settings()
+            settings.log = lines.write
+            let other = Microblog(store: test.store, settings: settings)
+            let log = other.index.log
+            log.setAwaitsLeader(true)
+            log.record(noLeader, failingTo: "begin")
+            log.record(Self.full, failingTo: "save")
+            try await test.following(other) { log.record(noLeader, failingTo: "prune") }
+        }
+        #expect(
+            lines.all == ["could not save: the disk is full (disk-full)", "could not prune: nobody leads (no-leader)"])
+    }
+
     @Test("The log has no text of users")
     func privacy() {
         let lines = Lines()

@@ -22,20 +22,22 @@ struct IrreversibleJobTests {
         try await body(path)
     }
 
-    @Test("A clock that jumps a month ahead ends no suspension, but a later one lasts no longer than it should")
+    @Test("A clock that jumps years ahead ends suspensions and limits, but deletes no decision")
     func clockAhead() async throws {
         let time = Mutex(ClusterClock().now)
         let clock = ClusterClock { time.withLock { $0 } }
         try await TestMicroblog.use(clock: clock) { test in
             let (blog, runner) = (test.microblog, IrreversibleJobs(test.microblog).runner)
-            for (name, days) in [("bob", 31), ("carol", 4)] as [(AccountName, UInt64)] {
-                try await blog.decisions.decide(Measure(.suspension, days: 3), about: name, by: .operator("a test"))
-                #expect(await runner.permit() != nil)
-                time.withLock { $0 += days * Self.day }
+            for measure in [Measure(.suspension, days: 3), Measure(.limit, days: 3), Measure(.warning, text: "Stop")] {
+                try await blog.decisions.decide(measure, about: "bob", by: .operator("a test"))
             }
+            #expect(await runner.permit() != nil)
+            time.withLock { $0 += 800 * Self.day }
             try await blog.decisions.endDecisions(try #require(await runner.permit()))
-            await expectProblem(.notAllowed) { _ = try await test.signIn("bob") }
-            #expect(try await test.signIn("carol").name == "carol")
+            #expect(try await blog.database.currentAccount("bob")?.standing == .active)
+            #expect(try await blog.database.decisionsInForce(.limit, about: "bob").isEmpty)
+            try await blog.decisions.prune(try #require(await runner.permit()))
+            #expect(try await blog.database.decisions(about: "bob").count == 3)
         }
     }
 
@@ -66,7 +68,9 @@ struct IrreversibleJobTests {
         try await withDirectory { path in
             try await TestMicroblog.use { test in
                 var settings = Microblog.Settings()
-                settings.directory = path
+                (settings.directory, settings.featureLevel) = (path, { Feature.copiedLog.level - 1 })
+                let (lines, log) = AsyncStream<String>.makeStream()
+                settings.log = { log.yield($0) }
                 let other = Microblog(store: test.store, settings: settings)
                 func saved() -> [UInt8] {
                     Array(FileManager.default.contents(atPath: path + "/latest-state") ?? Data())
@@ -86,6 +90,8 @@ struct IrreversibleJobTests {
                 #expect(await IrreversibleJobs(other).runner.permit() == nil)
                 #expect(await !other.restoring.saveLatestState(nil))
                 await other.saveBeforeStop()
+                log.finish()
+                #expect(await lines.contains { $0.hasPrefix("could not save the latest state before the stop") })
                 try await eventually("a stop saves what the index knows, with the earlier time") {
                     let state = LatestState(saved(), other.database.knownSecret ?? [])
                     return state?.time == 7 && state?.sessions.values.contains { $0.name == "mallory" } == true

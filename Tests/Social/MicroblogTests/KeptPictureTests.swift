@@ -1,3 +1,4 @@
+import BlogStore
 import Blobs
 import Federation
 @testable import BlogIndexing
@@ -122,6 +123,7 @@ struct KeptPictureTests {
                 _ = try? await other.posts.post(draft, as: bob)
                 #expect(isOver.withLock { $0 })
             }
+            try await test.microblog.database.catchUp(.linearizable)
             await test.letLooseImagesGo()
             #expect(try await test.microblog.pictures.image(image.id) != nil)
             #expect(

@@ -54,6 +54,15 @@ struct OperatorActionTests {
         }
     }
 
+    @Test("A new site has texts in mails, until an operator turns them off")
+    func mailTexts() async throws {
+        try await withCommand { command, _ in
+            #expect(try await command.mail.texts(.linearizable) == .on)
+            try await command.mail.setTexts(.off, by: Self.staff)
+            #expect(try await command.mail.texts(.linearizable) == .off)
+        }
+    }
+
     @Test("Groups are created, changed, listed and deleted")
     func groups() async throws {
         try await withCommand { command, _ in

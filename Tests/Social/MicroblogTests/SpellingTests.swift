@@ -37,7 +37,6 @@ struct SpellingTests {
     func closed() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
-            var open = 0
             for names in [
                 ["\u{130}stanbul", "istanbul", "ISTANBUL", "i\u{307}stanbul"], ["tea", "\u{FF34}ea", "te\u{200d}a"],
                 ["Fu\u{DF}ball", "fussball"],
@@ -51,10 +50,10 @@ struct SpellingTests {
                         #expect(try await blog.timelines.status(id, for: "carol").original.post.topic.text == names[0])
                     }
                 }
-                #expect(try await test.raw("mallory").count(Timeline.everyone.template, in: "blog").count == open)
-                open += names.count * 2
-                try await blog.site.change(names[1], .isPrivate(false), by: "a test")
-                #expect(try await blog.site.topicsForSome().isEmpty)
+                #expect(try await test.raw("mallory").count(Timeline.everyone.template, in: "blog").count == 0)
+                await #expect(throws: BlogError.topicStaysPrivate) {
+                    try await blog.site.change(names[1], .isPrivate(false), by: "a test")
+                }
             }
         }
     }

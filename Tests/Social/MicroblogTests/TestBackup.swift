@@ -24,6 +24,14 @@ struct TestBackup {
         self.machine = machine
     }
 
+    /// Goes back to this moment, with the present state of the site as the end of its log.
+    func goBack(from site: Microblog, _ body: (Microblog) async throws -> Void) async throws {
+        let (time, now) = (WallTime(milliseconds: machine.wallStamp), site.clock.now)
+        let later = try await site.restoring.endState(forRestoreTo: time)
+        let note = RestoreNote(reach: RestoreReach(stateTime: time, knownUntil: now), isEndOfLog: false, later: later)
+        try await restore(later: note.encoded, body)
+    }
+
     func restore(
         later: [UInt8], server: CountedBackups? = nil, _ body: (Microblog) async throws -> Void
     ) async throws {

@@ -121,7 +121,8 @@ struct VisibilityTests {
             try await expect(3)
             try await blog.site.change("board", .isPrivate(true), by: "a test")
             try await expect(1)
-            try await post("board")
+            _ = try await test.raw("bob").write(
+                Post.tuple(user: "bob", topic: "board", message: "from a program"), to: "blog", key: nil)
             try await blog.posts.delete(posts[1], as: bob)
             try await expect(1)
             try await blog.site.change("board", .isPrivate(false), by: "a test")

@@ -104,6 +104,14 @@ struct WordTests {
         }
     }
 
+    @Test("A filter tells the flags of England and Scotland apart")
+    func regionalFlags() {
+        let england = "\u{1F3F4}\u{E0067}\u{E0062}\u{E0065}\u{E006E}\u{E0067}\u{E007F}"
+        let scotland = "\u{1F3F4}\u{E0067}\u{E0062}\u{E0073}\u{E0063}\u{E0074}\u{E007F}"
+        #expect(filters(england, "go\(england)go") && !filters(england, "go \(scotland)"))
+        #expect(filters("goal", "\(england)goal") && filters("goal", "go\u{E0067}al"))
+    }
+
     @Test("An emoji is a word")
     func emoji() async throws {
         try await TestMicroblog.use { test in

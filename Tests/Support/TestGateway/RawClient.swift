@@ -99,6 +99,8 @@ actor RawConnection {
     private let stream: TestStream
     private var chunks: AsyncStream<[UInt8]>.Iterator
     private var received = ""
+    /// The beginning of a character whose other bytes are in the next chunk.
+    private var unfinished: [UInt8] = []
 
     static func open(port: Int) async throws -> RawConnection { RawConnection(try await TestStream(port: port)) }
 
@@ -136,9 +138,18 @@ actor RawConnection {
 
     private func more() async -> Bool {
         var iterator = chunks
-        guard let chunk = await iterator.next(isolation: self) else { return false }
+        let chunk = await iterator.next(isolation: self)
         chunks = iterator
-        received += String(decoding: chunk, as: UTF8.self)
-        return true
+        let bytes = unfinished + (chunk ?? [])
+        let end = chunk == nil ? bytes.count : Self.endOfWholeCharacters(in: bytes)
+        received += String(decoding: bytes[..<end], as: UTF8.self)
+        unfinished = Array(bytes[end...])
+        return chunk != nil
+    }
+
+    private static func endOfWholeCharacters(in bytes: [UInt8]) -> Int {
+        guard let last = bytes.suffix(3).lastIndex(where: { !UTF8.isContinuation($0) }) else { return bytes.count }
+        // The leading ones of a character's first byte are its length.
+        return last + (~bytes[last]).leadingZeroBitCount > bytes.count ? last : bytes.count
     }
 }

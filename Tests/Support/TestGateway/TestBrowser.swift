@@ -48,7 +48,8 @@ final class TestBrowser {
         }
         ledTo = page
         // No browser sends the end of an address, which names a part of the page.
-        return try await get(String(page.prefix { $0 != "#" }))
+        let shown = try await get(String(page.prefix { $0 != "#" }))
+        return shown.headers["location"] == "/home" ? try await get("/home") : shown
     }
 
     /// Asks again until a page has a text, for a minute at most. `eventually` would soon reach the limit on requests.

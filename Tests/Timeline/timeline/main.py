@@ -12,6 +12,7 @@ from browsing import PASSWORD, launch, sign_in
 from servers import BROKEN, Cluster, Failed, Program, finish
 
 from .authors import NAMES, Authors
+from .lists import Lists
 from .reader import Reader
 from .tab import Tab
 
@@ -48,7 +49,9 @@ def run(program: Program, browser: Browser, seed: int, story: list[str]) -> None
         for _ in range(6):
             authors.write(10)
             authors.act([])
-        Reader(open_tabs(browser, base, errors), authors, random, story).read()
+        tabs = open_tabs(browser, base, errors)
+        Reader(tabs, authors, random, story).read()
+        Lists(READER, tabs, authors, random).read()
     if errors:
         raise Failed(f"scripts threw errors: {errors}")
 

@@ -32,6 +32,7 @@ struct LessonTests {
         arguments: [
             ("snapshot", "Here is my snapshot"), ("partition", "Server a drops"), ("members", "Server a drops"),
             ("election", "returns “left”, “right”"), ("take", "returns “job 2”"),
+            ("split-vote", "are split: 2 for b, 2 for c"), ("split-vote", "returns “left”, “right”"),
         ])
     func shows(name: String, words: String) throws {
         let script = try ScriptParser.parse(#require(Lesson.named(name)).script)

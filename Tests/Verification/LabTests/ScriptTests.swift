@@ -46,7 +46,8 @@ struct ScriptTests {
             ("crash a\nwrite x", "is acknowledged"), ("crash a b c\nread", "no server leads"),
             ("crash a\nwrite x at a\nretry at b", "at b is acknowledged"), ("elect c", "c leads term 2"),
             ("crash a b\nelect c", "not become a leader"), ("start a", "running already"),
-            ("await", "without a result"),
+            ("await", "without a result"), ("stand b c", "a still leads"),
+            ("crash a\nstand b\nstand c", "names both: stand b c"),
             ("servers 1\nremove a", "is refused"), ("crash a b c\nwait 60 s\nwait 1 s\nheal", "stops in line 3"),
         ])
     func tells(script: String, words: String) throws {
@@ -61,6 +62,51 @@ struct ScriptTests {
         #expect(run.violation != nil && run.harm == nil, "no client has looked")
     }
 
+    @Test(
+        "servers that stand together split the vote, and a later term has a leader",
+        arguments: [
+            ("crash a\nstand b c", "1 for b, 1 for c"), ("cut a\nstand b c", nil),
+            ("crash a\nstart a\nstand a b c", "1 for a, 1 for b, 1 for c"),
+            ("servers 5\ncrash a\nstand b c\ncut b d", "2 for b, 2 for c"),
+        ] as [(String, String?)])
+    func splitVote(script: String, counts: String?) throws {
+        let run = try play(script + "\nwait 20 ms\nheal\nwait 1 s\nwrite x")
+        let sentences = run.steps.map(\.sentence)
+        #expect(run.violation == nil)
+        #expect(!sentences.contains { $0.contains("leads term 2") })
+        #expect(sentences.contains { $0.hasSuffix("is acknowledged.") })
+        if let counts { #expect(sentences.contains { $0.hasPrefix("The votes of term 2 are split: \(counts).") }) }
+    }
+
+    @Test(
+        "a read is called stale only if nothing is lost",
+        arguments: [
+            ("without readsWithoutBarrier\ncut c\nwrite x\nread at c", "A read is stale"),
+            ("without readsWithoutBarrier\nwrite x\nwait 50 ms\ncut c\ntake x\nread at c", "A read is stale"),
+            ("without readsWithoutBarrier\ncut a\nclock a 1%\nelect b\nwrite x at b\nread at a", "A read is stale"),
+            (
+                "without ackBeforeDurable\ndisk b c 50 ms\nwrite x\ncrash a b c\nstart b c\nread",
+                "An acknowledged write is gone"
+            ),
+        ])
+    func staleRead(script: String, name: String) throws {
+        #expect(try #require(play(script).harm).hasPrefix(name))
+    }
+
+    @Test("no rule is broken before the script begins", arguments: RuleList.all.prefix(9).map(\.name))
+    func beginning(rule: String) throws { #expect(try play("without \(rule)\nsay Go.").violation == nil) }
+
+    @Test("a vote that is not saved is described in words") func unsavedVote() throws {
+        let violation = try #require(play("without voteNotSaved\nelect b").violation)
+        #expect(violation.hasSuffix("its disk has term 2 and no vote"))
+    }
+
+    @Test("the list has each rule once, and begins with those for a class") func rules() {
+        #expect(RuleList.all.map(\.name).sorted() == KnownMutation.all.map(\.name).sorted())
+        #expect(RuleList.text.split(separator: "\n")[1].hasPrefix("  voteTwice "))
+        #expect(KnownMutation.all.allSatisfy { RuleList.text.contains($0.name) })
+    }
+
     @Test("only results that no correct space could give are harm") func promises() {
         /// The calls follow each other. Nil stands for no result.
         func harm(_ history: (RunScript.Request, [String]?)...) -> String {
@@ -69,7 +115,7 @@ struct ScriptTests {
                     request: call.0, client: 0, server: 0, began: time * 10, ended: call.1.map { _ in time * 10 + 10 },
                     found: call.1 ?? [])
             }
-            return calls.last.flatMap(ClientPromises(calls: calls).harm) ?? ""
+            return calls.last.flatMap(ClientPromises(calls: calls).harm)?.sentence ?? ""
         }
         let (write, take) = (RunScript.Request.write("x", lease: nil), RunScript.Request.take(nil, blocks: false))
         #expect(harm((write, nil), (.read, []), (.read, ["x"])).isEmpty)

@@ -157,7 +157,8 @@ struct NothingLostTests {
             try await peer.follow("ada", site.client)
             _ = try await site.post("@bea@b.example psst", #","visibility":"private""#)
             try await eventually("Ada is told") {
-                try await site.ask("GET", "/api/v1/notifications").elements.first?["type"]?.string == "undelivered"
+                try await site.ask("GET", "/api/v1/notifications?types[]=undelivered").elements.first?["type"]?.string
+                    == "undelivered"
             }
             let note = try #require(peer.arrivals.last?.activity["object"])
             #expect(note["to"]?.ids == ["https://blog.example/users/ada/followers"])

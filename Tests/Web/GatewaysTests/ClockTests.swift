@@ -22,7 +22,7 @@ struct ClockTests {
             #expect(post.body.contains(#""created_at":"2026-03-04T12:00:00.000Z""#), "\(post.body)")
             let id = try #require(post.body.firstMatch(of: #/"id":"(\d+)"/#)?.1)
             #expect(UInt64(id).map { TupleID($0).milliseconds > 1_800_000_000_000 } == true, "its id is ahead")
-            for path in ["/", "/@alice.atom", "/account/devices"] {
+            for path in ["/latest", "/@alice.atom", "/account/devices"] {
                 let page = try await alice.get(path).body
                 #expect(page.contains("2026-03-04T12:00:00Z"), "\(path): \(page)")
             }

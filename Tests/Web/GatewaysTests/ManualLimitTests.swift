@@ -1,3 +1,4 @@
+import BlogIndexing
 import Federation
 import Foundation
 import Repository
@@ -74,16 +75,21 @@ struct ManualLimitTests {
         "characters of a group's title": GroupLimits.titleLength,
         "characters of a group's description": GroupLimits.descriptionLength,
         "titles that a group has over time": GroupLimits.names,
-        "members of a group other than *Everybody*": GroupLimits.members,
+        "pinned posts of a group": GroupLimits.pins,
+        "members of a group other than *All members*": GroupLimits.members,
         "people whom an owner adds at once": GroupLimits.addedAtOnce,
         "groups of one member": GroupLimits.groupsPerMember,
         "groups that one member creates, including deleted ones": GroupLimits.foundedPerMember,
         "groups of the site": GroupLimits.groups,
         "groups in one invitation": Invitation.groupLimit,
         "unread posts that are counted for a group": GroupNews.unreadLimit,
-        "characters of an event's place": Occasion.placeLength,
+        "characters of an event's place; a link counts as 23": Occasion.placeLength,
+        "bytes of an event's place": Occasion.placeBytes,
         "days until an event begins or ends: about five years": Occasion.daysAhead,
-        "next events that a group lists": EventService.listed,
+        "days that a weekly event lasts": Occasion.weeklyDays,
+        "coming events in an agenda, and past ones in its calendar": EventService.listed,
+        "events of one group that an agenda examines": Agendas.examined,
+        "days that a calendar's address keeps past events": Calendars.pastDays,
 
         "followed people": BlogLimits.follows,
         "followed topics": BlogLimits.followedTopics,
@@ -178,6 +184,10 @@ struct ManualLimitTests {
         "requests for a mailed password link from one address": GatewayLimits.passwordLinks,
         "mailed password links for one account, and as many confirmations": BlogLimits.mailedLinksPerDay,
         "mails in the queue": BlogLimits.waitingMails,
+        "mails with news in the queue": BlogLimits.waitingNewsMails,
+        "mails with news in a day, from one member to another": BlogLimits.newsMailsPerSender,
+        "mails with news in a day, from all members to one": MailedNews.remembered,
+        "characters of a post in a mail": BlogLimits.mailQuoteLength,
         "listed mails that were given up": BlogLimits.failedMails,
         "accounts that get a password link when their shared address is entered": BlogLimits.accountsPerReset,
         "activities from one remote instance": GatewayLimits.activities,
@@ -252,8 +262,9 @@ struct ManualLimitTests {
         let folder = "docs/administration/limits"
         let files = try FileManager.default.contentsOfDirectory(atPath: Repository.url(folder).path)
         var missing = Set(Self.kept.keys)
-        // `InputFileTests` looks at the limits of files.
-        for file in files where file.hasSuffix(".md") && file != "files.md" {
+        // `InputFileTests` and `CopiedLogLimitTests` check these pages, whose limits are in other modules.
+        let checkedElsewhere = ["files.md", "backups.md"]
+        for file in files where file.hasSuffix(".md") && !checkedElsewhere.contains(file) {
             let page = try String(contentsOf: Repository.url("\(folder)/\(file)"), encoding: .utf8)
             for row in Self.rows(of: page) {
                 #expect(row.limit == Self.kept[row.name], "\(file): \(row.name)")

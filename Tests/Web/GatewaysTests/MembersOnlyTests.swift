@@ -120,8 +120,8 @@ struct MembersOnlyTests {
             #expect(try await club.isForMembers(id))
             #expect(try await !club.isForMembers(club.post(["local_only": false])))
             #expect(try await club.member.get("/compose").body.contains(#"value="members-public" selected"#))
-            #expect(try await club.member.get("/compose").body.contains(#"value="unlisted""#))
-            #expect(try await !club.member.get("/compose?answers=\(id)").body.contains(#"value="unlisted""#))
+            #expect(try await club.member.get("/compose").body.contains(#"data-for="public""#))
+            #expect(try await !club.member.get("/compose?answers=\(id)").body.contains(#"data-for="public""#))
             for (choice, isHidden) in [("members-public", true), ("", true), ("public", false)] {
                 let fields = [("token", try await club.member.token()), ("message", "hello"), ("visibility", choice)]
                 #expect(try await club.member.send("/posts", fields).status == 303)

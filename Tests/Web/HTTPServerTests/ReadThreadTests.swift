@@ -53,6 +53,25 @@ struct ReadThreadTests {
         #expect(threads.waiting == 0)
     }
 
+    @Test("a request waits for one stream, however many members' streams are awake")
+    func streamsShareOneTurn() async throws {
+        let threads = ReadThreads(threads: 1)
+        let (gate, served) = (Gate(), Served())
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask { try await threads.run(for: "first") { gate.pass() } }
+            await wait { gate.count == 1 }
+            for number in 1...4 {
+                group.addTask { await threads.runStream(for: "member \(number)") { served.add("stream \(number)") } }
+                await wait { threads.waitingStreams == number }
+            }
+            group.addTask { try await threads.run(for: "reader") { served.add("request") } }
+            await wait { threads.waiting == 1 }
+            gate.open()
+            try await group.waitForAll()
+        }
+        #expect(served.names == ["stream 1", "request", "stream 2", "stream 3", "stream 4"])
+    }
+
     @Test("one address may use all threads while no other address has requests")
     func usesAll() async throws {
         let threads = ReadThreads(threads: 3)

@@ -27,18 +27,18 @@ struct GroupAPITests {
         }
     }
 
-    @Test("a post begins with its group's current title, which a former member does not get")
+    @Test("a post begins with its group's current name, which a former member does not get")
     func label() async throws {
         try await Crew.use { crew in
             let path = try await choir(crew)
             let post = "v1/statuses/\(try await crew.bob.say("!choir hello"))"
             let status = try await crew.bob.json("GET", post)
             let url = try #require(status["group"]?["url"]?.string)
-            #expect(status["content"]?.string == "<p>🔒 <a href=\"\(url)\">&lt;Choir&gt;</a></p><p>!choir hello</p>")
+            #expect(status["content"]?.string == "<p>🔒 <a href=\"\(url)\">!choir</a></p><p>hello</p>")
             #expect(status["tags"]?.elements.isEmpty == true)
             try await crew.bob.json("POST", "\(path)/leave")
             try await crew.ada.json("PUT", path, ["title": "Quartet"])
-            #expect(try await crew.ada.json("GET", post).text.contains(">Quartet<"))
+            #expect(try await crew.ada.json("GET", post).text.contains(">!quartet<"))
             #expect(try await !crew.bob.json("GET", post).text.lowercased().contains("quartet"))
         }
     }
@@ -59,7 +59,7 @@ struct GroupAPITests {
                 #expect(try await crew.cem.json(method, path + suffix, status: 404) == missing)
             }
             for (method, suffix) in managing { try await crew.bob.json(method, path + suffix, body, status: 403) }
-            #expect(try await crew.cem.list("starling/groups", "title") == ["Everybody"])
+            #expect(try await crew.cem.list("starling/groups", "title") == ["All members"])
             try await crew.ada.json("POST", "starling/groups", ["title": "Board", "open": "never"], status: 422)
             try await crew.ada.json("DELETE", path)
             try await crew.bob.json("GET", path, status: 404)

@@ -119,7 +119,7 @@ struct MastodonChangesTests {
             }
             let text = "@alice@here.example hello, @carol@elsewhere.example"
             let sent = try await his.ask(
-                "POST", "/api/v1/statuses", #"{"status":"\#(text)","visibility":"direct"}"#,
+                "POST", "/api/v1/statuses", #"{"status":"\#(text)","visibility":"private"}"#,
                 headers: ["Host": "here.example"])
             let direct = try id(sent)
             #expect(sent.body.contains(#""message":"@alice hello, @carol@elsewhere.example""#), "\(sent)")

@@ -146,7 +146,8 @@ struct MastodonTests {
             #expect(page.status == 200 && words == ["one", "two", "three"], "\(page)")
             for path in ["/posts/0", "/@alice/0", "/@alice/x", "/posts/18446744073709551615"] {
                 let reply = try await app.client.get(path)
-                #expect(reply.status == 404 && reply.body.contains("There is nothing here"), "\(path): \(reply.status)")
+                let heading = path == "/@alice/x" ? "There is nothing here" : "Sign in to continue"
+                #expect(reply.status == 404 && reply.body.contains(heading), "\(path): \(reply.status)")
             }
         }
     }

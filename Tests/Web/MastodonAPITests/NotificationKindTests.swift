@@ -51,7 +51,8 @@ struct NotificationKindTests {
         func event(in span: TimeSpan, isReminded: Bool = false) async throws -> String {
             var details = PostDetails()
             let start = EventTime(WallTime(milliseconds: store.clock.now) + span, offsetMinutes: 0)
-            details.question = .event(EventPlan(Occasion(start: start, end: nil, zone: "UTC", place: "")))
+            details.question = .event(
+                EventPlan(Occasion(start: start, end: nil, zone: "UTC", place: "", isWeekly: false)))
             // This opens the space for limited posts.
             try await send(bob, "statuses", #"{"status":"tea","visibility":"unlisted"}"#)
             var post = Post(id: .zero, user: "bob", topic: .none, message: details.message("Tea"))
@@ -115,8 +116,21 @@ struct NotificationKindTests {
                     Fact.details(by: "alice", post: TupleID(post), details).fields, to: BlogSpaces.relations)
                 return "made a poll that has ended:"
             case .eventChange:
-                try await edit(event(in: .days(2)))
-                return "changed an event:"
+                try await send(bob, "statuses/\(event(in: .days(2)))", by: "DELETE")
+                return "cancelled an event:"
+            case .eventGone:
+                try await write(
+                    AccountNotice.event(.eventDeleted, key: 1, detail: nil).record(for: "alice").fields,
+                    to: BlogSpaces.own)
+                return "An event is cancelled"
+            case .groupPost, .groupNews:
+                let groups = Microblog(store: store).groups
+                let id = try await groups.create(
+                    GroupSettings(title: "Eight"), owner: kind == .groupNews ? "bob" : "alice",
+                    by: .operator("operator"))
+                try await groups.add(["alice", "bob"], to: id, by: .operator("operator"))
+                try await send(bob, "statuses", #"{"status":"!eight tea"}"#)
+                return "posted:"
             case .eventReminder:
                 try await event(in: .days(1) + .seconds(2), isReminded: true)
                 return "reminds you of an event:"
@@ -153,7 +167,11 @@ struct NotificationKindTests {
                 }
                 return "You were added to a group"
             case .announcement:
-                try await Microblog(store: store).announcements.publish("We **row** today", by: .operator("operator"))
+                // Only an announcement without a post has this kind.
+                var announcement = Announcement(
+                    text: "We **row** today", updated: WallTime(milliseconds: store.clock.now))
+                announcement.notifies = true
+                try await write(announcement.fields, to: BlogSpaces.settings)
                 return "We row today"
             case .moderationWarning:
                 try await write(Decision(.warning, about: "alice", by: "bob").fields, to: BlogSpaces.reports)
@@ -180,15 +198,21 @@ struct NotificationKindTests {
 
             let push = try await eventually("it is pushed") { () async throws -> JSON? in
                 try receiver.requests.map { try JSONParser.parse(Array(device.read($0).utf8)) }
-                    .first { $0["notification_type"]?.text == "\"\(kind.apiName)\"" }
+                    .first {
+                        $0["notification_type"]?.text == "\"\(kind.has(.isGroupNotice) ? "mention" : kind.apiName)\""
+                    }
             }
             let title = try #require(push["title"]?.text)
             #expect(!["null", #""""#, #""alice""#, #""bob""#].contains(title))
 
-            let shown = try await site.alice.ask("GET", "/api/v1/notifications?supported_types[]=mention").body
+            let shown = try await site.alice.ask(
+                "GET", "/api/v1/notifications?supported_types[]=mention&types[]=\(kind.apiName)"
+            ).body
             #expect(shown.contains(#""type":"\#(kind.apiName)""#))
             #expect(shown.contains(#""fallback":{"title":""#) == kind.has(.needsFallback))
-            #expect(try await alice.get("/notifications").body.contains(pageText))
+            #expect(try await alice.get("/notifications").body.contains(pageText) == (kind != .groupPost))
+            let usual = try await site.alice.list("v1/notifications", "type")
+            #expect(usual.contains(kind.apiName) != kind.has(.isOurOwn))
             #expect(!["", kind.apiName].contains(NotificationKind.commandText(of: kind.apiName)))
         }
     }

@@ -111,7 +111,7 @@ struct PersonalAPITests {
             #expect(
                 shown.contains(#""filter_action":"warn"},"keyword_matches":["tea"],"status_matches":null}]"#),
                 "\(shown)")
-            #expect(try await bob.browser.get("/").body.contains("Filtered: Drinks"))
+            #expect(try await bob.browser.get("/latest").body.contains("Filtered: Drinks"))
             let word = try #require(made.firstMatch(of: #/"id":"(\d+)","keyword":"tea"/#)?.1)
             let change = #"{"filter_action":"hide","keywords_attributes":[{"id":"\#(word)","_destroy":true}]}"#
             #expect(try await !bob.ask("PUT", "v2/filters/\(id)", change).contains(#""keyword":"tea""#))

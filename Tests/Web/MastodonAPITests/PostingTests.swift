@@ -172,13 +172,13 @@ struct PostingTests {
                 refused.body.contains(#"value="yes &amp; no""#)
                     && refused.body.matches(of: /data-opens="\w+" checked/).count == 1)
             #expect(try await send(["yes", "<no>"]).status == 303)
-            let page = try await people.bob.get("/").body
+            let page = try await people.bob.get("/latest").body
             let action = try #require(page.firstMatch(of: /action="(\/posts\/\d+\/vote)"/)?.1, "\(page)")
             #expect(page.contains(#"value="1"> <bdi>&lt;no&gt;</bdi>"#) && !page.contains("- yes"))
-            let vote = [("choice", "1"), ("back", "/"), ("token", try await people.bob.token())]
+            let vote = [("choice", "1"), ("back", "/latest"), ("token", try await people.bob.token())]
             #expect(try await people.bob.send(String(action), vote).body.contains("Your vote has been counted."))
             #expect(try await people.bob.send(String(action), vote).status == 422)
-            let seen = try await people.bob.get("/").body
+            let seen = try await people.bob.get("/latest").body
             #expect(seen.contains("100 %") && seen.contains("your vote") && seen.contains("1 voter ·"), "\(seen)")
             #expect(try await people.bob.get("/@alice.atom").body.contains("- yes"))
         }

@@ -18,7 +18,7 @@ struct AccountPageTests {
                     && refused.headers["set-cookie"] == nil)
             let alice = TestBrowser(client, "alice")
             try await alice.setUp()
-            #expect(try await alice.get("/").body.contains("<bdi>alice</bdi>"))
+            #expect(try await alice.get("/latest").body.contains("<bdi>alice</bdi>"))
             let again = try await eve.send(
                 "/setup", [("secret", "the secret"), ("name", "eve"), ("password", TestBrowser.password)])
             #expect(again.status == 409, "\(again.body)")
@@ -41,10 +41,10 @@ struct AccountPageTests {
             let alice = TestBrowser(client, "alice")
             try await alice.setUp()
             let former = ["Cookie": alice.cookie]
-            #expect(try await client.get("/", headers: former).body.contains("<bdi>alice</bdi>"))
+            #expect(try await client.get("/latest", headers: former).body.contains("<bdi>alice</bdi>"))
             #expect(
                 try await alice.send("/login", [("name", "alice"), ("password", TestBrowser.password)]).status == 303)
-            #expect(try await !client.get("/", headers: former).body.contains("<bdi>alice</bdi>"))
+            #expect(try await !client.get("/latest", headers: former).body.contains("<bdi>alice</bdi>"))
             let out = try await alice.send("/logout", [("token", try await alice.token())])
             #expect(out.status == 303 && out.headers["clear-site-data"] == #""cache""#)
         }

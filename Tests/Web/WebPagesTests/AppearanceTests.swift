@@ -74,16 +74,21 @@ struct AppearanceTests {
     @Test("the guide leads an admin from page to page, and members do not see it")
     func guide() async throws {
         try await Club.use { club in
-            var visited = ["/admin"]
-            while visited.count < 20, let path = visited.last,
-                let next = try await club.alice.page(path).firstMatch(
-                    of: #/class="guide".*?class="button[^"]*" (?:href|form="step" name="next" value)="([^"]+)"/#)
-            { visited.append(String(next.1)) }
-            #expect(
-                visited == [
-                    "/admin", "/admin/site", "/admin/appearance", "/admin/access", "/admin/announcements",
-                    "/account/security", "/admin/mail", "/cluster",
-                ])
+            let ways = [
+                ["/admin", "/admin/site", "/groups/new"],
+                [
+                    "/admin/appearance", "/admin/access", "/admin/announcements", "/account/security", "/admin/mail",
+                    "/cluster",
+                ],
+            ]
+            for way in ways {
+                var visited = [way[0]]
+                while visited.count < 20, let path = visited.last,
+                    let next = try await club.alice.page(path).firstMatch(
+                        of: #/class="guide".*?class="button[^"]*" (?:href|form="step" name="next" value)="([^"]+)"/#)
+                { visited.append(String(next.1)) }
+                #expect(visited == way)
+            }
             #expect(try await club.alice.page("/account/security").contains("First steps"))
             #expect(try await !club.bob.page("/account/security").contains("First steps"))
         }
@@ -135,11 +140,12 @@ struct AppearanceTests {
             #expect(try await app.ask("GET", api).body.contains(#""count":2,"me":true"#))
             #expect(try await app.ask("DELETE", thumb).status == 200)
             _ = try #require(await socket.text(with: #"\"count\":1"#))
-            for member in [club.bob, club.carol] { #expect(try await member.page("/home").contains("Picnic")) }
+            for member in [club.bob, club.carol] { #expect(try await member.page("/latest").contains("Picnic")) }
             #expect(try await app.ask("POST", "\(api)/\(id)/dismiss").status == 200)
             try await send(club.carol, "/announcements", ("id", id))
             for member in [club.bob, club.carol] {
-                #expect(try await !member.page("/home").contains("Picnic"))
+                #expect(try await !member.page("/latest").contains("Picnic"))
+                #expect(try await member.page("/home").contains("Picnic"))
                 #expect(try await member.page("/announcements").contains("Picnic"))
                 #expect(try await member.app.ask("GET", api).body.contains(#""read":true"#))
             }

@@ -11,10 +11,11 @@ import TupleSpace
 
 /// One backup with a picture, in memory.
 private final class OneBackup: SiteBackups {
-    let serverName = "a"
+    let (serverName, cluster) = ("a", "c1")
     func setAwaitsRestore(_ awaits: Bool) {}
     static let name = "starling-2026-12-25-030000.snapshot"
     private let restored = Mutex<[String]>([])
+    let goals = Mutex<[RestoreGoal]>([])
     private let restarts = Mutex(0)
     var restoredNames: [String] { restored.withLock { $0 } }
     var isRestarted: Bool { restarts.withLock { $0 > 0 } }
@@ -24,12 +25,18 @@ private final class OneBackup: SiteBackups {
     func backups() async throws -> [SavedBackup] {
         [.init(name: Self.name, time: WallTime(milliseconds: 1_798_167_600_000), byteCount: 1_500_000)]
     }
-    func make(at time: WallTime, kept: Int) async throws -> BackupReport {
+    func make(at time: WallTime, kept: Int?, in history: SiteHistory) async throws -> BackupReport {
         BackupReport(.init(name: "new", time: time, byteCount: 1), file: "/data/backups/new", machine: "atlas")
     }
     func find(_ last: Backup) async throws -> BackupFinding { last.file == "/deleted" ? .gone : .unchanged }
     func copyLatestState(beside last: Backup?) async throws {}
-    func restore(_ name: String) async throws { restored.withLock { $0.append(name) } }
+    func restore(_ name: String, to goal: RestoreGoal) async throws {
+        restored.withLock { $0.append(name) }
+        goals.withLock { $0.append(goal) }
+    }
+    func histories() async throws -> [HistoryEnd] {
+        [HistoryEnd(backup: Self.name, time: WallTime(seconds: 1_798_200_000), history: SiteHistory(of: "c1"))]
+    }
     func restart() { restarts.withLock { $0 += 1 } }
     func warn(_ sentence: String) {}
     func open(_ name: String) async throws -> any OpenBlob { BytesInMemory(Array("a snapshot".utf8)) }
@@ -58,7 +65,10 @@ struct BackupPageTests {
         let (store, directory) = (InMemoryTupleStore(), NSTemporaryDirectory() + "/left-out-\(UUID())")
         try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(atPath: directory) }
-        try await withServer(store: store, configured: { $0.microblog.directory = directory }) { client in
+        // Servers save that state only while one of them may be of an earlier release.
+        try await withServer(
+            store: store, configured: { ($0.microblog.directory, $0.microblog.featureLevel) = (directory, { 11 }) }
+        ) { client in
             let alice = TestBrowser(client, "alice")
             try await alice.setUp()
             #expect(try await !alice.get("/admin").body.contains("Left out"))
@@ -154,6 +164,31 @@ struct BackupPageTests {
             #expect(try await client.form("/setup/restore", form).status == 409)
             #expect(try await client.get("/setup/restore").headers["location"] == "/login")
             #expect(backups.restoredNames.isEmpty)
+        }
+    }
+
+    @Test(
+        "The restore page offers the end of the log first, and goes back to a minute or a backup",
+        arguments: [
+            ("latest/", "", RestoreGoal.latest), ("", "", .backup),
+            ("latest/", "2026-12-25T10:00", .time(WallTime(seconds: 1_798_192_800))),
+        ])
+    func goals(prefix: String, until: String, goal: RestoreGoal) async throws {
+        let backups = OneBackup()
+        try await withServer(configured: { $0.microblog.backups = backups }) { client in
+            let page = try await client.get("/setup/restore?secret=the%20secret").body
+            let first = try #require(page.firstMatch(of: #/<option value="([^"]+)"[^>]*>([^<]+)/#))
+            #expect(first.1 == "latest/\(OneBackup.name)" && first.2 == "Until 2026-12-25 12:00 UTC (everything)")
+            let form = [("secret", "the secret"), ("backup", prefix + OneBackup.name)]
+            let refused = try await client.form("/setup/restore", form + [("until", "2026-02-31 10:00")])
+            #expect(refused.body.contains("Write the time like this"))
+            for outside in ["2026-12-25T02:59", "2026-12-25T12:01"] {
+                let page = try await client.form("/setup/restore", form + [("until", outside)]).body
+                #expect(page.contains("Choose a time between 2026-12-25 03:00 UTC and 2026-12-25 12:00 UTC."))
+            }
+            #expect(try await client.form("/setup/restore", form + [("until", until)]).status == 303)
+            try await eventually("the restore has begun") { backups.goals.withLock { $0 == [goal] } }
+            #expect(backups.restoredNames == [OneBackup.name])
         }
     }
 

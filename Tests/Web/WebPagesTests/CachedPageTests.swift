@@ -31,7 +31,7 @@ struct CachedPageTests {
             _ = try await alice.send("/posts/\(id)/delete", [token])
             #expect(try await !page("/@alice").contains("Oolong"))
             // A signed-in user never gets a cached page.
-            #expect(try await alice.get("/").body.contains("name=\"message\""))
+            #expect(try await alice.get("/latest").body.contains("name=\"message\""))
             #expect(try await !page().contains("name=\"message\""))
         }
     }
@@ -42,7 +42,7 @@ struct CachedPageTests {
             _ = try await client.form("/posts", [("user", "ann"), ("topic", "tea"), ("message", "Earl Grey")])
             let zeros = String(repeating: "0", count: 8_000)
             #expect(try await client.get("/tags/tea?before=\(zeros)\(UInt64.max)").body.contains("<title>tea "))
-            #expect(try await client.get("/").body.contains("<title>Everyone "))
+            #expect(try await client.get("/").body.contains("<title>Latest posts "))
         }
     }
 

@@ -29,9 +29,10 @@ struct Club {
     let alice, bob, carol: Member
 
     static func use(
-        store: InMemoryTupleStore = InMemoryTupleStore(), _ body: @escaping @Sendable (Club) async throws -> Void
+        store: InMemoryTupleStore = InMemoryTupleStore(), heartbeat: Duration = .seconds(15),
+        _ body: @escaping @Sendable (Club) async throws -> Void
     ) async throws {
-        try await withServer(store: store, configured: { $0.limitsRequests = false }) { client in
+        try await withServer(store: store, heartbeat: heartbeat, configured: { $0.limitsRequests = false }) { client in
             var members: [Member] = []
             for name in ["alice", "bob", "carol"] {
                 let browser = TestBrowser(client, name)

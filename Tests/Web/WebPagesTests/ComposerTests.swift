@@ -202,7 +202,7 @@ struct ComposerTests {
     @Test("only people who can post load its script and its style")
     func assets() async throws {
         try await withPeople { alice, _ in
-            let (own, visitor) = (try await alice.get("/").body, try await alice.client.get("/").body)
+            let (own, visitor) = (try await alice.get("/latest").body, try await alice.client.get("/").body)
             for part in [Asset.composerScript.url, Asset.styleFile.url] {
                 #expect(own.contains(part) && !visitor.contains(part))
             }

@@ -49,7 +49,7 @@ struct ContentWarningTests {
             #expect(form.contains("Content warning: Who &lt;did&gt; it") && !form.contains("gardener"), "\(form)")
             let report = [("category", "spam"), ("token", try await bob.token())]
             #expect(try await bob.send("/posts/\(id)/report", report).status == 200)
-            for path in ["/", "/users/alice", "/topics/novels", "/posts/\(id)", "/moderation"] {
+            for path in ["/latest", "/users/alice", "/topics/novels", "/posts/\(id)", "/moderation"] {
                 let page = try await alice.get(path)
                 #expect(try isCovered("gardener", page), "\(path): \(page)")
             }

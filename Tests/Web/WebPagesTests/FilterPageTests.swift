@@ -40,12 +40,12 @@ struct FilterPageTests {
             try await eventually("the word is indexed") {
                 try await alice.get("/search?q=everywhere").body.contains("post-\(id)")
             }
-            for page in ["/", "/@bob", "/@bob/\(id)", "/search?q=everywhere", "/notifications"] {
+            for page in ["/latest", "/@bob", "/@bob/\(id)", "/search?q=everywhere", "/notifications"] {
                 #expect(try await alice.get(page).body.contains("Filtered: AI"), "\(page)")
             }
             #expect(try await !alice.get("/notifications").body.contains("AI is everywhere"))
 
-            #expect(try await alice.get("/").body.contains("post-\(id)"))
+            #expect(try await alice.get("/latest").body.contains("post-\(id)"))
             let form = try await alice.get(path).body
             let word = try #require(form.firstMatch(of: #/\[0\]\[id\]" value="(\d+)"/#)?.1, "\(form)")
             #expect(form.contains("value=\"AI\"") && form.contains("value=\"home\" checked"))
@@ -55,14 +55,14 @@ struct FilterPageTests {
             let changed = try await alice.send(path, change).body
             #expect(
                 changed.contains("everywhere") && changed.contains("Hide completely") && changed.contains("Ends in"))
-            for page in ["/", "/search?q=everywhere"] {
+            for page in ["/latest", "/search?q=everywhere"] {
                 #expect(try await !alice.get(page).body.contains("post-\(id)"), "\(page)")
             }
             // The post's own page still shows it.
             #expect(try await alice.get("/@bob/\(id)").body.contains("<summary>Filtered: everywhere</summary>"))
             #expect(try await alice.get("/@bob").body.contains("post-\(id)"))
             #expect(try await alice.send("\(path)/delete", [token]).body.contains("No filters yet."))
-            #expect(try await alice.get("/").body.contains("post-\(id)"))
+            #expect(try await alice.get("/latest").body.contains("post-\(id)"))
         }
     }
 

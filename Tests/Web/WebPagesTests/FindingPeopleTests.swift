@@ -38,7 +38,7 @@ struct FindingPeopleTests {
             #expect(try await suggested() == [])
             #expect(try await people[1].get("/home").body.contains("People to follow"))
             // Other pages suggest nobody.
-            #expect(try await !people[1].get("/").body.contains("People to follow"))
+            #expect(try await !people[1].get("/latest").body.contains("People to follow"))
         }
     }
 
@@ -77,7 +77,7 @@ struct FindingPeopleTests {
         try await withPeople(["alice", "bob"]) { people in
             try await post("A cup of #tea", by: people[0])
             try await post("A glass of #milk", by: people[1])
-            #expect(try await people[0].get("/").body.contains("<a href=\"/@alice\"><bdi>"))
+            #expect(try await people[0].get("/latest").body.contains("<a href=\"/@alice\"><bdi>"))
             let (person, topic) = (try await people[0].get("/@bob").body, try await people[0].get("/tags/milk").body)
             #expect(!person.contains("href=\"/tags/tea\"") && !person.contains("<a href=\"/@alice\"><bdi>"))
             #expect(topic.contains("href=\"/tags/tea\"") && !topic.contains("<a href=\"/@alice\"><bdi>"))

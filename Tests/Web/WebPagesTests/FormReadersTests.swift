@@ -4,7 +4,7 @@ import Testing
 
 @Suite("The post form names its readers")
 struct FormReadersTests {
-    private static let committee = "Only the readers of #committee can read this: @alice, @bob"
+    private static let committee = "Only the members of “committee” can read this."
 
     private func setCommittee(isPrivate: Bool = true, _ club: Club) async throws {
         let (who, names) = isPrivate ? ("some", "alice bob") : ("all", "")
@@ -41,15 +41,17 @@ struct FormReadersTests {
                 "/posts/\(id)/edit",
             ] {
                 let page = try await club.bob.page(path)
-                #expect(page.contains(Self.committee) && !page.contains("Everybody can read this"), "\(path)")
+                #expect(
+                    page.contains(Self.committee) && !page.contains("Anyone on the Internet can read this"), "\(path)")
             }
             let page = try await club.bob.page("/tags/committee")
-            #expect(page.contains("selected>Readers of #committee<") && page.contains("Readers of #committee</a>"))
-            #expect(try await !club.carol.page("/compose?topic=committee").contains("of #committee"))
+            #expect(page.contains("selected>Group: committee<"))
+            #expect(try await club.bob.page("/home").contains("Group: committee</a>"))
+            #expect(try await !club.carol.page("/compose?topic=committee").contains(Self.committee))
 
             let later = ["message": "later", "time": "2099-01-01T08:00", "zone": "UTC+00:00"]
             #expect(try await send(page, later, by: club.bob).status == 303)
-            #expect(try await club.bob.page("/scheduled").contains("Readers of #committee"))
+            #expect(try await club.bob.page("/scheduled").contains("Group: committee"))
         }
     }
 
@@ -58,7 +60,7 @@ struct FormReadersTests {
         try await Club.use { club in
             try await setCommittee(club)
             let cases = [
-                ("/tags/committee", ["topic": "regatta"], "Everybody can read this."),
+                ("/tags/committee", ["topic": "regatta"], "Anyone on the Internet can read this."),
                 ("/home", ["topic": "committee"], Self.committee),
                 ("/home", ["part2": "for the #committee"], "Post 2: " + Self.committee),
                 ("/messages/new", ["to": "alice"], "Only you and @alice, @carol can read this."),
@@ -88,18 +90,20 @@ struct FormReadersTests {
         }
     }
 
-    @Test("a reply is not published because its parent is deleted, or its topic is opened")
+    @Test("a post is not published because its parent is deleted, or its topic is opened")
     func changedMeanwhile() async throws {
         try await Club.use { club in
+            try await setCommittee(club)
+            let first = try await club.bob.page("/tags/committee")
+            try await setCommittee(isPrivate: false, club)
+            let opened = try await send(first, ["message": "unpaid"], by: club.bob)
+            #expect(opened.status == 409 && opened.body.contains("<li>Anyone on the Internet can read this.</li>"))
             try await setCommittee(club)
             let id = try await club.alice.post("#committee fees")
             let page = try await club.bob.page("/compose?answers=\(id)")
             #expect(try await club.alice.app.ask("DELETE", "/api/v1/statuses/\(id)").status == 200)
             let lost = try await send(page, ["message": "unpaid"], by: club.bob)
             #expect(lost.status == 404 && lost.body.contains(Self.committee))
-            try await setCommittee(isPrivate: false, club)
-            let opened = try await send(lost.body, ["message": "unpaid"], by: club.bob)
-            #expect(opened.status == 409 && opened.body.contains("<li>Everybody can read this.</li>"))
         }
     }
 

@@ -1,3 +1,4 @@
+import Foundation
 import Testing
 
 @testable import TestGateway
@@ -10,7 +11,7 @@ extension Club.Member {
     }
 
     /// - Returns: the path of the group's page.
-    fileprivate func found(_ title: String, access: String = "private", with names: String? = nil) async throws
+    func found(_ title: String, access: String = "private", with names: String? = nil) async throws
         -> String
     {
         try await submit("/groups/new", ["title": title, "access": access])
@@ -23,6 +24,31 @@ extension Club.Member {
 @Suite("The pages of groups")
 struct GroupPageTests {
     private func option(of path: String) -> String { path.replacing("/groups/", with: "group:") }
+
+    @Test("the first steps lead to a group's link and event, whose card has a title, a linked place and no label")
+    func firstEvent() async throws {
+        try await Club.use { club in
+            let path = try await club.alice.found("Choir")
+            let steps = try await club.alice.page("/admin")
+            #expect(steps.contains("href=\"\(path)/link\"") && !steps.contains("/steps/group/skip"))
+            let address = try #require(steps.firstMatch(of: #/\/events\/new\?group=[^"]+/#)).0
+            let form = try await club.alice.page(String(address))
+            let audience = try #require(form.firstMatch(of: #/value="(group-[^"]+)" selected/#)).1
+            let day = Date(timeIntervalSinceNow: 7 * 86_400).ISO8601Format().prefix(10)
+            try await club.alice.submit(
+                "/events/new",
+                [
+                    "title": "Tenors <3", "start": "\(day)T19:30", "zone": "UTC", "place": "https://call.example/choir",
+                    "audience": String(audience),
+                ])
+            let page = try await club.alice.page(path)
+            #expect(page.contains("<bdi>Tenors &lt;3</bdi></h3>") && page.contains("day 19:30"))
+            #expect(page.contains("href=\"https://call.example/choir\"") && page.contains(">0 coming<"))
+            #expect(try await club.alice.page("/home").contains("class=\"audience\""))
+            #expect(!page.contains("class=\"audience\"") && page.ranges(of: "Tenors").count == 1)
+            #expect(try await !club.alice.page("/admin").contains("/steps/event/skip"))
+        }
+    }
 
     @Test("a post from the menu of audiences reaches the members, and is unread until they open the group")
     func posting() async throws {

@@ -47,7 +47,7 @@ struct LivePageTests {
         try await withPeople { alice, bob in
             try await post("the first", by: bob)
             let client = alice.client
-            let everyone = try await open(client, try await stream(of: "/", for: alice), as: alice)
+            let everyone = try await open(client, try await stream(of: "/latest", for: alice), as: alice)
             let home = try await open(client, try await stream(of: "/home", for: alice), as: alice)
             let topic = try await open(client, try await stream(of: "/tags/tea", for: alice), as: alice)
             let person = try await open(client, try await stream(of: "/@alice", for: alice), as: alice)
@@ -90,7 +90,7 @@ struct LivePageTests {
     func answers() async throws {
         try await withPeople { alice, bob in
             try await post("who bakes?", by: alice)
-            let path = try #require(try await alice.get("/").body.firstMatch(of: #/href="(/@alice/(\d+))"/#))
+            let path = try #require(try await alice.get("/latest").body.firstMatch(of: #/href="(/@alice/(\d+))"/#))
             let thread = try await open(
                 alice.client, try await stream(of: String(path.1), for: alice), as: alice)
             _ = try #require(await thread.read(until: #"{"posts":0,"notifications":0,"reports":0}"#))
@@ -188,7 +188,7 @@ struct LivePageTests {
 
             let key = "0123456789abcdef"
             let page = try await alice.get("/compose?text=hi&warning=hot&visibility=unlisted&key=\(key)").body
-            #expect(page.contains("<option value=\"unlisted\" selected>") && page.contains("value=\"hot\""))
+            #expect(page.contains(#"name="unlisted" value="yes" checked"#) && page.contains("value=\"hot\""))
             #expect(page.contains("name=\"key\" value=\"\(key)\""))
             #expect(try await !alice.get("/compose?key=%22%3E").body.contains("value=\"&quot;"))
         }

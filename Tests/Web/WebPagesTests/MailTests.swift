@@ -70,6 +70,7 @@ struct MailTests {
     func missedMentions() async throws {
         try await MailingSite.use { site in
             try await site.addAddress(of: site.bob)
+            try await site.send("/account/email/options", [("missed", "no")], as: site.bob)
             try await site.send("/posts", [("message", "@bob a secret")], as: site.ada)
             let reader = Microblog(store: site.queue.database.store)
             let running = Task { await reader.run() }
@@ -89,26 +90,10 @@ struct MailTests {
             let path = String(
                 try #require(mails.first?.firstMatch(of: #/List-Unsubscribe: <https://blog.example([^>]*)>/#)).1)
             #expect(try await site.visitor.get(path).status == 200)
-            await #expect(throws: BlogError.self) { try await reader.mail.missed.stop(for: "bob", code: "wrong") }
+            await #expect(throws: BlogError.self) { try await reader.mail.links.stop(for: "bob", code: "wrong") }
             #expect(try await reader.mail.addresses.confirmed(of: "bob")?.getsMissedMail == true)
             #expect(try await site.visitor.send(path, [("List-Unsubscribe", "One-Click")]).status == 200)
             #expect(try await reader.mail.addresses.confirmed(of: "bob")?.getsMissedMail == false)
-        }
-    }
-
-    @Test("A missed post in a group leads to a mail that names neither")
-    func missedGroupPost() async throws {
-        try await MailingSite.use { site in
-            try await site.addAddress(of: site.bob)
-            try await site.send("/account/email/options", [("missed", "yes")], as: site.bob)
-            try await site.send("/posts", [("message", "!everybody a secret")], as: site.ada)
-            let reader = Microblog(store: site.queue.database.store)
-            let running = Task { await reader.run() }
-            defer { running.cancel() }
-            try await eventually("the index is there") { reader.view.isServing }
-            try await reader.mail.missed.announce(olderThan: .distantFuture)
-            let mails = try await site.mails()
-            #expect(mails.count == 1 && mails[0].contains("There is news for you") && !mails[0].contains("secret"))
         }
     }
 

@@ -16,6 +16,8 @@ struct MailingSite {
         let mails = Mutex<[String]>([])
         /// The results of the next attempts.
         let failures = Mutex<[SMTPFailure]>([])
+        /// Whether the mail server wants all mails later.
+        let isBusy = Mutex(false)
     }
 
     static let settings = [
@@ -36,6 +38,7 @@ struct MailingSite {
         (transport.interval, transport.retrySeconds) = (.milliseconds(20), [0, 0])
         transport.send = { _, message, _ in
             if let failure = outbox.failures.withLock({ $0.popLast() }) { return failure }
+            if outbox.isBusy.withLock({ $0 }) { return SMTPFailure(.other, "451 later") }
             let parts = message.text.components(separatedBy: "\r\n\r\n")
             let text = Data(base64Encoded: parts[1].replacing("\r\n", with: "")) ?? Data()
             outbox.mails.withLock { $0.append(parts[0] + "\n\n" + String(decoding: text, as: UTF8.self)) }
@@ -67,13 +70,19 @@ struct MailingSite {
 
     /// Waits until the queue is empty, and returns the mails since the last call.
     func mails() async throws -> [String] {
-        for template in [Template.strings("password request", nil), QueuedMail.waiting()] {
+        for template in [Template.strings("password request", nil), QueuedMail.waiting(), QueuedMail.waitingNews] {
             try await eventually("nothing waits") { try await queue.count(template) == 0 }
         }
         return outbox.mails.withLock { mails in
             defer { mails = [] }
             return mails
         }
+    }
+
+    /// The same, once a mail with a text has arrived.
+    func mails(until text: String) async throws -> [String] {
+        try await eventually("the mail arrives") { outbox.mails.withLock { $0.contains { $0.contains(text) } } }
+        return try await mails()
     }
 
     /// The code in the newest mail's link.

@@ -43,7 +43,7 @@ struct ModerationPageTests {
             // Nobody makes up what a page says.
             let name = notice.prefix { $0 != "=" }
             for forged in ["\(notice)x", "\(name)=Ym9v.Ym9v", "\(name)=", "\(name)=."] {
-                let page = try await alice.client.get("/", headers: ["Cookie": "\(alice.cookie); \(forged)"])
+                let page = try await alice.client.get("/latest", headers: ["Cookie": "\(alice.cookie); \(forged)"])
                 #expect(page.status == 200 && !page.body.contains("notice news"), "\(forged)")
             }
             // Loading the address of a form leads to its page.
@@ -172,7 +172,7 @@ struct ModerationPageTests {
             _ = try await alice.send("/admin/users/carol", [("role", "moderator"), ("token", try await alice.token())])
             let id = try await post("Buy pills", by: bob)
             let path = "/moderation/posts/\(id)/delete"
-            #expect(try await carol.get("/").body.contains("formaction=\"\(path)\""))
+            #expect(try await carol.get("/latest").body.contains("formaction=\"\(path)\""))
             let token = ("token", try await carol.token())
             let back = try await carol.send(path, [("back", "/tags/tea"), token]).body
             #expect(back.contains("The post is deleted.") && back.contains("action=\"/posts/\(id)/restore\""))

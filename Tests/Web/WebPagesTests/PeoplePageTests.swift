@@ -5,6 +5,7 @@ import Testing
 import TupleSpace
 
 @testable import TestGateway
+import WebPages
 
 @Suite("Actions of users on the page")
 struct PeoplePageTests {
@@ -35,7 +36,7 @@ struct PeoplePageTests {
     }
 
     private func press(
-        _ path: String, _ value: String, by somebody: TestBrowser, back: String = "/"
+        _ path: String, _ value: String, by somebody: TestBrowser, back: String = "/latest"
     ) async throws -> RawClient.Reply {
         try await somebody.send(path, [("set", value), ("back", back), ("token", try await somebody.token())])
     }
@@ -105,7 +106,7 @@ struct PeoplePageTests {
             #expect(again.body.contains("name=\"description2\" value=\"\""))
             #expect(again.body.contains("value=\"Spiders\"") && again.body.contains("A &lt;dot&gt;"))
             #expect(!again.body.contains("id=\"picture4\"") && again.body.contains("id=\"picture3\""))
-            #expect(again.body.contains("accept=\"image/jpeg,image/png,image/gif,image/webp\""))
+            #expect(again.body.contains("accept=\"image/jpeg,image/png,image/gif,image/webp,application/pdf\""))
             let kept = try #require(again.body.firstMatch(of: #/name="media" value="(\d+)" checked/#)?.1)
 
             // However often it is sent, and whether the picture comes again or is the one that was kept: one post.
@@ -156,8 +157,9 @@ struct PeoplePageTests {
     )
     func smallMistakes() async throws {
         try await withPeople { alice, _, id in
-            let vote = try await alice.send("/posts/\(id)/vote", [("back", "/"), ("token", try await alice.token())])
-            #expect(vote.body.contains("Choose an option first.") && alice.ledTo == "/#post-\(id)", "\(vote)")
+            let vote = try await alice.send(
+                "/posts/\(id)/vote", [("back", "/latest"), ("token", try await alice.token())])
+            #expect(vote.body.contains("Choose an option first.") && alice.ledTo == "/latest#post-\(id)", "\(vote)")
             let site = [("name", "Here"), ("rules", "Be kind."), ("token", try await alice.token())]
             _ = try await alice.send("/admin/site", site)
             let page = try await alice.client.get("/signup?invitation=none&fbclid=x").body
@@ -413,7 +415,7 @@ struct PeoplePageTests {
             #expect(try await alice.get("/bookmarks").body.contains("Nothing yet."))
             let app = try await alice.application()
             var ids: [String] = []
-            for number in 0...GatewayLimits.postsPerPage {
+            for number in 0...GatewayLimits.postsPerTimeline {
                 let reply = try await app.ask("POST", "/api/v1/statuses", "{\"status\":\"\(number)\"}")
                 let id = String(try #require(reply.body.firstMatch(of: #/"id":"(\d+)"/#)?.1, "\(reply)"))
                 #expect(try await app.ask("POST", "/api/v1/statuses/\(id)/bookmark").status == 200)

@@ -20,7 +20,7 @@ struct PostLanguageTests {
         try await withServer { client in
             let alice = TestBrowser(client, "alice", headers: ["Accept-Language": "de"])
             try await alice.setUp()
-            func form() async throws -> String { try await alice.get("/").body }
+            func form() async throws -> String { try await alice.get("/latest").body }
             #expect(try await form().contains("<option value=\"de\" selected>Deutsch</option>"))
             let token = ("token", try await alice.token())
             _ = try await alice.send("/account/preferences", [("source[language]", "eo"), token])

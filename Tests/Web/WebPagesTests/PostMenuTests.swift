@@ -32,39 +32,39 @@ struct PostMenuTests {
     @Test("say whom they mute, block and report, and name the next post")
     func menu() async throws {
         try await withPosts { alice, bob, posts in
-            let page = try await alice.get("/").body
+            let page = try await alice.get("/latest").body
             for text in ["Mute @bob", "Block @bob", "Report @bob", "Mute @carol", "Copy link", "Likes and boosts"] {
                 #expect(page.contains(">\(text)</"), "\(text)")
             }
             #expect(page.contains("name=\"posts\" value=\"\(posts.bob)-\(posts.carol)\""))
             // Nobody mutes themselves.
-            #expect(try await !bob.get("/").body.contains("Mute @bob"))
+            #expect(try await !bob.get("/latest").body.contains("Mute @bob"))
         }
     }
 
     @Test("mute somebody where their post is, and Undo leads back to it")
     func mute() async throws {
         try await withPosts { alice, _, posts in
-            #expect(try await alice.get("/").body.contains("Black tea"))
-            let form = [("set", "yes"), ("back", "/"), ("posts", "\(posts.bob)-\(posts.carol)")]
+            #expect(try await alice.get("/latest").body.contains("Black tea"))
+            let form = [("set", "yes"), ("back", "/latest"), ("posts", "\(posts.bob)-\(posts.carol)")]
             let page = try await press("/users/bob/mute", form, by: alice)
-            #expect(alice.ledTo == "/#post-\(posts.carol)")
+            #expect(alice.ledTo == "/latest#post-\(posts.carol)")
             #expect(page.contains("You muted @bob.") && !page.contains("Black tea") && page.contains("Green tea"))
             #expect(page.contains("<form method=\"post\" action=\"/users/bob/mute\">") && page.contains(">Undo<"))
             let back = "\(posts.carol)-\(posts.bob)"
             #expect(page.contains("name=\"posts\" value=\"\(back)\""))
             #expect(try await alice.get("/@bob").body.contains(">Unmute @bob<"))
             let undone = try await press(
-                "/users/bob/mute", [("set", "no"), ("back", "/"), ("posts", back)], by: alice)
+                "/users/bob/mute", [("set", "no"), ("back", "/latest"), ("posts", back)], by: alice)
             #expect(undone.contains("You no longer mute @bob.") && undone.contains("Black tea"))
-            #expect(alice.ledTo == "/#post-\(posts.bob)" && !undone.contains(">Undo<"))
+            #expect(alice.ledTo == "/latest#post-\(posts.bob)" && !undone.contains(">Undo<"))
         }
     }
 
     @Test("Undo keeps an earlier mute, an earlier block, and hidden boosts")
     func earlierState() async throws {
         try await withPosts { alice, _, _ in
-            let (yes, no) = ([("set", "yes"), ("back", "/")], [("set", "no"), ("back", "/")])
+            let (yes, no) = ([("set", "yes"), ("back", "/latest")], [("set", "no"), ("back", "/latest")])
             _ = try await press("/users/bob/mute", yes, by: alice)
             #expect(try await press("/users/bob/mute/1", yes, by: alice).contains(#"name="mute-ends" value="never""#))
             let undone = try await press("/users/bob/mute", no + [("mute-ends", "never")], by: alice)
@@ -104,7 +104,7 @@ struct PostMenuTests {
             #expect(try await visitor.get("\(post)/favourites").body.contains("<a href=\"/@alice\">"))
             #expect(try await visitor.get("\(post)/reblogs").body.contains("Nobody yet."))
             #expect(try await visitor.get("/@bob/1/favourites").status == 404)
-            let link = try await press("/posts/\(posts.bob)/link", [("back", "/")], by: alice)
+            let link = try await press("/posts/\(posts.bob)/link", [("back", "/latest")], by: alice)
             #expect(link.contains("\(post)\" readonly"), "\(link)")
         }
     }

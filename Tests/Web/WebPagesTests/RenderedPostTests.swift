@@ -74,7 +74,8 @@ struct RenderedPostTests {
                     club.alice.browser.cookie, club.bob.browser.cookie, club.carol.browser.cookie
                 )
                 let visits = [
-                    ("", "en", "/"), (alice, "en", "/"), (bob, "en", "/"), (carol, "en", "/"), (carol, "en", "/home"),
+                    ("", "en", "/"), (alice, "en", "/latest"), (bob, "en", "/latest"), (carol, "en", "/latest"),
+                    (carol, "en", "/home"),
                     (carol, "de", "/home"), (alice, "de", "/home"),
                 ].map { Visit(cookie: $0, language: $1, path: $2) }
                 var pages: [Visit: String] = [:]

@@ -145,7 +145,7 @@ struct SettingsPageTests {
                 "/posts", [("message", "Saluton"), ("key", "0123456789abcdef"), ("token", try await bob.token())])
             #expect(try await bob.get("/@bob").body.contains("<div class=\"content\" lang=\"eo\""))
             // Earlier forms do not say who can read a post.
-            #expect(try await !alice.get("/").body.contains("Saluton"))
+            #expect(try await !alice.get("/latest").body.contains("Saluton"))
             for page in ["/@bob/following", "/@bob/followers"] {
                 #expect(try await alice.get(page).body.contains("keeps this private"), "\(page)")
                 #expect(try await !TestBrowser(bob.client, "x").get(page).body.contains("<bdi>alice"), "\(page)")

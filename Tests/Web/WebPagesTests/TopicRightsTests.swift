@@ -14,7 +14,7 @@ struct TopicRightsTests {
         }
     }
 
-    /// Sends the form as it is when somebody only types: its buttons are set to `Everybody`.
+    /// Sends the form as it is when somebody only types: its buttons set no limit.
     /// - Parameter shown: the values of the page's two fields.
     private func save(
         posters: String, readers: String, shown: (posters: String, readers: String) = ("", ""), by alice: TestBrowser
@@ -38,13 +38,13 @@ struct TopicRightsTests {
             for path in ["/", "/users/alice", "/topics/vorstand", "/topics/Vorstand", "/topics/Vorstand/atom"] {
                 #expect(try await !stranger.get(path).body.contains("salaries"), "\(path)")
             }
-            for path in ["/", "/users/alice", "/topics/vorstand", "/topics/VORSTAND"] {
+            for path in ["/latest", "/users/alice", "/topics/vorstand", "/topics/VORSTAND"] {
                 #expect(try await bob.get(path).body.contains("salaries"), "\(path)")
             }
         }
     }
 
-    @Test("choosing Everybody opens a topic, even if the form still has the earlier names")
+    @Test("lifting the limits opens a topic, even if the form still has the earlier names")
     func opening() async throws {
         try await withPeople { alice, _ in
             let names = (posters: "alice", readers: "alice bob")
@@ -56,16 +56,18 @@ struct TopicRightsTests {
                     #expect(closed.contains("name=\"readers-shown\" value=\"alice bob\""))
                     #expect(closed.contains("<bdi>vorstand</bdi>"))
                 }
-                // The same names stand there when somebody chooses `Everybody`.
+                // The same names stand there when somebody lifts the limits.
                 let open = try await save(posters: names.posters, readers: names.readers, shown: names, by: alice)
                 #expect(
-                    open.contains("vorstand: everybody can read it, and everybody who has an account can post there."))
+                    open.contains(
+                        "vorstand: anyone who can see this site can read it, and everybody who has an account can post there."
+                    ))
                 #expect(!open.contains("<bdi>vorstand</bdi>"))
             }
             // Another name than before means what it says.
             _ = try await save(posters: "alice", readers: "", by: alice)
             let more = try await save(posters: "alice bob", readers: "", by: alice)
-            #expect(more.contains("everybody can read it, and only alice and bob can post there."))
+            #expect(more.contains("anyone who can see this site can read it, and only alice and bob can post there."))
         }
     }
 }

@@ -44,7 +44,7 @@ struct WayBackTests {
                 }
             }
             #expect(try await alice.get("/compose").body.contains(" autofocus "))
-            #expect(try await !alice.get("/").body.contains(" autofocus "))
+            #expect(try await !alice.get("/latest").body.contains(" autofocus "))
         }
     }
 
@@ -61,7 +61,7 @@ struct WayBackTests {
             }
             #expect(try await alice.send("/posts", form).body.contains("<p>Posted</p>"))
             // The front page does not show posts for followers.
-            let hidden = [("message", "for friends"), ("visibility", "private"), ("back", "/"), form[2]]
+            let hidden = [("message", "for friends"), ("visibility", "private"), ("back", "/latest"), form[2]]
             let reply = try await alice.client.form("/posts", hidden, headers: ["Cookie": alice.cookie])
             #expect(reply.headers["location"]?.hasPrefix("/posts/") == true, "\(reply)")
         }

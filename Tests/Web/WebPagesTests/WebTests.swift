@@ -4,6 +4,7 @@ import Synchronization
 import Testing
 import TupleSpace
 
+import WebPages
 @testable import TestGateway
 
 @Suite("The web page")
@@ -118,19 +119,19 @@ struct WebTests {
 
     @Test("has links to older and newer posts")
     func paging() async throws {
-        for number in 0..<(GatewayLimits.postsPerPage + 5) {
+        for number in 0..<(GatewayLimits.postsPerTimeline + 5) {
             _ = try await blog.post(user: "a", topic: "t", message: "post-\(number).")
         }
         try await withServer(store: store) { client in
             let first = try await client.get("/").body
-            #expect(first.contains("post-34.") && first.contains("post-5.") && !first.contains("post-4."))
+            #expect(first.contains("post-24.") && first.contains("post-5.") && !first.contains("post-4."))
             #expect(first.contains("data-stream=") && !first.contains("rel=\"prev\""))
             let link = try #require(first.firstMatch(of: #/rel="next" href="([^"]+)"/#)?.1)
             let second = try await client.get(String(link)).body
             #expect(second.contains("post-4.") && !second.contains("post-5.") && !second.contains("rel=\"next\""))
             #expect(!second.contains("data-stream="))
             let back = try #require(second.firstMatch(of: #/rel="prev" href="([^"]+)"/#)?.1)
-            #expect(try await client.get(String(back)).body.contains("post-34."))
+            #expect(try await client.get(String(back)).body.contains("post-24."))
             #expect(try await client.get("/?before=x").status == 400)
             #expect(try await client.get("/?before=1&after=2").status == 400)
         }

@@ -12,11 +12,11 @@ final class DamagedDirectory {
     private let files = PosixFileSystem()
     private let lock: Int32
 
-    init(_ path: String) throws {
+    init(_ path: String, mayBeInUse: Bool = false) throws {
         self.path = path
         names = try PosixFileSystem().list(path)
         // `FileSystem.lock` would write to the file.
-        lock = open(path + "/lock", O_RDONLY | O_CLOEXEC)
+        lock = mayBeInUse ? -1 : open(path + "/lock", O_RDONLY | O_CLOEXEC)
         if lock >= 0, flock(lock, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK {
             throw CLIError(.failed, "\(path) is in use: stop its server first")
         }

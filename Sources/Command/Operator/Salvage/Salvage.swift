@@ -27,19 +27,18 @@ struct Salvage {
         try SnapshotRestoration(snapshot, files: files).restore(
             to: staged, cluster: plan.cluster, own: plan.own.member(id: NodeID(.random(in: 1 ... .max))), at: now,
             later: later, holder: "operator salvage")
-        let pictures = try BackupFolder.pictures(neededBy: snapshot)
-        report.pictures = pictures.count
-        report.lostPictures = try damaged.copyPictures(pictures, to: staged)
+        let contents = try BackupContents(of: snapshot)
+        report.pictures = contents.pictures.count
+        report.lostPictures = try damaged.copyPictures(contents.pictures, to: staged)
         try damaged.copyCertificates(to: staged)
         try NewFile.make("\(staged)/\(SalvageReport.fileName)", Array(report.text.utf8), mode: 0o640)
         try NewCluster(plan: plan, data: staged).keepPlan()
-        let federates = try BackupFolder.federates(snapshot)
         // A server refuses a directory with files but without an identity.
         for name in try files.list(staged).filter({ $0 != "identity" }) + ["identity"] {
             try files.rename("\(staged)/\(name)", to: "\(target)/\(name)")
             try files.syncDirectory(target)
         }
-        return (report, federates)
+        return (report, contents.federates)
     }
 
     /// - Returns: also the path of the full snapshot, and the latest state if the site needs a restore.
@@ -69,7 +68,7 @@ struct Salvage {
         return (report, try state.save(term: log.lastTerm, configuration: log.configuration), later)
     }
 
-    private func readState() throws -> SalvagedState<PosixFileSystem> {
+    func readState() throws -> SalvagedState<PosixFileSystem> {
         var settings = TupleFolder.Settings()
         settings.spilledAbove = Self.bytesInMemory
         // `save` reports a failure of the new file.

@@ -23,7 +23,7 @@ extension OverloadCause {
         case .disk: "its disk is too slow for the load"
         case .link: "its own link to the other servers is too slow for the load"
         case .followers(let ids):
-            "it waits for \(QuorumForesight.list(ids.map(name).sorted())), whose links or disks are too slow for the load"
+            "it waits for \(QuorumForesight.list(ids.map(name).sorted())), whose links or disks are too slow for the load, or whose disks are full"
         case .leader(let id): "the leader \(name(id)) is overloaded, or the link to it is too slow"
         case .behind: "it is behind the leader, and receives or applies entries too slowly"
         case .load: "clients send more than it can process"
@@ -34,6 +34,7 @@ extension OverloadCause {
 extension ServerStatus {
     /// Why this server cannot commit although it knows a leader; nil if it can.
     package var commitProblem: String? {
+        if overload != nil, isDiskFull { return "its disk is full" }
         if let overload { return overload.text { name(of: $0) ?? "\($0)" } }
         return leader != nil && cluster.isCutOff ? "the leader does not hear this server" : nil
     }

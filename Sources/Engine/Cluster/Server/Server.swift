@@ -208,6 +208,7 @@ public final class Server: Sendable {
                     welcome: welcome,
                     statusJSON: { listeners.statusJSON(board.current.cluster) }, isRepairing: isRepairing,
                     onNotice: { notice in
+                        guard !board.isMisleading(notice) else { return }
                         board.note(notice)
                         log(notice.level, notice.text { id in board.current.name(of: id) ?? "\(id)" })
                     }, onEnd: listeners.onEnd, onFailure: listeners.onFailure
@@ -316,6 +317,18 @@ public final class Server: Sendable {
             do { try await Task.sleep(for: .milliseconds(100)) } catch { return nil }
         }
         return nil
+    }
+
+    /// The applied entries after an index, with about `maximumBytes` of payload, and the last applied index.
+    /// - Returns: nil if the replica thread did not answer. The entries are nil if this server no longer has the first of them.
+    package func appliedEntries(after index: LogIndex, maximumBytes: Int) async -> (entries: [Entry]?, last: LogIndex)?
+    {
+        await ask { replica in
+            let last = replica.appliedIndex
+            guard index < last else { return ([], last) }
+            let entries = replica.consensus.entries(from: index.next, through: last, maximumBytes: maximumBytes)
+            return (entries.isEmpty ? nil : entries, last)
+        }
     }
 
     /// The path of the file for an index that `saveSnapshot` has returned. This blocks.

@@ -34,6 +34,7 @@ final class StatusBoard: Sendable {
         let readings = meters.current
         current.sync = readings.sync
         current.isDiskFull = readings.isDiskFull
+        if readings.isDiskFull { current.cluster.slowDisks = [] }
         current.snapshotSave = readings.snapshotSave
         current.snapshotFailures = readings.snapshotFailures
         current.blobs = readings.blobs
@@ -183,6 +184,14 @@ final class StatusBoard: Sendable {
         }
     }
 
+    /// Whether a notice would blame slow disks or links for this server's full disk. Consensus cannot tell them apart.
+    func isMisleading(_ notice: Notice) -> Bool {
+        switch notice {
+        case .overloaded, .disksAreSlow, .diskTooSlowToLead: meters.current.isDiskFull
+        default: false
+        }
+    }
+
     func note(_ notice: Notice) {
         switch notice {
         case .leaderChanged(.some, _): status.withLock { $0.leaderChanges += 1 }
@@ -297,7 +306,7 @@ extension Notice {
                 + " See docs/administration/troubleshooting.md"
         case .disksAreSlow(let ids):
             "writes are slow, because they wait for the disk of \(QuorumForesight.list(ids.map(name).sorted()))."
-                + " See docs/administration/troubleshooting.md"
+                + " A full disk looks the same: see `starling cluster status` and docs/administration/troubleshooting.md"
         case .diskTooSlowToLead: "this server's disk is slow: a write has waited for it for more than half a second"
         case .linkTooSlowToLead(let successor):
             "this server's link to the others is too slow for the load: it hands leadership to \(name(successor)), whose link is faster"

@@ -63,7 +63,11 @@ final class StorageThread<Files: FileSystem>: Sendable {
         }
         do throws(LogError) {
             while let jobs = queue.takeAll() {
-                guard try perform(jobs) else { return }
+                guard try perform(jobs) else {
+                    return onNotice(
+                        "the disk is still full, so this server stops without its last log entries. "
+                            + "No acknowledged write depends on them")
+                }
             }
         } catch {
             onFailure(error.description)

@@ -26,7 +26,7 @@ struct EventDispatch {
 
     /// - Returns: false if the ring no longer has the events after `position`.
     mutating func run(
-        _ watches: inout Watches, _ subscriptions: inout Subscriptions, in machine: borrowing StateMachine
+        _ watches: inout Watches, _ subscriptions: inout Subscriptions, in machine: StateMachine
     ) -> Bool {
         machine.forEachEvent(after: position) { event in
             offer(event, to: &watches, in: machine)
@@ -36,7 +36,7 @@ struct EventDispatch {
         }
     }
 
-    private mutating func offer(_ event: EventView, to watches: inout Watches, in machine: borrowing StateMachine) {
+    private mutating func offer(_ event: EventView, to watches: inout Watches, in machine: StateMachine) {
         var found = ByteWriter()
         for token in watches.candidates(for: event) {
             guard let watch = watches[token] else { continue }
@@ -68,7 +68,7 @@ struct EventDispatch {
     }
 
     private mutating func offer(
-        _ event: EventView, to subscriptions: inout Subscriptions, in machine: borrowing StateMachine
+        _ event: EventView, to subscriptions: inout Subscriptions, in machine: StateMachine
     ) {
         for token in subscriptions.candidates(for: event) {
             guard let subscription = subscriptions[token] else { continue }
@@ -84,7 +84,7 @@ struct EventDispatch {
     /// - Returns: false if the budget is not enough.
     private mutating func offer(
         _ event: EventView, to subscription: Subscriptions.Subscription, _ token: RequestToken,
-        in machine: borrowing StateMachine, within budget: inout ReadBudget
+        in machine: StateMachine, within budget: inout ReadBudget
     ) -> Bool {
         guard budget.spend(Self.candidatePrice) else { return false }
         // The subscriber may have seen the event at another server.

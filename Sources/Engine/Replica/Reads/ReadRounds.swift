@@ -15,23 +15,37 @@ struct ReadRounds: Sendable {
         var timeout: Timeout
         /// The time by which the read must be confirmed. Otherwise it fails.
         var deadline: MonotonicTime
-        /// The index that this server must apply first; nil until it is known.
+        /// The index for which the read waited in vain; nil if it was served, or never confirmed.
         var awaited: LogIndex?
         /// If this is not nil, the read stands for a command that this server would refuse now. It is judged again once the read is confirmed.
         var command: DoubtfulCommand?
     }
 
-    struct DoubtfulCommand: Sendable {
-        var header: CommandHeader
-        var operation: [UInt8]
+    /// A class, so that this rare part makes every read only one word larger.
+    final class DoubtfulCommand: Sendable {
+        let header: CommandHeader
+        let operation: [UInt8]
+
+        init(header: CommandHeader, operation: [UInt8]) {
+            self.header = header
+            self.operation = operation
+        }
+    }
+
+    /// Reads that wait for the same index. A round keeps its array from the first read to the last answer, so that no read is copied on the way.
+    private struct Batch: Sendable {
+        var index: LogIndex
+        var reads: [Read]
     }
 
     private var gathered: [Read] = []
     private var rounds: [UInt64: [Read]] = [:]
+    /// The best estimate for the size of the next round.
+    private var lastRoundSize = 0
     /// The number of the next round. It covers everything that is committed by now.
     private(set) var nextRound: UInt64 = 1
-    /// Confirmed reads, with the index that must be applied first. Not sorted by index.
-    private var waiting: [(index: LogIndex, read: Read)] = []
+    /// Confirmed reads, in order of arrival.
+    private var waiting: [Batch] = []
     /// A lower bound of the indices that reads wait for.
     private var lowestAwaited = LogIndex(.max)
     /// Reads that may wait for a tuple, and whose clients still wait. All other reads are answered soon in any case.
@@ -47,14 +61,15 @@ struct ReadRounds: Sendable {
     /// Whether a round is in progress.
     var isAsking: Bool { !rounds.isEmpty }
 
-    mutating func gather(_ read: Read) {
+    mutating func gather(_ read: consuming Read) {
         note(read)
+        if gathered.isEmpty { gathered.reserveCapacity(lastRoundSize) }
         gathered.append(read)
     }
 
     mutating func wait(_ read: Read, for index: LogIndex) {
         note(read)
-        enqueue(read, for: index)
+        enqueue([read], for: index)
     }
 
     private mutating func note(_ read: Read) {
@@ -63,11 +78,9 @@ struct ReadRounds: Sendable {
         if read.timeout != .none { wanted.insert(read.token) }
     }
 
-    private mutating func enqueue(_ read: Read, for index: LogIndex) {
+    private mutating func enqueue(_ reads: [Read], for index: LogIndex) {
         lowestAwaited = min(lowestAwaited, index)
-        var read = read
-        read.awaited = index
-        waiting.append((index, read))
+        waiting.append(Batch(index: index, reads: reads))
     }
 
     /// Makes one round of all collected reads.
@@ -75,13 +88,14 @@ struct ReadRounds: Sendable {
         let round = nextRound
         nextRound += 1
         rounds[round] = gathered
-        gathered.removeAll()
+        lastRoundSize = gathered.count
+        gathered = []
         return round
     }
 
     mutating func confirmed(_ confirmed: [(context: UInt64, index: LogIndex)]) {
         for (context, index) in confirmed {
-            for read in rounds.removeValue(forKey: context) ?? [] { enqueue(read, for: index) }
+            if let reads = rounds.removeValue(forKey: context), !reads.isEmpty { enqueue(reads, for: index) }
         }
     }
 
@@ -95,23 +109,22 @@ struct ReadRounds: Sendable {
     mutating func ready(at applied: LogIndex) -> [Read] {
         guard lowestAwaited <= applied else { return [] }
         var ready: [Read] = []
-        var rest: [(index: LogIndex, read: Read)] = []
-        lowestAwaited = LogIndex(.max)
-        for item in waiting {
-            if item.index <= applied {
-                ready.append(item.read)
-            } else {
-                lowestAwaited = min(lowestAwaited, item.index)
-                rest.append(item)
+        var lowest = LogIndex(.max)
+        waiting.removeAll { batch in
+            guard batch.index <= applied else {
+                lowest = min(lowest, batch.index)
+                return false
             }
+            if ready.isEmpty { ready = batch.reads } else { ready += batch.reads }
+            return true
         }
-        waiting = rest
+        lowestAwaited = lowest
         return over(ready)
     }
 
     mutating func overdue(at lateness: Lateness) -> [Read] {
         let isLate = { (read: Read) in lateness.isLate(read.deadline, read.token) }
-        var late = gathered.filter(isLate) + waiting.map(\.read).filter(isLate)
+        var late = gathered.filter(isLate) + removeWaiting(where: isLate)
         // A leader that can commit nothing neither confirms nor fails a round.
         for round in rounds.keys.sorted() {
             guard let reads = rounds[round], let first = reads.first, first.deadline <= lateness.elsewhere else {
@@ -122,16 +135,25 @@ struct ReadRounds: Sendable {
         }
         guard !late.isEmpty else { return [] }
         gathered.removeAll(where: isLate)
-        waiting.removeAll { isLate($0.read) }
         return over(late)
     }
 
     /// Removes and returns reads that wait for an index.
     mutating func takeWaiting(_ tokens: Set<RequestToken>) -> [Read] {
-        let taken = waiting.map(\.read).filter { tokens.contains($0.token) }
-        guard !taken.isEmpty else { return [] }
-        waiting.removeAll { tokens.contains($0.read.token) }
-        return over(taken)
+        over(removeWaiting { tokens.contains($0.token) })
+    }
+
+    private mutating func removeWaiting(where isRemoved: (Read) -> Bool) -> [Read] {
+        var removed: [Read] = []
+        for place in waiting.indices where waiting[place].reads.contains(where: isRemoved) {
+            for var read in waiting[place].reads where isRemoved(read) {
+                read.awaited = waiting[place].index
+                removed.append(read)
+            }
+            waiting[place].reads.removeAll(where: isRemoved)
+        }
+        if !removed.isEmpty { waiting.removeAll { $0.reads.isEmpty } }
+        return removed
     }
 
     /// Call this before another round, so that reads do not wait for ever for a leader that confirms nothing.
@@ -143,11 +165,13 @@ struct ReadRounds: Sendable {
 
     /// Removes finished reads from the counts, and returns those whose clients still wait.
     private mutating func over(_ reads: [Read]) -> [Read] {
-        for read in reads {
-            held.remove(bytes: read.query.count, for: read.reader)
-            commandBytes -= read.command?.operation.count ?? 0
+        var mayWait = false
+        for place in reads.indices {
+            held.remove(bytes: reads[place].query.count, for: reads[place].reader)
+            commandBytes -= reads[place].command?.operation.count ?? 0
+            mayWait = mayWait || reads[place].timeout != .none
         }
-        guard !wanted.isEmpty else { return reads.filter { $0.timeout == .none } }
+        guard mayWait else { return reads }
         return reads.filter { $0.timeout == .none || wanted.remove($0.token) != nil }
     }
 

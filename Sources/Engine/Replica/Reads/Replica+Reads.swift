@@ -68,7 +68,8 @@ extension Replica {
     mutating func serveReads() {
         let applied = settings.mutations.contains(.readsBeforeApply) ? LogIndex(.max) : appliedIndex
         guard snapshots.installing == nil, hasReachedFloor else { return }
-        for read in reads.rounds.ready(at: applied) { serve(read) }
+        let ready = reads.rounds.ready(at: applied)
+        for place in ready.indices { serve(ready[place]) }
     }
 
     var hasRoomForReplies: Bool {

@@ -44,6 +44,23 @@ public struct BatchWriter: Sendable {
         }
     }
 
+    /// The operations of a batch, without the malformed ones. Apply may still refuse them.
+    package static func operations(in batch: [UInt8]) -> [Operation] {
+        batch.withUnsafeBytes { bytes in
+            guard BatchFrame.isValid(bytes) else { return [] }
+            var (scan, operations) = (ByteScan(bytes, at: BatchFrame.headBytes), [Operation]())
+            while scan.remaining > 0 {
+                let length = BatchFrame.commandLength(&scan)
+                let command = CommandView(UnsafeRawBufferPointer(rebasing: bytes[scan.offset..<scan.offset + length]))
+                scan.offset += length
+                if !command.isMalformed, let operation = Operation(encoded: command.operation) {
+                    operations.append(operation)
+                }
+            }
+            return operations
+        }
+    }
+
     /// Stamps and returns the batch, and begins the next one.
     public mutating func finish(leaseTime: UInt64, wallStamp: UInt64) -> [UInt8] {
         withUnsafeBytes(of: leaseTime.littleEndian) { for i in 0..<8 { writer.bytes[1 + i] = $0[i] } }

@@ -32,7 +32,7 @@ package struct EventScan: Sendable {
     /// - Parameter mustAdvance: whether to examine the first event at any price.
     /// - Returns: nil if the events are no longer kept.
     package func page(
-        of machine: borrowing StateMachine, within budget: inout ReadBudget, mustAdvance: Bool = false
+        of machine: StateMachine, within budget: inout ReadBudget, mustAdvance: Bool = false
     ) -> Page? {
         var (page, count) = (Page(position: start), 0)
         let seesAll = machine.mayReadAll(of: filter.spaceName, as: credential)

@@ -21,14 +21,14 @@ struct Verdicts {
 
     /// - Parameter machine: decides once for all tuples that have the same values in the relevant fields. Passing a closure instead could copy
     ///   the whole machine for each tuple.
-    mutating func allows(_ tuple: UnsafeRawBufferPointer, in machine: borrowing StateMachine) -> Bool {
+    mutating func allows(_ tuple: UnsafeRawBufferPointer, in machine: StateMachine) -> Bool {
         var budget = ReadBudget(.max)
         return allows(tuple, in: machine, within: &budget) == true
     }
 
     /// - Returns: nil if the budget is not enough to find out.
     mutating func allows(
-        _ tuple: UnsafeRawBufferPointer, in machine: borrowing StateMachine, within budget: inout ReadBudget
+        _ tuple: UnsafeRawBufferPointer, in machine: StateMachine, within budget: inout ReadBudget
     ) -> Bool? {
         if permission.isEverything { return true }
         guard budget.spend(WorkPrices.comparison + tuple.count) else { return nil }

@@ -48,6 +48,8 @@ public struct StateMachine: Sendable {
     var rights = RightsTable()
     var work = WorkBudget()
     let mutations: TupleMutations
+    /// Always nil. Swift handles a struct with an existential only by its address, instead of copying it to call a getter.
+    private var staysInPlace: (any Sendable)?
 
     public init(mutations: TupleMutations = []) { self.init(mutations: mutations, rule: .standard) }
 

@@ -23,7 +23,7 @@ public struct InMemoryTupleStore: SharedTupleStore {
     }
 
     /// Creates a store with the present contents of a state machine.
-    init(
+    package init(
         holding machine: StateMachine, as credential: Credential = .anonymous, clock: ClusterClock = ClusterClock(),
         leaseTime: LeaseTime = .real
     ) {

@@ -1,8 +1,8 @@
 extension FileSystem {
-    /// - Returns: the file's contents, with zeros for blocks that the disk can no longer read, and the offset of the first such block.
+    /// - Returns: the file's contents, with zeros for blocks that the disk can no longer read, and the offsets of the first and the last such block.
     func readableContents(
         of path: String
-    ) throws(FileSystemError) -> (bytes: [UInt8], unreadable: Int?) {
+    ) throws(FileSystemError) -> (bytes: [UInt8], unreadable: ClosedRange<Int>?) {
         let file = try open(path, .read)
         defer { file.close() }
         do throws(FileSystemError) {
@@ -11,14 +11,14 @@ extension FileSystem {
             guard error.code == .inputOutput else { throw error }
         }
         var bytes = [UInt8](repeating: 0, count: Int(clamping: try file.size()))
-        var unreadable: Int?
+        var unreadable: ClosedRange<Int>?
         for start in stride(from: 0, to: bytes.count, by: 4_096) {
             do throws(FileSystemError) {
                 let piece = try file.readRange(UInt64(start), count: min(4_096, bytes.count - start))
                 bytes.replaceSubrange(start..<start + piece.count, with: piece)
             } catch {
                 guard error.code == .inputOutput else { throw error }
-                unreadable = unreadable ?? start
+                unreadable = (unreadable?.lowerBound ?? start)...start
             }
         }
         return (bytes, unreadable)
@@ -40,6 +40,17 @@ extension FileSystem {
         try rename(temporary, to: join(directory, name))
         try syncDirectory(directory)
     }
+}
+
+extension FileSystemError {
+    static func unreadable(_ file: String, at offset: Int) -> FileSystemError {
+        FileSystemError("read", file, .inputOutput, "the disk reports an error at offset \(offset)")
+    }
+}
+
+/// Runs file operations that change nothing, and converts their errors.
+func reading<Result>(_ body: () throws(FileSystemError) -> Result) throws(LogError) -> Result {
+    do { return try body() } catch { throw .unreadable(error) }
 }
 
 /// The path of a file in a directory.

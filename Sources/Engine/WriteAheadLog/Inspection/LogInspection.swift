@@ -36,7 +36,8 @@ public struct LogInspection: Sendable {
 
     public var owner: LogIdentity
     public var segments: [Segment]
-    /// The last index and its term, the present term and vote, and the place of the newest snapshot mark. After damage, the values from before it.
+    /// The last index and its term, the present term and vote, and the place of the newest snapshot mark. After damage to needed records, the values
+    /// from before it.
     public var lastIndex = LogIndex.zero
     public var lastTerm = Term.zero
     public var hardState = HardState()
@@ -44,6 +45,8 @@ public struct LogInspection: Sendable {
     /// Why the server must not vote; nil if it may.
     public var pendingRepair: String?
     public var isDamaged: Bool { segments.contains { $0.verdict.hasPrefix("damage") } }
+    /// Whether the log is damaged only in records that are not needed, given the marked snapshot.
+    public var isDamageNeedless = false
 
     /// Reads the segments of an initialised data directory.
     public static func inspect(
@@ -58,6 +61,7 @@ public struct LogInspection: Sendable {
                 found.append((name, id, try files.contents(of: join(path, name))))
             }
             var inspection = LogInspection(owner, path, found)
+            if inspection.isDamaged { inspection.readPastDamage(path, names, files) }
             if names.contains(FileNames.repair) {
                 let body = FileHeader.readWithBody(
                     try files.contents(of: join(path, FileNames.repair)), expecting: .repair
@@ -74,9 +78,7 @@ public struct LogInspection: Sendable {
     private init(_ owner: LogIdentity, _ path: String, _ found: [(name: String, id: UInt64, bytes: [UInt8])]) {
         self.owner = owner
         segments = []
-        let nobody = Configuration(members: [])
-        var replay = LogReplay(
-            base: SnapshotMetadata(index: .zero, term: .zero, configuration: nobody, configurationIndex: .zero))
+        var replay = LogReplay(base: Self.base)
         for (position, this) in found.enumerated() {
             var segment = Segment(
                 file: join(path, this.name), id: this.id, firstBatch: 0, end: 0, records: [], verdict: "")
@@ -103,6 +105,19 @@ public struct LogInspection: Sendable {
         if !isDamaged, let missing = replay.gap {
             segments[0].verdict = "damage: the entries from \(missing) to the first one in it are missing"
         }
+    }
+
+    /// An inspection does not read the first configuration.
+    private static let base = SnapshotMetadata(
+        index: .zero, term: .zero, configuration: Configuration(members: []), configurationIndex: .zero)
+
+    private mutating func readPastDamage(_ path: String, _ names: [String], _ files: some FileSystem) {
+        guard owner.secret != 0, let found = try? SegmentFile.all(among: names, in: path, of: owner, files: files),
+            let remains = try? LogRemains(of: found, in: path, identity: owner, base: Self.base, files: files),
+            let whole = remains.replay.whole
+        else { return }
+        isDamageNeedless = true
+        note(whole)
     }
 
     private mutating func note(_ replay: LogReplay) {

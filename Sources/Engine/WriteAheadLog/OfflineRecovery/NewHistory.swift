@@ -10,7 +10,7 @@ extension LogIndex {
     /// - Parameters:
     ///   - last: the last existing entry.
     ///   - now: milliseconds since 1970.
-    static func ofNewHistory(after last: LogIndex, at now: UInt64) -> LogIndex {
+    package static func ofNewHistory(after last: LogIndex, at now: UInt64) -> LogIndex {
         max(last.next, LogIndex(min(now, 1 << 45 - 1) << 8))
     }
 }

@@ -42,12 +42,12 @@ public struct SnapshotRestoration<Files: FileSystem>: Sendable {
     /// The number of bytes at the beginning of a snapshot file that name its cluster.
     public static var headerBytes: Int { FileHeader.byteCount }
 
-    /// The cluster that a snapshot belongs to, by the first bytes of its file. Nil if they are damaged.
-    public static func cluster(inHeader bytes: [UInt8]) -> ClusterID? {
+    /// The cluster and the log index of a snapshot, by the first bytes of its file. Nil if they are damaged.
+    public static func origin(inHeader bytes: [UInt8]) -> (cluster: ClusterID, index: LogIndex)? {
         guard case .valid(let header) = bytes.withUnsafeBytes({ FileHeader.read($0, expecting: .snapshot) }) else {
             return nil
         }
-        return header.cluster
+        return (header.cluster, LogIndex(header.fields.0))
     }
 
     /// The cluster that the snapshot belongs to.

@@ -1,12 +1,12 @@
 import ByteCoding
-import HexCoding
 import Raft
 
 /// Reads a data directory's segments from the oldest to the newest, judges them, and repairs what can be repaired.
 ///
 /// `readSegments` scans each segment into `replay`, and `OpeningDecision` judges its end: it is complete, the log continues there, a crash
-/// has torn its tail, or it is damaged. The segments after damage are set aside, and the server must not vote until it is repaired. Then
-/// `chooseSnapshot` finds the snapshot that the entries follow, and `LogCore` takes over the segments and the offset at which to continue.
+/// has torn its tail, or it is damaged. After damage, `LogRemains` reads on. If a vote or a needed entry may be lost, the segments after the
+/// damage are set aside, and the server must not vote until it is repaired. Then `chooseSnapshot` finds the snapshot that the entries follow, and
+/// `LogCore` takes over the segments and the offset at which to continue.
 ///
 /// It decides first, and changes nothing on the disk before `recordDamage`. So an opening that fails leaves the directory as it was.
 struct LogOpening<Files: FileSystem> {
@@ -16,15 +16,6 @@ struct LogOpening<Files: FileSystem> {
     var directory: LogDirectory<Files>
     var replay: LogReplay
     var report = OpenReport()
-
-    /// A segment file as found.
-    struct Found {
-        var id: UInt64
-        var name: String
-        /// Nil if the header is damaged.
-        var header: SegmentHeader?
-        var whyNot = ""
-    }
 
     /// The segments that are kept, oldest first.
     var segments: [Segment] = []
@@ -36,13 +27,18 @@ struct LogOpening<Files: FileSystem> {
     var lastBatchBegins = SegmentHeader.recordsBegin
     var end = SegmentHeader.recordsBegin
     var mustBeginSegment = true
+    /// Whether a vote or a needed entry may be lost.
     var isDamaged = false
+    /// Whether the segments have damage, but none that loses anything.
+    var hasNeedlessDamage = false
     /// Whether the log's term was raised, because a later one is known to have been in force.
     var hasRaisedTerm = false
     var hasUnreadableSnapshot = false
     /// The changes that `recordDamage` makes: the reasons for a repair, and the segments to set aside.
     private var repairs: [String] = []
     private var uselessSegments: [String] = []
+    /// A place that the disk could not read. It may be readable the next time.
+    private var unreadable: FileSystemError?
     let mutations: StorageMutations
     /// See `LogOptions.givesUpUnreadable`.
     var givesUpUnreadable = false
@@ -67,10 +63,11 @@ struct LogOpening<Files: FileSystem> {
         }
     }
 
-    mutating func readSegments() throws(LogError) {
+    mutating func readSegments(_ store: SnapshotStore<Files>) throws(LogError) {
         if let reason = directory.pendingRepair { report.findings.append(.repairPending(reason)) }
         let names = try step { () throws(FileSystemError) in try files.list(path) }
-        let found = try readHeaders(names)
+        let found = try SegmentFile.all(among: names, in: path, of: identity, files: files)
+        unreadable = found.lazy.compactMap(\.unreadable).first
         try refuseForeignSnapshots(names)
         for name in names {
             let id = FileNames.segmentID(name) ?? FileNames.segmentID(name, damaged: true) ?? 0
@@ -83,13 +80,42 @@ struct LogOpening<Files: FileSystem> {
             // Keep the last segment that was read if it has a good batch. Later ones are useless without the entries in between.
             let isKept = segments.last?.id == found[position].id
             uselessSegments = found[(isKept ? position + 1 : position)...].map(\.name)
+            break
+        }
+        if isDamaged { try readPastDamage(found, store) }
+    }
+
+    /// Takes back the verdict of damage if nothing that is needed is lost.
+    /// - Throws: if the log stays damaged, and the disk cannot read a part of it. That part may be intact.
+    private mutating func readPastDamage(_ found: [SegmentFile], _ store: SnapshotStore<Files>) throws(LogError) {
+        guard let genesis else { return }
+        let remains = try LogRemains(of: found, in: path, identity: identity, base: genesis, files: files)
+        // Without a secret, a client's bytes in a damaged entry could pass for records.
+        guard identity.secret != 0, let newest = found.last, let whole = try whole(remains.replay, store) else {
+            if let error = unreadable ?? remains.unreadable, !givesUpUnreadable { throw .unreadable(error) }
             return
         }
+        (replay, segments, nextBatch) = (whole, remains.segments, remains.nextBatch)
+        (lastBatchBegins, end) = (remains.lastBatch.lowerBound, remains.lastBatch.upperBound)
+        mustBeginSegment = remains.hasTornTail
+        (isDamaged, hasNeedlessDamage, repairs, uselessSegments) = (false, true, [], [])
+        report.segments = segments.count
+        report.findings = report.findings.map {
+            guard case .damage(let file, let offset, let reason) = $0 else { return $0 }
+            return .needlessDamage(file: file, offset: offset, reason: reason)
+        }
+        if remains.hasTornTail { report.findings.append(.tornTail(file: join(path, newest.name), offset: end)) }
+    }
+
+    private func whole(_ partial: PartialReplay, _ store: SnapshotStore<Files>) throws(LogError) -> LogReplay? {
+        if let whole = partial.whole { return whole }
+        let later = try listed(store).filter(partial.continues)
+        return later.lazy.compactMap { try? store.verify($0) }.first.flatMap(partial.whole)
     }
 
     /// Reads one segment into `replay`.
     /// - Returns: whether to read the next segment. If not, and this one is useless, too, it is not in `segments`.
-    private mutating func readSegment(_ found: [Found], _ position: Int) throws(LogError) -> Bool {
+    private mutating func readSegment(_ found: [SegmentFile], _ position: Int) throws(LogError) -> Bool {
         let this = found[position]
         guard let header = this.header else {
             report.rows.append(.headerIsDamaged)
@@ -125,12 +151,10 @@ struct LogOpening<Files: FileSystem> {
     }
 
     private mutating func scan(
-        _ this: Found, _ header: SegmentHeader, _ successor: OpeningDecision.Successor
+        _ this: SegmentFile, _ header: SegmentHeader, _ successor: OpeningDecision.Successor
     ) throws(LogError) -> SegmentScan {
         let file = join(path, this.name)
-        let (bytes, unreadable) = try reading { () throws(FileSystemError) -> ([UInt8], Int?) in
-            givesUpUnreadable ? try files.readableContents(of: file) : (try files.contents(of: file), nil)
-        }
+        let (bytes, unread) = try reading { () throws(FileSystemError) in try files.readableContents(of: file) }
         var limit: Int?
         if case .segment(let end, _) = successor { limit = Int(clamping: end) }
         let salt = SegmentHeader.salt(identity, id: this.id)
@@ -139,76 +163,30 @@ struct LogOpening<Files: FileSystem> {
                 raw, salt: salt, firstBatch: header.firstBatch, mutations: mutations)
             return scanner.scan(limit: limit, into: &replay)
         }
-        if let unreadable, unreadable < limit ?? .max, scan.nonsense == nil {
-            scan.nonsense = "the disk cannot read it at offset \(unreadable)"
+        if let offset = unread?.lowerBound, offset < limit ?? .max {
+            unreadable = .unreadable(file, at: offset)
+            scan.nonsense = scan.nonsense ?? "the disk cannot read it at offset \(offset)"
         }
         return scan
     }
 
-    private func successor(of id: UInt64, in found: [Found], _ position: Int) -> OpeningDecision.Successor {
+    private func successor(of id: UInt64, in found: [SegmentFile], _ position: Int) -> OpeningDecision.Successor {
         guard position + 1 < found.count else { return .none }
         guard let next = found[position + 1].header else { return .unreadable }
         guard next.previousID == id else { return .stranger(previousID: next.previousID) }
         return .segment(end: next.previousEnd, firstBatch: next.firstBatch)
     }
 
-    private func readHeaders(_ names: [String]) throws(LogError) -> [Found] {
-        var found: [Found] = []
-        for name in names {
-            guard let id = FileNames.segmentID(name) else { continue }
-            let file = join(path, name)
-            let bytes = try readHeader(of: file, mayBeUnreadable: givesUpUnreadable)
-            var this = Found(id: id, name: name)
-            switch bytes.withUnsafeBytes({ FileHeader.read($0, expecting: .segment) }) {
-            case .newer(let version):
-                throw .directory(.newerVersion(file: file, found: version, supported: FileHeader.supportedVersion))
-            case .damaged(let reason):
-                this.whyNot = reason
-            case .valid(let header):
-                do throws(LogDirectoryError) {
-                    try LogDirectory<Files>.check(header, in: file, against: identity)
-                } catch {
-                    throw .directory(error)
-                }
-                let segment = SegmentHeader(header)
-                if segment.id != id {
-                    this.whyNot = "it is segment \(Hex.encode(segment.id))"
-                } else if !segment.isPossible {
-                    this.whyNot = "segment \(Hex.encode(id)) or its first batch is out of range"
-                } else {
-                    this.header = segment
-                }
-            }
-            found.append(this)
-        }
-        return found
-    }
-
     /// Refuses snapshots of a newer version or of another cluster, so that they are not mistaken for damaged ones.
     private func refuseForeignSnapshots(_ names: [String]) throws(LogError) {
         for name in names where FileNames.snapshotPlace(name) != nil {
             let file = join(path, name)
-            let bytes = try readHeader(of: file, mayBeUnreadable: true)
-            switch bytes.withUnsafeBytes({ FileHeader.read($0, expecting: .snapshot) }) {
+            switch try FileHeader.read(file, files: files, expecting: .snapshot) {
             case .newer(let version):
                 throw .directory(.newerVersion(file: file, found: version, supported: FileHeader.supportedVersion))
             case .valid(let header) where header.cluster != identity.cluster:
                 throw .directory(.otherCluster(path: file, found: header.cluster, expected: identity.cluster))
-            case .valid, .damaged: continue
-            }
-        }
-    }
-
-    /// - Parameter mayBeUnreadable: whether to return an empty array, which counts as a damaged header, if the disk cannot read it.
-    private func readHeader(of file: String, mayBeUnreadable: Bool) throws(LogError) -> [UInt8] {
-        try reading { () throws(FileSystemError) in
-            let open = try files.open(file, .read)
-            defer { open.close() }
-            do throws(FileSystemError) {
-                return try open.readRange(0, count: FileHeader.byteCount)
-            } catch {
-                guard mayBeUnreadable, error.code == .inputOutput else { throw error }
-                return []
+            case .valid, .damaged, nil: continue
             }
         }
     }
@@ -288,12 +266,8 @@ struct LogOpening<Files: FileSystem> {
         uselessSegments += segments.map { FileNames.segment($0.id) }
         segments = []
         mustBeginSegment = true
-        isDamaged = true
+        (isDamaged, hasNeedlessDamage) = (true, false)
         replay.dropEverything(base: genesis)
-    }
-
-    private func reading<Result>(_ body: () throws(FileSystemError) -> Result) throws(LogError) -> Result {
-        do { return try body() } catch { throw .unreadable(error) }
     }
 
     func step<Result>(_ body: () throws(FileSystemError) -> Result) throws(LogError) -> Result {

@@ -7,6 +7,8 @@ public struct OpenReport: Sendable, Equatable {
         case tornTail(file: String, offset: Int)
         /// Data that was durable is lost or damaged. The server must not vote until it is repaired.
         case damage(file: String, offset: Int, reason: String)
+        /// Data is lost or damaged, but the snapshot and later records have all that it said. The server keeps its log and its vote.
+        case needlessDamage(file: String, offset: Int, reason: String)
         /// The file was renamed, not deleted, and is not used again.
         case setAside(file: String)
         case snapshotDamaged(file: String, reason: String)
@@ -28,6 +30,9 @@ public struct OpenReport: Sendable, Equatable {
             case .damage(let file, let offset, let reason):
                 "\(file): damaged at offset \(offset): \(reason); "
                     + "this server will not vote until its peers have repaired it"
+            case .needlessDamage(let file, let offset, let reason):
+                "\(file): damaged at offset \(offset): \(reason); "
+                    + "nothing is lost, because this server no longer needs that part of its log. Check the disk"
             case .setAside(let file):
                 "\(file) was set aside; remove it when you no longer need it for diagnosis"
             case .snapshotDamaged(let file, let reason):

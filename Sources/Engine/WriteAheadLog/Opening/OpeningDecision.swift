@@ -8,7 +8,8 @@ enum OpeningDecision: Equatable {
     case complete
     /// The segment ends with an unfinished write. The log continues in a new segment, whose header says where this one ends.
     case cut
-    /// Synced data is lost or damaged. The part before it is kept, and later segments are set aside. The server must not vote until it is repaired.
+    /// Synced data is lost or damaged. Unless `LogRemains` shows that it is not needed, the part before it is kept, later segments are set
+    /// aside, and the server must not vote until it is repaired.
     case damage(String)
 
     /// The segment that follows.

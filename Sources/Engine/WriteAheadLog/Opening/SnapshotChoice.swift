@@ -26,6 +26,9 @@ public enum SnapshotProblem: Sendable, Equatable {
 ///    or contradict it, are dropped.
 /// 4. No snapshot, if the log reaches back to the first entry. It is applied from there.
 /// 5. Otherwise the server has no state: see `openWithoutState`.
+///
+/// A server without peers tries a snapshot beyond the end of its log first. Its log once had these entries, so damage has erased the last batches,
+/// which looks like an unfinished write.
 extension LogOpening {
     /// - Returns: whether the choice differs from the log's mark, and must be written to the log.
     mutating func chooseSnapshot(
@@ -39,11 +42,13 @@ extension LogOpening {
         }
         // A log that names no snapshot needs none, unless it is empty only because it was set aside.
         let isBeginning = marked.index == .zero && (directory.pendingRepair == nil || !replay.entries.isEmpty)
-        if !isDamaged, isBeginning { return false }
         var places = try listed(store)
+        let last = max(replay.entries.last?.index ?? .zero, marked.index)
+        let beyond = hasPeers ? [] : places.filter { $0.index > last }
+        if !isDamaged, isBeginning, beyond.isEmpty { return false }
         if !isDamaged, marked.index > .zero {
             let place = SnapshotPlace(index: marked.index, term: marked.term)
-            places = [place] + places.filter { $0 != place }
+            places = beyond + [place] + places.dropFirst(beyond.count).filter { $0 != place }
         }
         for place in places {
             let agrees = replay.agrees(with: place) || mutations.contains(.gapAccepted)
@@ -89,7 +94,7 @@ extension LogOpening {
         replay.mark(metadata, keepsTail: keepsTail)
     }
 
-    private func listed(_ store: SnapshotStore<Files>) throws(LogError) -> [SnapshotPlace] {
+    func listed(_ store: SnapshotStore<Files>) throws(LogError) -> [SnapshotPlace] {
         try step { () throws(FileSystemError) in try store.places() }
     }
 

@@ -35,13 +35,14 @@ struct BatchEncoder: Sendable {
     mutating func add(_ write: StorageWrite) {
         if let hardState = write.hardState { add(hardState) }
         if let snapshot = write.snapshot { add(snapshot, detail: write.keepsTail ? SnapshotMark.keepsTail : 0) }
-        if let index = write.truncateFrom {
-            add(
-                RecordHeader(
-                    kind: .truncation, payloadLength: 0, index: index.rawValue, term: 0, batch: batch,
-                    payloadChecksum: 0))
-        }
+        if let index = write.truncateFrom { addTruncation(from: index) }
         for entry in write.entries { add(entry) }
+    }
+
+    mutating func addTruncation(from index: LogIndex) {
+        add(
+            RecordHeader(
+                kind: .truncation, payloadLength: 0, index: index.rawValue, term: 0, batch: batch, payloadChecksum: 0))
     }
 
     mutating func add(_ hardState: HardState) {

@@ -70,6 +70,9 @@ struct LogReplay: Sendable {
         entries.removeSubrange(kept...)
     }
 
+    /// Drops the entries that the snapshot covers.
+    mutating func dropCovered() { entries.removeAll { [snapshot] in $0.index <= snapshot.index } }
+
     /// Adopts a later term that is known to have been in force. This server's vote in it is unknown.
     mutating func raise(to term: Term) { hardState = HardState(term: term) }
 

@@ -75,6 +75,11 @@ struct RecordHeader: Equatable {
             checksum: checksum)
     }
 
+    /// Whether this commit mark belongs to records of this number, length and chain.
+    func ends(records: Int, bytes: Int, chain: UInt32) -> Bool {
+        index == UInt64(records) && term == UInt64(bytes) && payloadChecksum == chain
+    }
+
     /// Continues the chain of checksums over a batch's records, which is part of the commit mark.
     @inline(__always)
     static func chain(_ before: UInt32, _ checksum: UInt32) -> UInt32 {

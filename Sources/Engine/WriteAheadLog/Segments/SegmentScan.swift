@@ -86,10 +86,7 @@ struct SegmentScanner {
             guard end <= stop else { return nil }
             visit(offset, header)
             if header.kind == .commit {
-                let whole =
-                    header.index == UInt64(records.count) && header.term == UInt64(offset - start)
-                    && header.payloadChecksum == chain
-                return whole ? end : nil
+                return header.ends(records: records.count, bytes: offset - start, chain: chain) ? end : nil
             }
             let payload = offset + RecordHeader.byteCount..<offset + RecordHeader.byteCount + header.payloadLength
             guard crc32c(UnsafeRawBufferPointer(rebasing: bytes[payload])) == header.payloadChecksum else { return nil }

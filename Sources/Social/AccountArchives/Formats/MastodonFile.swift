@@ -25,8 +25,9 @@ enum MastodonFile {
             leftOut.add("Posts that do not say who can read them")
             return nil
         }
-        var post = AccountExport.Post(time: time, message: note.message)
-        if note.poll == nil, let markdown = note.content.text(note.tags).markdown {
+        let event = note.content.event.map { EventPlan(remote: $0).lines } ?? []
+        var post = AccountExport.Post(time: time, message: ([note.message] + event).joined(separator: "\n"))
+        if note.poll == nil, event.isEmpty, let markdown = note.content.text(note.tags).markdown {
             var plain = post
             if let host = HTMLText.host(of: note.author) { plain.callPeople(at: String(host)) }
             post.plainMessage = plain.message

@@ -77,6 +77,7 @@ enum StarlingFile {
 
     private static func picture(_ picture: AccountExport.Picture) -> JSON {
         var description: JSON = ["description": .string(picture.description)]
+        if let name = picture.name { description = description.adding(["name": .string(name)]) }
         if let focus = picture.focus { description = description.adding(["focus": .string(focus.text)]) }
         return picture.path.map { description.adding(["file": .string($0)]) } ?? description
     }

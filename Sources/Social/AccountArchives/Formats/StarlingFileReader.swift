@@ -133,7 +133,7 @@ enum StarlingFileReader {
     private static func picture(_ fields: inout JSONFields) -> AccountExport.Picture {
         .init(
             description: fields.text("description") ?? "", path: fields.text("file"),
-            focus: fields.read("focus") { $0.string.flatMap { try? PictureFocus($0) } })
+            focus: fields.read("focus") { $0.string.flatMap { try? PictureFocus($0) } }, name: fields.text("name"))
     }
 
     private static func reference(_ fields: inout JSONFields) -> AccountExport.Reference {

@@ -23,7 +23,7 @@ extension AccountService {
         guard try await signUpRule() == .approval else {
             throw BlogError(.notAllowed, "Nobody can sign up here by themselves.")
         }
-        let (name, secret) = (applicant.name.plain, Secret())
+        let (name, mailbox, secret) = (applicant.name.plain, applicant.mailbox, Secret())
         try Self.check(name: name, password: password, for: .user)
         var applicant = Applicant(
             name: name, displayName: try applicant.account.profile.checked().displayName,
@@ -39,13 +39,17 @@ extension AccountService {
         // Others may have joined the queue while the hash was computed.
         try await checkQueue(for: name)
         let (same, lease) = (Applicant.template(named: name), TimeSpan.days(BlogLimits.applicantDays))
-        let steps: [Transaction.Step] = [
+        var steps: [Transaction.Step] = [
             .absent(space: BlogSpaces.accounts, .init(Account.template(named: name))),
             .absent(space: BlogSpaces.reports, .init(same)), .takeIfAny(space: BlogSpaces.credentials, .init(same)),
             .write(applicant.fields, to: BlogSpaces.reports, lease: .lasting(lease)),
             // The password stays longer, so that a sign-in can tell of a rejection.
             .write(applicant.credential(hash), to: BlogSpaces.credentials, lease: .lasting(lease * 2)),
+            .remove(credential: Mailbox.template(ofApplicant: name)),
         ]
+        if let mailbox {
+            steps.append(.write(mailbox.fieldsOfApplicant, to: BlogSpaces.credentials, lease: .lasting(lease)))
+        }
         do {
             try await database.commit(BlogTransaction(steps))
         } catch let failure as Failure where failure.code == .statementFailed { throw Self.isTaken(name) }
@@ -93,6 +97,7 @@ extension AccountService {
             transaction.add(.write(session.fields, to: BlogSpaces.sessions, lease: session.lease))
         }
         transaction.add(.auditEntry("approve sign-up", staff.name, account.name))
+        transaction.add(contentsOf: try await AddressConfirmations(database: database).steps(forApproved: account.name))
         account.id = try await remove(applicant, in: transaction).id(of: written)
         return account
     }
@@ -107,6 +112,7 @@ extension AccountService {
     {
         var transaction = transaction
         transaction.add(.take(space: BlogSpaces.reports, .init(exactly: applicant.fields)))
+        transaction.add(.remove(credential: Mailbox.template(ofApplicant: applicant.name)))
         transaction.federate(.nothing)
         do {
             return try await database.commit(transaction)

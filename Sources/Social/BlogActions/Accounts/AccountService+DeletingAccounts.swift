@@ -165,6 +165,7 @@ extension AccountService {
             try await database.takeAll(template, space)
         }
         try await database.takeAll(password, BlogSpaces.credentials)
+        await log.attempt(to: "pass groups on") { try await GroupSuccession(database: database).settle() }
     }
 
     private func perform(_ deletion: CustomDeletion, for name: AccountName) async throws {
@@ -200,8 +201,14 @@ extension AccountService {
 
     /// A vote does not name the poll's author, so the index must find it.
     private func removeVotes(inPollsBy name: AccountName) async throws {
+        for event in index.read({ $0.events.coming(by: name) }) {
+            try await EventAnnouncer(database: database).tellListeners(of: event, isGone: true)
+        }
+        let series = index.read { state in
+            state.events.series(dueAt: .distantFuture, limit: .max).filter { state.author(ofPost: $0) == name }
+        }
+        for event in series { await SeriesEnd(of: event, database)?.tell(except: name) }
         for poll in index.read({ $0.voteCounts.polls(by: name) }) {
-            try await EventGuests(database: database).tellOfDeletedAuthor(of: poll)
             try await database.takeAll(Vote.template(post: poll), BlogSpaces.relations)
         }
     }

@@ -17,12 +17,22 @@ extension AccountService {
     /// Asks the whole cluster, and not only this server.
     package func confirmNoAccounts() async throws -> Bool { try await !database.isSetUp(.linearizable) }
 
+    /// Whether the site needs an admin, and this server has not yet found one. Reading this costs no request.
+    package var mayAwaitAdmin: Bool { needsAdmin && !isKnownToHaveAccounts }
+
+    /// Whether the site needs an admin, and has none. Another server may have made the first account a moment ago.
+    package func awaitsAdmin() async throws -> Bool {
+        guard mayAwaitAdmin, try await !hasAccounts() else { return false }
+        return try await confirmNoAccounts()
+    }
+
     /// Makes the first account, which is an admin's. From then on, people need an account to write.
     /// - Throws: `conflict` if there are accounts, or somebody else is making the first one at this moment.
-    package func setUp(name: AccountName, password: String) async throws -> Account {
+    package func setUp(name: AccountName, password: String, access: SiteAccess = .open) async throws -> Account {
         let name = name.plain
         try Self.check(name: name, password: password)
         guard try await confirmNoAccounts() else { throw BlogError(.conflict, "There are accounts here already.") }
+        if access != .open { try await waitUntilOffered(.closedSites) }
         // Do this first: it may be refused, and nothing has changed yet.
         try await dropHeld(before: TupleID(.max))
         // Set the policies before there are accounts, because nobody may act without them afterwards.
@@ -30,14 +40,17 @@ extension AccountService {
         let turn = try await takeTurn()
         do {
             try await clearAway(before: turn)
-            let steps: [Transaction.Step] =
+            if access == .closed { try await AccessService(database: database).guardPolicies() }
+            var steps: [Transaction.Step] =
                 BlogDatabase.renewSecret() + PreviewChoice.usual.steps + [
                     .absent(space: BlogSpaces.settings, .init(SetupMark.template)),
-                    .write(SetupMark.fields(founder: .name(name)), to: BlogSpaces.settings),
+                    .write(SetupMark.fields(founder: .name(name)), to: BlogSpaces.settings), MailTexts.on.written,
+                    .write(Founding.fields(at: clock.now), to: BlogSpaces.settings),
                     .write(
                         SignUpSetting.layout.fields(choice: .string(SignUpRule.invitation.rawValue)),
                         to: BlogSpaces.settings),
                 ]
+            if access != .open { steps += access.steps }
             let founder = try await create(name, password, .admin, by: name, steps)
             await log.attempt(to: "delete the setup secrets") { try await forgetSetupSecrets() }
             return founder
@@ -47,6 +60,12 @@ extension AccountService {
             }
             throw error
         }
+    }
+
+    /// A new cluster raises its feature level a moment after its start. No event tells of that, so this polls for five seconds.
+    private func waitUntilOffered(_ feature: Feature) async throws {
+        for _ in 0..<50 where !database.offers(feature) { try await Task.sleep(for: .milliseconds(100)) }
+        try database.require(feature)
     }
 
     private static let turn = SetupTurn.layout.template()
@@ -120,4 +139,9 @@ extension AccountService {
             SetupMark.template, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable)
         if let mark = found.tuple { try await dropHeld(before: mark.id) }
     }
+}
+
+extension BlogError {
+    package static let awaitsAdmin = BlogError(
+        .outOfOrder, "This site has no admin yet. The link for creating the first account is in the server’s log.")
 }

@@ -18,10 +18,7 @@ extension AccountService {
     ) async throws -> Invitation {
         let invitation = try new(draft, days: days, by: user.name)
         try await invitedGroups.check(draft.groups, of: user.account)
-        let own = try await invitations(madeBy: user.name)
-        guard own.count < Invitation.limit else {
-            throw BlogError(.tooMany, "You have \(own.count) invitations. Revoke some of them first.")
-        }
+        try await checkRoomForInvitation(of: user.name)
         let steps = Self.steps(of: invitation, days: days, by: user.name)
         try await database.commit(BlogTransaction(for: user, atLeast: draft.role == .user ? .moderator : .admin, steps))
         return invitation
@@ -38,6 +35,13 @@ extension AccountService {
         return invitation
     }
 
+    func checkRoomForInvitation(of name: AccountName) async throws {
+        let own = try await invitations(madeBy: name)
+        guard own.count < Invitation.limit else {
+            throw BlogError(.tooMany, "You have \(own.count) invitations. Revoke some of them first.")
+        }
+    }
+
     private func new(_ draft: Invitation, days: Int, by name: AccountName) throws(BlogError) -> Invitation {
         try draft.check(days: days)
         var invitation = draft
@@ -50,36 +54,34 @@ extension AccountService {
         return invitation
     }
 
-    private static func steps(of invitation: Invitation, days: Int, by name: AccountName) -> [Transaction.Step] {
-        [
-            .write(
-                invitation.fields, to: BlogSpaces.invitations, lease: .lasting(.days(days))),
-            .auditEntry("invite", name, invitation.role.rawValue, invitation.note),
-        ]
+    static func steps(of invitation: Invitation, days: Int, by name: AccountName) -> [Transaction.Step] {
+        let write = Transaction.Step.write(invitation.fields, to: BlogSpaces.invitations, lease: .lasting(.days(days)))
+        guard !invitation.isForMembers else { return [write] }
+        return [write, .auditEntry("invite", name, invitation.role.rawValue, invitation.note)]
     }
 
-    /// All invitations for admins, and only their own for moderators; the newest first.
+    /// The invitations that create accounts: all for admins, and only their own for moderators; the newest first.
     package func invitations(for user: SignedInUser) async throws -> [Invitation] {
         guard user.role >= .moderator else { throw BlogError.needs(.moderator) }
         return try await invitations(madeBy: user.role == .admin ? nil : user.name)
             // Former admins must not become admins again by an old invitation.
-            .filter { $0.role == .user || user.role == .admin }
+            .filter { !$0.isForMembers && ($0.role == .user || user.role == .admin) }
     }
 
-    private func invitations(madeBy host: AccountName?) async throws -> [Invitation] {
+    func invitations(madeBy host: AccountName?) async throws -> [Invitation] {
         var found: [Invitation] = []
         for arity in 3...4 {
-            let page = Page(limit: 200, order: .newest)
             let template = Invitation.template(arity, host: host)
-            found += try await server.readAll(template, from: BlogSpaces.invitations, page: page).tuples
+            found += try await server.readAllPages(template, from: BlogSpaces.invitations)
                 .compactMap { Invitation($0, clock) }
         }
-        return found.sorted { $0.id > $1.id }
+        return found.filter { clock.now < $0.end }.sorted { $0.id > $1.id }
     }
 
     /// Whether the invitation is still valid. The person who made it may have lost the right to invite.
     package func isGood(_ invitation: Invitation) -> Bool {
-        !invitation.isUsedUp && account(named: invitation.host)?.mayInvite(as: invitation.role) ?? true
+        !invitation.isUsedUp && account(named: invitation.host)?.mayHost(invitation) ?? true
+            && !invitedGroups.hasEnded(invitation)
     }
 
     package func takeBack(invitation id: TupleID, by user: SignedInUser) async throws {
@@ -111,30 +113,36 @@ extension AccountService {
     func entrance(
         by code: String, for newcomer: AccountName? = nil
     ) async throws -> (role: Account.Role, guarded: Transaction.Guard, steps: [Transaction.Step]) {
+        var (invitation, fields) = try await storedInvitation(code)
+        guard !invitation.isForMembers else { throw BlogError(.notAllowed, "You need an account to use this link.") }
+        guard !invitation.isUsedUp else { throw invitation.usedUpError }
+        let known = Template(exactly: fields)
+        guard fields.count == 4 else {
+            return (invitation.role, .take(space: BlogSpaces.invitations, .init(known)), [])
+        }
+        invitation.used += 1
+        var steps: [Transaction.Step] = [.replace(.guard, with: invitation.fields)]
+        if let newcomer { steps += invitedGroups.steps(toAdmit: newcomer, by: invitation) }
+        return (invitation.role, .read(space: BlogSpaces.invitations, .init(known)), steps)
+    }
+
+    /// The invitation with this code, even if it is used up.
+    /// - Throws: `notAllowed` if it has ended.
+    package func invitation(_ code: String) async throws -> Invitation { try await storedInvitation(code).invitation }
+
+    /// Afterwards, the index has the current state of the invitation's groups.
+    func storedInvitation(_ code: String) async throws -> (invitation: Invitation, fields: [Value]) {
         let digest = Secret.digest(code).text
         for arity in [4, 3] {
             let template = Invitation.template(arity, digest: digest)
             let found = try await server.read(
                 template, from: BlogSpaces.invitations, timeout: .none, consistency: .linearizable)
-            guard let stored = found.tuple, var invitation = Invitation(stored, clock) else { continue }
-            if let host = try await database.currentAccount(invitation.host), !host.mayInvite(as: invitation.role) {
-                break
-            }
-            guard !invitation.isUsedUp else {
-                throw invitation.places == 1
-                    ? BlogError(.notAllowed, "This invitation has been used. Ask for a new one.")
-                    : BlogError(
-                        .notAllowed,
-                        "This invitation has been used up. Ask for a new one.")
-            }
-            guard arity == 4 else {
-                return (invitation.role, .take(space: BlogSpaces.invitations, .init(template)), [])
-            }
-            invitation.used += 1
-            let known = Template(exactly: stored.tuple.fields)
-            var steps: [Transaction.Step] = [.replace(.guard, with: invitation.fields)]
-            if let newcomer { steps += try await invitedGroups.steps(toAdmit: newcomer, by: invitation) }
-            return (invitation.role, .read(space: BlogSpaces.invitations, .init(known)), steps)
+            guard let stored = found.tuple, let invitation = Invitation(stored, clock) else { continue }
+            guard clock.now < invitation.end else { break }
+            if let host = try await database.currentAccount(invitation.host), !host.mayHost(invitation) { break }
+            if !invitation.groups.isEmpty { try await database.catchUp(.linearizable) }
+            if invitedGroups.hasEnded(invitation) { break }
+            return (invitation, stored.tuple.fields)
         }
         throw BlogError(.notAllowed, "This invitation is no longer valid. Ask for a new one.")
     }

@@ -47,7 +47,7 @@ extension AccountService {
         throw BlogError(.conflict, "Many people are signing up right now. Try again.")
     }
 
-    private static let entranceTries = 20
+    static let entranceTries = 20
     private static let repeatWindow = TimeSpan.minutes(5)
 
     /// Whether this name was taken within the last minutes, perhaps by the same person: a form is sent again if a

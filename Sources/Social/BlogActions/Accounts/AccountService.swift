@@ -17,11 +17,16 @@ package final class AccountService: BlogService {
     let timelines: TimelineService
     let savedProfiles = SavedProfiles()
     let accountsExist = Latch()
+    /// See `Microblog.Settings.needsAdmin`.
+    let needsAdmin: Bool
     /// Whether `hasAccounts` has already found accounts at this server. Reading this costs no request.
     package var isKnownToHaveAccounts: Bool { accountsExist.value }
 
-    package init(database: BlogDatabase, pictures: PictureService, sessions: SessionService, timelines: TimelineService)
-    {
+    package init(
+        database: BlogDatabase, pictures: PictureService, sessions: SessionService, timelines: TimelineService,
+        needsAdmin: Bool
+    ) {
+        self.needsAdmin = needsAdmin
         self.database = database
         self.pictures = pictures
         self.sessions = sessions

@@ -4,13 +4,17 @@ import BlogStore
 import Localization
 import TupleSpace
 
-/// The groups that newcomers join by an invitation. Its host needs the right both when making it and when somebody uses it.
+/// The groups that people join by an invitation. Its host needs the right both when making it and when somebody uses it.
 package struct InvitedGroups: BlogService {
     package let database: BlogDatabase
 
     /// - Parameter host: nil for an operator.
     private static func admits(_ group: TopicState, guestsOf host: Account?) -> Bool {
-        guard group.isGroup, group.id != .everybody, group.readers.count < GroupLimits.members else { return false }
+        group.readers.count < GroupLimits.members && mayName(group, host: host)
+    }
+
+    private static func mayName(_ group: TopicState, host: Account?) -> Bool {
+        guard group.isGroup, group.id != .everybody else { return false }
         guard let host, !group.isOpen else { return true }
         return group.isOwner(host) || host.role == .admin && group.id.isHashtag
     }
@@ -40,16 +44,24 @@ package struct InvitedGroups: BlogService {
         }
     }
 
-    func steps(toAdmit name: AccountName, by invitation: Invitation) async throws -> [Transaction.Step] {
+    func steps(toAdmit name: AccountName, by invitation: Invitation) -> [Transaction.Step] {
         guard !invitation.groups.isEmpty else { return [] }
-        try await database.catchUp(.linearizable)
         return index.read { state in
             invitation.groups.compactMap { state.groups[$0] }.filter { Self.admits($0, by: invitation, in: state) }
                 .flatMap { GroupSteps($0).admit(name) }
         }
     }
 
-    private static func admits(_ group: TopicState, by invitation: Invitation, in state: BlogIndex.State) -> Bool {
+    /// A group's link ends with its group, or with its host's right. Other invitations still create accounts then.
+    func hasEnded(_ invitation: Invitation) -> Bool {
+        guard invitation.seed != nil else { return false }
+        return index.read { state in
+            !invitation.groups.compactMap { state.groups[$0] }
+                .contains { Self.mayName($0, host: state.author(invitation.host)) }
+        }
+    }
+
+    static func admits(_ group: TopicState, by invitation: Invitation, in state: BlogIndex.State) -> Bool {
         admits(group, guestsOf: invitation.isByOperator ? nil : state.author(invitation.host))
     }
 }

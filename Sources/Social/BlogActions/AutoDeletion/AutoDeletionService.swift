@@ -136,6 +136,7 @@ package struct AutoDeletionService: BlogService {
         if rule.keepsBookmarked, state.reactions.hasBookmarked(post, author.name) { return true }
         if rule.keepsDirect, state.limited.visibility(of: post) == .direct { return true }
         // People may still vote.
-        return state.details(of: post)?.question?.lastMoment ?? .epoch > now
+        let details = state.details(of: post)
+        return details?.question?.lastMoment ?? .epoch > now || details?.event?.occasion.isWeekly == true
     }
 }

@@ -128,7 +128,7 @@ extension FederationService {
     }
 
     /// The actor or post at this address, if it is already stored.
-    private func known(at address: RemoteAddress) -> RemoteFinding? {
+    package func known(at address: RemoteAddress) -> RemoteFinding? {
         switch address {
         case .name(let name):
             // A handle that an account has given up may belong to another one now.

@@ -49,11 +49,17 @@ package struct AccountExport: Equatable, Sendable {
         /// The picture's id, if it is stored here.
         package var id: TupleID?
         package var focus: PictureFocus?
+        /// The name of a PDF.
+        package var name: String?
 
-        package init(description: String, path: String? = nil, id: TupleID? = nil, focus: PictureFocus? = nil) {
+        package init(
+            description: String, path: String? = nil, id: TupleID? = nil, focus: PictureFocus? = nil,
+            name: String? = nil
+        ) {
             self.description = description
             self.path = path
             self.focus = focus
+            self.name = name
             self.id = id
         }
     }

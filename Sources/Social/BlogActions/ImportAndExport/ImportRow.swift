@@ -15,7 +15,7 @@ package struct ImportRow: Equatable, Sendable {
     package enum State: String, Sendable { case waiting, failed }
 
     package let kind: Kind
-    /// A handle, or a post's address or id. For `other`, the entry's name or the number of entries without a name.
+    /// A handle, a profile's address, or a post's address or id. For `other`, the entry's name or the number of entries without a name.
     package let address: String
     /// A list's title, or a note's text.
     package let detail: String

@@ -19,6 +19,7 @@ struct OverruledImports: BlogService {
         if let person = index.read({ $0.federation.account(of: name)?.remote }) {
             // The file may name the actor's host instead of the account's domain.
             handles += [person.handle, "\(person.handle.prefix { $0 != "@" })@\(person.host)"]
+            handles += [person.id, person.url].compactMap { $0 }
         }
         for handle in Set(handles.map { $0.lowercased() }) {
             try await remove(ImportRow.template(of: user.name, .waiting, subject: handle)) {

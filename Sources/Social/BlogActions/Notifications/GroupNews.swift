@@ -8,7 +8,7 @@ import Timeouts
 import TupleSpace
 import WebBasics
 
-/// What members have read in their groups, and what they want to hear of.
+/// The members' unread posts and choices of notifications in their groups.
 package struct GroupNews: BlogService {
     package let database: BlogDatabase
 
@@ -51,33 +51,11 @@ package struct GroupNews: BlogService {
     /// The number of groups with unread posts. Every page asks for it.
     package func unreadGroups(of name: AccountName) -> Int { index.read { $0.groupFeeds.unreadGroups(of: name) } }
 
-    /// Notes that the user has seen a group's page. If the write fails, the posts stay unread, and the reader still gets the page.
-    package func markRead(_ group: GroupID, upTo post: TupleID, as user: SignedInUser) async {
-        let steps = index.read { Self.steps(toRead: group, upTo: post, by: user.name, in: $0) }
-        guard !steps.isEmpty else { return }
-        let writing = Task { try await database.commit(BlogTransaction(as: user, steps)) }
-        _ = try? await writing.value(within: UnreadNotifications.longestWrite)
-    }
+    package func isInGroup(_ post: TupleID) -> Bool { index.read { $0.groupFeeds.isInGroup(post) } }
 
-    private static func steps(
-        toRead group: GroupID, upTo post: TupleID, by name: AccountName, in state: BlogIndex.State
-    ) -> [Transaction.Step] {
-        guard state.groupFeeds.unread(in: group, of: name, upTo: 1) > 0,
-            let newest = state.groups.posts(in: group).newest
-        else { return [] }
-        let last = min(post, newest)
-        var obsolete: [PersonalRecord] = []
-        for record in state.people.records(.marker, of: name).values {
-            guard let marker = GroupMarker(record) else { continue }
-            if marker.group == group, marker.lastRead >= last { return [] }
-            if marker.group == group || !state.groups.isMember(name, of: marker.group) { obsolete.append(record) }
-        }
-        // Another device may have written the same record.
-        let new = GroupMarker.record(of: name, in: group, lastRead: last)
-        let removals: [Transaction.Step] = ([new] + obsolete.prefix(removalLimit)).map {
-            .takeIfAny(space: $0.kind.space, .init(exactly: $0.fields))
-        }
-        return removals + [new.written]
+    /// Whether a new post counts as unread in one of the user's groups.
+    package func isNews(_ post: TupleID, to name: AccountName) -> Bool {
+        index.read { $0.groupFeeds.isNews(post, to: name) }
     }
 
     // MARK: - Notifications

@@ -11,16 +11,19 @@ extension NotificationService {
     }
 
     /// Saves the position up to which the user has read.
+    /// - Parameter steps: further steps for the same transaction.
     /// - Throws: `conflict` if another device of the user was further at the same moment.
-    package func setMarker(_ timeline: Marker.Timeline, to last: TupleID, as user: SignedInUser) async throws -> Marker
-    {
+    package func setMarker(
+        _ timeline: Marker.Timeline, to last: TupleID, with steps: [Transaction.Step] = [], as user: SignedInUser
+    ) async throws -> Marker {
         // The index must have the marker that was set at another server.
-        try await setMarker(timeline, to: last, as: user) { try await database.catchUp(.local) }
+        try await setMarker(timeline, to: last, with: steps, as: user) { try await database.catchUp(.local) }
     }
 
     /// - Parameter rest: runs between two attempts.
     func setMarker(
-        _ timeline: Marker.Timeline, to last: TupleID, as user: SignedInUser, _ rest: () async throws -> Void
+        _ timeline: Marker.Timeline, to last: TupleID, with steps: [Transaction.Step] = [], as user: SignedInUser,
+        _ rest: () async throws -> Void
     ) async throws -> Marker {
         let last = index.read { state in
             timeline == .notifications
@@ -30,7 +33,7 @@ extension NotificationService {
             let former = markers(of: user)[timeline]
             // The first attempt may have failed only because this server did not know the newest marker. Give up if that one is further.
             if attempt > 0, let former, former.lastRead >= last { break }
-            if let marker = try await replace(former, by: last, in: timeline, as: user) { return marker }
+            if let marker = try await replace(former, by: last, in: timeline, with: steps, as: user) { return marker }
             try await rest()
         }
         throw BlogError(.conflict, "Conflict during update, please try again")
@@ -38,7 +41,8 @@ extension NotificationService {
 
     /// - Returns: nil if the marker has changed meanwhile.
     private func replace(
-        _ former: Marker?, by last: TupleID, in timeline: Marker.Timeline, as user: SignedInUser
+        _ former: Marker?, by last: TupleID, in timeline: Marker.Timeline, with steps: [Transaction.Step],
+        as user: SignedInUser
     ) async throws -> Marker? {
         let space = PersonalRecord.Kind.marker.space
         // Any program may have written the former marker, with the highest possible version.
@@ -50,7 +54,7 @@ extension NotificationService {
         } else {
             first = .absent(space: space, .init(new.template(ignoring: .lastRead, .version)))
         }
-        var transaction = BlogTransaction(as: user, [first])
+        var transaction = BlogTransaction(as: user, [first] + steps)
         let written = transaction.add(.write(new.fields, to: space))
         do {
             return Marker(new, try await database.commit(transaction).id(of: written))

@@ -80,7 +80,8 @@ extension NotificationService {
     /// Recent notifications that may still have to be sent, for users with a push subscription. Like `BlogChange.notified`, it includes those that
     /// the user does not want, so that the caller can record that they are not to be sent.
     package func notificationsToPush(now: WallTime) -> [(name: AccountName, notification: BlogNotification)] {
-        let earliest = clock.firstID(at: now - Self.sentPushMemory / 2)
+        // The site before a restore may have sent its notifications later.
+        let earliest = clock.firstID(at: max(now - Self.sentPushMemory / 2, index.read(\.lastRestore)))
         return index.read { state in
             state.people.all.lazy.filter { !($0.records[.push] ?? [:]).isEmpty }.flatMap { person in
                 person.notifications[person.notifications.position(of: NotificationID(earliest).next)...].map {

@@ -8,16 +8,18 @@ struct ReadState {
     private let name: AccountName
     private let person: PersonID
     private let hasDirects: Bool
-    private let newestReadInGroups: TupleID
+    private let progress: ReadingProgress
+    private let newestSeen: TupleID
     let seen: SeenMentions
-    /// All notifications up to this one are read.
+    /// All notifications up to this one are read, except for ordinary posts of groups. The page *Notifications* does not show those.
     let lastRead: NotificationID
 
     init?(of name: AccountName, in state: BlogIndex.State) {
         guard let person = state.people.number(of: name), let row = state.person(name) else { return nil }
         (self.state, self.name, self.person) = (state, name, person)
         hasDirects = !row.directs.isEmpty
-        newestReadInGroups = state.groupFeeds.newestRead(by: name)
+        progress = ReadingProgress(of: name, in: state)
+        newestSeen = progress.newest
         seen = row.attention.seenMentions
         // An app may send any id. One from the future must not silence all notifications to come.
         let newest = row.notifications.last?.id.tuple ?? .zero
@@ -28,10 +30,13 @@ struct ReadState {
     }
 
     func isRead(_ notification: BlogNotification) -> Bool {
-        guard notification.id > lastRead else { return true }
+        guard notification.id > lastRead || notification.kind == .groupPost else { return true }
         if case .announcement = notification.kind { return state.announcements.isRead(notification.id.tuple, by: name) }
-        if case .status = notification.kind {
-            return notification.id.tuple <= newestReadInGroups && state.groupFeeds.hasRead(name, notification.id.tuple)
+        if notification.kind.has(.isNewPost) {
+            let post = notification.id.tuple
+            guard post <= newestSeen, progress.hasSeen(post) else { return false }
+            // A guest hears even of a change that no list shows them, so seeing its neighbours must not read it.
+            return notification.kind != .eventChange || progress.isListedInGroup(post)
         }
         guard let post = notification.post, SeenMentions.kinds.contains(notification.kind) else { return false }
         return seen.contains(notification.id)
@@ -42,8 +47,10 @@ struct ReadState {
     /// The oldest unread notifications, including those that filters hide.
     func unread(for reader: Reader, only selection: NotificationSelection, upTo limit: Int) -> [BlogNotification] {
         var found: [BlogNotification] = []
-        state.notificationFeed.forEach(of: reader, only: selection, above: lastRead) {
-            if found.count < limit, !isRead($0) { found.append($0) }
+        // Apps expect their count to begin at the marker.
+        let start = selection.channel == .dailyMail ? .zero : lastRead
+        state.notificationFeed.forEach(of: reader, only: selection, above: start, where: { !isRead($0) }) {
+            if found.count < limit { found.append($0) }
             return found.count < limit
         }
         return found

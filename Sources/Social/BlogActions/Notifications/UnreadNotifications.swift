@@ -77,29 +77,36 @@ package struct UnreadNotifications: BlogService {
         }
     }
 
-    /// Notes that the user has opened a post, which may mention or quote them.
-    package func read(post: TupleID, as user: SignedInUser) async {
-        let unread: BlogNotification? = index.read { state in
-            guard let read = ReadState(of: user.name, in: state) else { return nil }
-            return state.notificationFeed.candidates(of: user.name, about: post, from: read.lastRead).first {
-                SeenMentions.kinds.contains($0.kind) && !read.isRead($0)
+    /// Notes that the user has seen posts, which may mention or quote them.
+    func readMentions(in posts: Set<TupleID>, as user: SignedInUser) async {
+        guard !posts.isEmpty else { return }
+        let unread: [NotificationID] = index.read { state in
+            guard let read = ReadState(of: user.name, in: state) else { return [] }
+            return posts.compactMap { post in
+                state.notificationFeed.candidates(of: user.name, about: post, from: read.lastRead).first {
+                    SeenMentions.kinds.contains($0.kind) && !read.isRead($0)
+                }?.id
             }
         }
-        if let unread { await store(.one, unread.id, as: user) }
+        for id in unread {
+            guard await store(.one, id, as: user) else { return }
+        }
     }
 
-    private func store(_ extent: SeenMentions.Extent, _ id: NotificationID, as user: SignedInUser) async {
+    /// Returns whether the write succeeded in time.
+    @discardableResult
+    private func store(_ extent: SeenMentions.Extent, _ id: NotificationID, as user: SignedInUser) async -> Bool {
         let records = index.read { state in
             ReadState(of: user.name, in: state).map {
                 $0.seen.records(adding: extent, id, of: user.name, lastRead: $0.lastRead)
             }
         }
-        guard let (new, obsolete) = records else { return }
+        guard let (new, obsolete) = records else { return false }
         // Another device may have written the same record. Obsolete ones that do not fit go with the next write.
         let removals: [Transaction.Step] = (new + obsolete).prefix(Limits.steps / 2).map {
             .takeIfAny(space: $0.kind.space, .init(exactly: $0.fields))
         }
         let writing = Task { try await database.commit(as: user, groups: [removals + new.map(\.written)]) }
-        _ = try? await writing.value(within: Self.longestWrite)
+        return (try? await writing.value(within: Self.longestWrite)) != nil
     }
 }

@@ -1,66 +1,113 @@
 import BlogIndexing
 import BlogModel
+import BlogStore
 import BlogText
 import Localization
+import TupleSpace
 
-/// Decides which groups the `!words` of a post mean. In doubt it refuses the post, which would otherwise get more readers.
-struct NamedGroups {
-    private let known: [TopicState]
-    private let names: GroupNames
-    private let index: BlogIndex
-    private let author: AccountName
+/// Finds the groups that a post names. A name that does not resolve refuses the post, which would otherwise get more readers.
+struct NamedGroups: BlogService {
+    let database: BlogDatabase
+    let author: Account
+    /// The groups that the post has for other reasons.
+    let context: [GroupID]
 
-    init(of author: AccountName, in index: BlogIndex) {
-        known = index.read { $0.groups.known(to: author) }
-        names = GroupNames(known.map { ($0.id, $0.names) })
-        self.index = index
-        self.author = author
+    /// If the draft's topic is a `!name`, the group replaces it.
+    /// - Returns: also `AudienceSigns.addressesGroup`.
+    func resolve(_ draft: inout Draft, saying text: String) async throws -> (groups: [GroupID], isAddressed: Bool) {
+        let chosen = draft.chosenTopic?.hashtag.flatMap { GroupWord.all(in: $0).first }.flatMap {
+            $0.isExplicit ? $0 : nil
+        }
+        let (written, others) = (words(in: text), words(in: draft.details.warning) + [chosen].compactMap { $0 })
+        let all = written + others
+        // The author may have just joined at another server.
+        let isOutside = context.contains { id in
+            !id.isHashtag && !index.read { $0.groups.isMember(author.name, of: id) }
+        }
+        if isOutside || draft.labelledGroup != nil || all.contains(where: \.isExplicit)
+            || !all.isEmpty && !index.read(\.topicRights.isEmpty)
+        {
+            try await database.catchUp(.linearizable)
+        }
+        guard !all.isEmpty || draft.labelledGroup != nil else { return ([], false) }
+        let found = try resolve(all)
+        if chosen != nil, case let group?? = found.last { draft.topic = group.topic }
+        if let label = draft.labelledGroup {
+            guard let group = try group(named: label, names) else { throw Self.noGroup("!" + label) }
+            return ([group] + found.compactMap { $0 }, true)
+        }
+        let isAddressed = found.indices.contains { place in
+            found[place] != nil
+                && (all[place].isFirst
+                    || place < written.count && text[..<all[place].range.lowerBound].last == "\n"
+                        && text[all[place].range.upperBound...].first?.isNewline != false)
+        }
+        return (found.compactMap { $0 }, isAddressed)
     }
 
-    static func words(in text: String, _ details: PostDetails) -> [String] {
-        GroupWords.all(in: text) + GroupWords.all(in: details.warning)
-    }
-
-    /// - Parameter context: the topics that the post has for other reasons. They decide between groups of the same name.
-    /// - Returns: the group of each word; nil for an ordinary word.
-    func resolve(_ words: [String], context: [GroupID]) throws(BlogError) -> [GroupID?] {
-        lazy var open = GroupNames(
-            index.read { $0.topicRights.all.filter(\.isOpen) }.map { ($0.id, Array($0.names.prefix(1))) })
-        var found: [GroupID?] = []
-        for word in words {
-            let named = names.groups(named: word)
-            let meant = named.union(names.groups(resembling: word))
-            if let id = context.first(where: meant.contains) {
-                found.append(id)
-            } else if meant.isEmpty, !PostTopic("!" + word).isGroup, open.groups(named: word).isEmpty {
-                found.append(nil)
-            } else if own(among: meant).isEmpty {
-                throw BlogError(
-                    .notAllowed, "You are not in the group !\(word). Join it, or remove that word to post for others.")
-            } else if named.count == 1, meant == named {
-                found.append(named.first)
-            } else {
-                throw unclear("!" + word, between: meant)
+    /// The words that may name groups. A person comes before a group of the same name.
+    func words(in text: String) -> [GroupWord] {
+        GroupWord.all(in: text).filter { word in
+            guard word.isMention else { return true }
+            // The signs at its end may be markup or punctuation.
+            let bare = String(word.name.reversed().drop { $0 == "_" || $0 == "-" }.reversed())
+            return index.read {
+                $0.accounts[AccountName(word.name).key] == nil && $0.accounts[AccountName(bare).key] == nil
             }
         }
-        return found
     }
 
-    /// Refuses a text in which a misplaced space may hide the name of one of the author's groups.
-    /// - Parameter topics: those that the post has anyway.
-    func checkDoubts(in text: String, besides topics: [GroupID]) throws(BlogError) {
-        let doubted = names.groups(doubtedIn: text, besides: topics)
-        guard let name = own(among: doubted).map(names.address).min() else { return }
-        throw BlogError(
-            .invalid, "It is not clear whether you mean \(name). Write that name between spaces, without formatting.")
+    /// - Returns: the group of each word; nil for an ordinary word.
+    func resolve(_ words: [GroupWord]) throws(BlogError) -> [GroupID?] {
+        guard !words.isEmpty else { return [] }
+        let names = names
+        return try words.map { word throws(BlogError) in
+            if let group = try group(
+                named: word.name, sign: word.isMention ? "@" : "!", isCasual: !word.isExplicit && !word.isFirst, names)
+            {
+                return group
+            }
+            if word.isExplicit, mustResolve(word, names) { throw Self.noGroup("!" + word.name) }
+            return nil
+        }
     }
 
-    private func own(among ids: Set<GroupID>) -> [TopicState] {
-        known.filter { ids.contains($0.id) && ($0.isMember(author) || $0.posters.contains(author)) }
+    private var names: GroupNames { index.read { $0.groups.names(knownTo: author.name) } }
+
+    private func group(named name: String, sign: String = "!", isCasual: Bool = false, _ names: GroupNames)
+        throws(BlogError) -> GroupID?
+    {
+        switch names.meaning(of: name, in: context, isCasual: isCasual) {
+        case .group(let id): return id
+        case .unknown: return nil
+        case .former: throw Self.noGroup(sign + name)
+        case .unclear(let ids):
+            let choices = index.read { state in ids.compactMap { state.groups[$0] } }.map { group in
+                "!\(group.label.longName)" + (group[.founder].names.first.map { " (@\($0))" } ?? "")
+            }.sorted().joined(separator: ", ")
+            guard ids.count > 1 else {
+                throw BlogError(
+                    .invalid,
+                    "Another member has added you to a group of this name. To post there, write its long name once: \(choices)"
+                )
+            }
+            throw BlogError(
+                .invalid, "It is not clear which group \(sign + name) means. Write one of these: \(choices)")
+        }
     }
 
-    private func unclear(_ name: String, between ids: Set<GroupID>) -> BlogError {
-        let choices = own(among: ids).map(names.address).sorted().joined(separator: ", ")
-        return BlogError(.invalid, "It is not clear which group \(name) means. Write one of these: \(choices)")
+    /// This never depends on the name of a private group that the author does not know.
+    private func mustResolve(_ word: GroupWord, _ names: GroupNames) -> Bool {
+        if names.hasPrivateGroup || PostTopic("!" + word.name).isGroup { return true }
+        let (key, isAddress) = (word.key, word.isFirst && !author.profile.isBot)
+        return index.read { state in
+            state.topicRights.all.contains { $0.isGroup && ($0.isOpen ? $0.label.keys.contains(key) : isAddress) }
+        }
+    }
+
+    private static func noGroup(_ name: String) -> BlogError {
+        BlogError(
+            .notAllowed,
+            "You are in no group called \(name). Correct that name, or put it between backticks if it is only a word.")
     }
 }

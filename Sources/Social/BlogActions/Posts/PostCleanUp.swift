@@ -21,6 +21,7 @@ package struct PostCleanUp: BlogService {
         try await remove(FactKind.details.template(about: .id(remains.post)), BlogSpaces.relations)
         if !canUndo {
             for (template, space) in OwnedLayout.templates(about: remains.post) { try await remove(template, space) }
+            try await remove(GroupPin.template(post: remains.post), BlogSpaces.settings)
         }
         try await pictures.expire(remains.pictures, of: remains.post, by: remains.author, after: picturesStay)
         if !canUndo {

@@ -9,13 +9,10 @@ extension PostScreen {
 
     /// Nil if the post has the right topic, or one that its program chose. Only the author may be told: nobody else may learn that a topic exists.
     static func refusal(ofTopicOf post: Post, in machine: StateMachine) -> Failure? {
-        func isPrivate(_ key: String) -> Bool {
-            machine.has(TopicRight.limits(TopicRight.isPrivate, of: key), in: BlogSpaces.topics)
-        }
         let (hashtags, key) = (PostDetails().hashtags(in: post.message), post.topic.key)
         guard key == PostTopic.none.text || key == hashtags.first.map(Spelling.key) else { return nil }
         let names = PrivateTopicNames(
-            keys: machine.topicKeys(grantedTo: post.user).filter { !PostTopic($0).isGroup && isPrivate($0) })
+            keys: machine.topicKeys(grantedTo: post.user).filter { !PostTopic($0).isGroup && machine.isPrivate($0) })
         var signs = AudienceSigns(by: post.user, .public)
         signs.namedTopics = names.keys(in: post.message, PostDetails(), hashtags: hashtags).map {
             .init(PostTopic($0), isPrivate: true)
@@ -41,30 +38,36 @@ extension PostScreen {
         "The post names a group, but more people would read its tuple. Post it on the pages, with an app or through /api/v1/statuses."
     )
 
-    /// Whether a post has a topic that is reserved for groups, or names another group of its author with `!`.
+    /// Whether a post has a topic that is reserved for groups, or a `!word` that is or may be meant as another group of its author.
     static func namesGroup(_ posts: [Post], of sender: AccountName, in machine: StateMachine) -> Bool {
         if posts.contains(where: { !GroupID(of: $0.topic).isHashtag }) { return true }
         let own = posts.filter { $0.user == sender }
         guard !own.isEmpty else { return false }
-        let names = machine.groupNames(knownTo: sender)
+        let known = machine.groups(knownTo: sender)
+        let hasPrivateGroup = known.contains {
+            machine.isPrivate($0.id.topic)
+                && machine.has(TopicRight.grants(TopicRight.reader, in: $0.id.topic, to: sender), in: BlogSpaces.topics)
+        }
         return own.contains { post in
-            guard names.groups(doubtedIn: post.message, besides: [GroupID(of: post.topic)]).isEmpty else {
-                return true
-            }
-            return Set(GroupWords.all(in: post.message) + GroupWords.all(in: post.topic.text)).contains { word in
-                let meant = names.groups(named: word).union(names.groups(resembling: word))
-                return !meant.isEmpty && !meant.contains(GroupID(of: post.topic))
+            let needsNames = hasPrivateGroup && !machine.isPrivate(post.topic.key)
+            return (GroupWord.all(in: post.message) + GroupWord.all(in: post.topic.text)).contains { word in
+                guard !word.isMention else { return false }
+                let key = word.key
+                let named = known.filter { $0.keys.contains(key) }.map(\.id)
+                return named.isEmpty ? word.isExplicit && needsNames : !named.contains(GroupID(of: post.topic))
             }
         }
     }
 }
 
 extension StateMachine {
-    fileprivate func groupNames(knownTo user: AccountName) -> GroupNames {
-        let ids = topicKeys(grantedTo: user).map(GroupID.init(topic:)).filter {
-            !$0.isHashtag || has(TopicRight.limits(TopicRight.isPrivate, of: $0.topic), in: BlogSpaces.topics)
-        }
-        return GroupNames((ids + [.everybody]).map { ($0, GroupNames.all(of: $0, profile(of: $0))) })
+    fileprivate func isPrivate(_ key: String) -> Bool {
+        has(TopicRight.limits(TopicRight.isPrivate, of: key), in: BlogSpaces.topics)
+    }
+
+    fileprivate func groups(knownTo user: AccountName) -> [GroupLabel] {
+        let ids = topicKeys(grantedTo: user).map(GroupID.init(topic:)).filter { !$0.isHashtag || isPrivate($0.topic) }
+        return (ids + [.everybody]).map { GroupLabel(id: $0, names: profile(of: $0)?.names ?? []) }
     }
 
     private func profile(of id: GroupID) -> GroupProfile? {
@@ -102,7 +105,7 @@ extension WrittenPost {
     /// The post, if it may be meant for a group.
     func postForGroup(readingText: Bool) -> Post? {
         guard case .post(let post) = self else { return nil }
-        return GroupWords.mayBe(in: post.topic.text) || readingText && GroupWords.mayBe(in: post.message) ? post : nil
+        return GroupWord.mayBe(in: post.topic.text) || readingText && GroupWord.mayBe(in: post.message) ? post : nil
     }
 
     /// The post, if its text may name a topic.

@@ -57,14 +57,21 @@ extension PostService {
         try audience(of: try await editable(id, by: user), saying: details.message(message), details, as: user)
     }
 
-    /// A scheduled post's text and visibility, in the form in which an app can schedule it again.
-    package func sourceForApps(of later: ScheduledPost) -> (text: String, visibility: Visibility) {
-        let (audience, draft) = (audience(of: later), later.draft)
-        return (
-            audience.sourceForApps(draft.message, draft.details),
-            audience.visibilityForApps(on: index.read { $0.members.access })
-        )
+    /// A scheduled post as its author will see it.
+    package func content(of later: ScheduledPost) -> PostContent {
+        let (audience, details) = (audience(of: later), later.draft.details)
+        var post = PostContent(
+            topic: audience.privateTopic ?? .none, message: details.message(later.draft.message),
+            visibility: audience.visibility)
+        (post.details, post.isInPrivateTopic) = (details, audience.privateTopic != nil)
+        index.read { state in
+            post.group = audience.group.map { state.groups.label(of: $0, for: later.by) }
+            post.standInVisibility = audience.visibilityForApps(on: state.members.access)
+        }
+        return post
     }
+
+    package func groupNames(of author: AccountName) -> GroupNames { index.read { $0.groups.names(knownTo: author) } }
 
     // MARK: - Defaults
 
@@ -106,6 +113,7 @@ extension PostService {
         draft.topic = destination.topic.text
         draft.visibility = destination.audience.visibility
         draft.details.isMembersOnly = destination.audience.isMembersOnly
+        draft.details.goesToAllMembers = destination.goesToAllMembers
         return (destination, parent, words)
     }
 
@@ -118,30 +126,11 @@ extension PostService {
         let quoted = try await checkQuote(in: &draft, as: user)
         let words = Self.ownText(draft.message, draft.details, quoting: draft.quoted?.post)
         let context = [draft.chosenTopic, parent?.topic, quoted?.original.post.topic].compactMap { $0 }
-        let groups = try await groups(namedIn: &draft, words, context: context, by: user)
-        return (signs(of: draft, words, in: groups, answering: parent, quoting: quoted, by: user), parent, words)
-    }
-
-    /// The groups that a draft names with `!`. If its topic is such a name, the group replaces it.
-    private func groups(namedIn draft: inout Draft, _ text: String, context: [PostTopic], by user: SignedInUser)
-        async throws -> [GroupID]
-    {
-        guard !draft.isTopicFinal else { return [] }
-        // The author may have just joined at another server.
-        let isOutside = context.compactMap(\.group).contains { id in
-            !index.read { $0.groups.isMember(user.name, of: id) }
-        }
-        let chosen = draft.chosenTopic?.hashtag.flatMap { GroupWords.all(in: $0).first }
-        let words = NamedGroups.words(in: text, draft.details) + [chosen].compactMap { $0 }
-        if isOutside || !words.isEmpty { try await database.catchUp(.linearizable) }
-        guard !words.isEmpty || GroupWords.mayBe(in: text) else { return [] }
-        let (named, topics) = (
-            NamedGroups(of: user.name, in: index), context.map(GroupID.init(of:)) + draft.originals.compactMap(\.group)
-        )
-        let found = try named.resolve(words, context: topics)
-        try named.checkDoubts(in: text, besides: topics + found.compactMap { $0 })
-        if chosen != nil, case let group?? = found.last { draft.topic = group.topic }
-        return found.compactMap { $0 }
+        let named = NamedGroups(database: database, author: user.account, context: context.map(GroupID.init(of:)))
+        let (groups, isAddressed) = draft.isTopicFinal ? ([], false) : try await named.resolve(&draft, saying: words)
+        var signs = signs(of: draft, words, in: groups, answering: parent, quoting: quoted, by: user)
+        signs.addressesGroup = isAddressed
+        return (signs, parent, words)
     }
 
     private func signs(
@@ -152,28 +141,38 @@ extension PostService {
         signs.isMembersOnly = draft.details.isMembersOnly
         signs.isImported = draft.written != nil
         signs.reachesParent = parent != nil && draft.reachesParent
-        signs.originals = draft.originals.map(resolved)
+        (signs.isStored, signs.decided) = (draft.isStored, draft.decided.map(resolved))
         let readsTopics = draft.topic == nil || !draft.isTopicFinal && index.read { !$0.topicRights.isEmpty }
         let hashtags = readsTopics ? draft.details.hashtags(in: words) : []
         if readsTopics { signs.namedTopics = privateTopics(in: words, draft.details, hashtags, of: user) }
+        let deliversToAll = database.offers(.postsToAllMembers)
         index.read { state in
             func topic(_ name: PostTopic) -> AudienceSigns.Topic { state.topic(name.text, for: user) }
             signs.namedTopics += groups.map { state.topic($0.topic, for: user) }
-            signs.isSiteClosed = state.members.access == .closed
+            signs.access = state.members.access
             signs.federates = state.federation.isOn
             signs.chosenTopic = draft.chosenTopic.map(topic)
             signs.hashtag = hashtags.lazy.map { PostTopic($0) }.map(topic).first { !$0.isPrivate }
             signs.defaultTopic = topic(.none)
-            signs.originalTopics = draft.originals.compactMap(\.privateTopic).map(topic)
+            signs.decidedTopic = draft.decided?.privateTopic.map(topic)
             signs.parent = parent.map {
                 .init(by: $0.user, $0.visibility, isMembersOnly: $0.isMembersOnly, in: topic($0.topic))
+            }
+            if let everybody = state.groups[.everybody] {
+                signs.reachesAllMembers = deliversToAll && everybody.mayPost(user)
+                if parent?.limited?.details.goesToAllMembers == true, !signs.reachesAllMembers {
+                    signs.parent?.isAnnouncement = everybody.settings.onlyOwnersPost
+                }
             }
             if let (_, author, post) = quoted?.original {
                 signs.quoted = .init(
                     by: author.name, post.visibility, isMembersOnly: post.details.isMembersOnly, in: topic(post.topic))
             }
         }
-        if signs.needsMentions { signs.mentioned = mentioned(in: draft.details.message(words), draft.details) }
+        if signs.needsMentions {
+            let (known, unknown) = mentions(in: draft.details.message(words), draft.details)
+            (signs.mentioned, signs.unknownName) = (known, unknown.first)
+        }
         return signs
     }
 
@@ -183,11 +182,12 @@ extension PostService {
     {
         let old = index.read { $0.details(of: post.id) } ?? PostDetails()
         let people = post.limited?.audience ?? []
-        let (former, named) = (mentioned(in: post.message, old), mentioned(in: message, details))
+        let (former, (named, unknown)) = (mentions(in: post.message, old), mentions(in: message, details))
         let formerTopics = privateTopics(in: post.message, old, old.hashtags(in: post.message), of: user)
         var added = AudienceSigns(by: user.name, post.visibility)
         // A name may have had no owner when it was written. Its owner must not get the post because something else has changed.
-        added.mentioned = named.filter { !former.contains($0) }
+        added.mentioned = named.filter { !former.known.contains($0) }
+        added.unknownName = unknown.first { !former.unknown.contains($0) }
         added.namedTopics = privateTopics(in: message, details, details.hashtags(in: message), of: user)
             .filter { !formerTopics.contains($0) }
         added.namedTopics += try groups(addedTo: post, old, by: message, details, as: user)
@@ -217,11 +217,10 @@ extension PostService {
         if own.isPrivate, !own.mayPost, !index.read({ $0.groups.isMember(user.name, of: GroupID(of: post.topic)) }) {
             throw AudienceRefusal.mayNotPost(own.name).problem { $0 }
         }
-        let former = Set(NamedGroups.words(in: post.message, old))
-        let words = NamedGroups.words(in: details.ownText(of: message), details).filter { !former.contains($0) }
-        guard !words.isEmpty else { return [] }
-        let groups = try NamedGroups(of: user.name, in: index).resolve(words, context: [GroupID(of: post.topic)])
-            .compactMap { $0 }
+        let named = NamedGroups(database: database, author: user.account, context: [GroupID(of: post.topic)])
+        let former = Set([old.ownText(of: post.message), old.warning].flatMap(named.words).map(\.key))
+        let words = [details.ownText(of: message), details.warning].flatMap(named.words)
+        let groups = try named.resolve(words.filter { !former.contains($0.key) }).compactMap { $0 }
         return index.read { state in groups.map { state.topic($0.topic, for: user) } }
     }
 

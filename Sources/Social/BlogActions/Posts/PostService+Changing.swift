@@ -11,24 +11,84 @@ import TupleSpace
 /// Changes to existing posts.
 extension PostService {
     /// The post keeps its id and place, and its earlier versions stay readable.
-    /// - Parameter replan: changes the plan of an event. Whatever `details` says, an event stays one, and no other post becomes one.
-    package func edit(
-        _ id: TupleID, _ message: String, _ details: PostDetails, as user: SignedInUser,
-        replan: (EventPlan) throws -> EventPlan = { $0 }
-    ) async throws {
+    /// Whatever `details` says, an event keeps its plan, and no other post becomes an event.
+    package func edit(_ id: TupleID, _ message: String, _ details: PostDetails, as user: SignedInUser) async throws {
         try await retryingOnConflict {
             let post = try await editable(id, by: user)
             var details = details
-            if let plan = post.limited?.details.event {
-                details.question = .event(try replan(plan))
+            if var plan = post.limited?.details.event {
+                if message != post.limited?.details.ownText(of: post.message) { plan.announcer = nil }
+                details.question = .event(plan)
             } else if details.event != nil {
                 throw BlogError(.invalid, "A post cannot become an event. Post a new event instead.")
             }
-            try await editOnce(post, message, details, as: user)
+            guard let new = try await edited(post, message, details, as: user) else { return }
+            try await save(new, over: post, [], as: user, by: .author)
         }
     }
 
-    private func editOnce(_ post: Post, _ message: String, _ details: PostDetails, as user: SignedInUser) async throws {
+    /// Moves, cancels or reinstates an event, for its author or an owner of its group.
+    /// - Parameter text: nil keeps the words. Only the author may change them.
+    package func reviseEvent(
+        _ id: TupleID, saying text: String?, as user: SignedInUser, _ replan: (EventPlan) throws -> EventPlan
+    ) async throws {
+        try await retryingOnConflict {
+            let (post, right) = try await lookedAfter(id, by: user)
+            guard var details = post.limited?.details, let former = details.event else { throw BlogError.noPost }
+            guard right.isAuthor || text == nil else {
+                throw BlogError(.notAllowed, "Only the author can change a post.")
+            }
+            let words = details.ownText(of: post.message)
+            var plan = try replan(former)
+            guard plan != former || text ?? words != words else { return }
+            let (wasWeekly, isWeekly) = (former.occasion.isWeekly, plan.occasion.isWeekly)
+            // The next dates are posts in the author's name.
+            guard right.isAuthor || wasWeekly || !isWeekly else {
+                throw BlogError(.notAllowed, "Only the author can change a post.")
+            }
+            let change = database.offers(.eventNews) ? EventNews.Change(from: former, to: plan) : nil
+            // Beginning or ending a series changes nothing for the guests of this date.
+            let isOnlySeries = wasWeekly != isWeekly && text ?? words == words
+            plan.announcer = change != nil || isOnlySeries ? user.name : nil
+            if database.offers(.eventNews), !plan.isOnSameDay(as: former) {
+                plan.askedAfter = index.read { $0.events.newestAnswer(to: id) }
+            }
+            details.question = .event(plan)
+            let new =
+                try await right.isAuthor
+                ? edited(post, text ?? words, details, as: user) : replanned(post, words, details, as: user)
+            guard let new else { return }
+            let news = change.flatMap {
+                EventAnnouncer(database: database).step(toAnnounce: $0, of: new.post, by: user)
+            }
+            let end = isWeekly ? nil : SeriesEnd(of: id, database)
+            try await save(new, over: post, [news].compactMap { $0 }, as: user, by: right)
+            await end?.tell(except: user.name)
+            if !wasWeekly { await SeriesEnd(of: id, database)?.withdraw() }
+        }
+    }
+
+    private typealias Version = (post: Post, details: PostDetails)
+
+    /// An owner's version of an event. The author's words are not checked again, because newer rules must not prevent a cancellation.
+    private func replanned(_ post: Post, _ words: String, _ details: PostDetails, as user: SignedInUser) async throws
+        -> Version?
+    {
+        var new = post
+        new.limited?.details = details
+        if let place = details.event?.occasion.place, place != post.limited?.details.event?.occasion.place {
+            var written = new
+            (written.user, written.message) = (user.name, place)
+            try await database.checkForSpam(written, PostDetails())
+        }
+        new.message = details.message(words)
+        return (new, details)
+    }
+
+    /// The author's version of a post; nil if nothing changes.
+    private func edited(_ post: Post, _ message: String, _ details: PostDetails, as user: SignedInUser) async throws
+        -> Version?
+    {
         let id = post.id
         let old = index.read { $0.details(of: id) } ?? PostDetails()
         var (new, details) = (post, details)
@@ -36,8 +96,8 @@ extension PostService {
         (details.application, details.replyRule, details.needsQuoteApproval) = (
             old.application, old.replyRule, old.needsQuoteApproval
         )
-        details.replySeal = old.replySeal
-        details.isMembersOnly = post.isMembersOnly
+        (details.replySeal, details.news) = (old.replySeal, old.news)
+        (details.isMembersOnly, details.goesToAllMembers) = (post.isMembersOnly, old.goesToAllMembers)
         // The post may be from a time with a higher limit.
         let length = PostRules.length(
             of: old.ownText(of: post.message, quoting: index.read { $0.quoted(by: id) }))
@@ -54,8 +114,9 @@ extension PostService {
         if details.attachments.contains(where: { !old.attachments.map(\.id).contains($0.id) }) {
             try details.checkPlayers()
         }
-        guard post.message != new.message || old != details else { return }
+        guard post.message != new.message || old != details else { return nil }
         let audience = try audience(of: post, saying: new.message, details, as: user)
+        try Self.check(audience, canDownloadFilesOf: details)
         if post.message != new.message || old.isMarkdown != details.isMarkdown {
             try UnclearNames.check(new, details, by: user, in: index)
         }
@@ -67,9 +128,20 @@ extension PostService {
             // Clients that do not support content warnings must not receive the hidden text.
             new.limited = LimitedPost(tuple: .zero, details: details)
         }
+        return (new, details)
+    }
+
+    /// - Parameter further: steps for the same transaction.
+    private func save(
+        _ version: Version, over post: Post, _ further: [Transaction.Step], as user: SignedInUser, by right: PostRight
+    ) async throws {
+        let (id, (new, details)) = (post.id, version)
+        let old = index.read { $0.details(of: id) } ?? PostDetails()
         // Save the old version first, so that nothing is lost if the server crashes here.
-        let edit = Fact.edit(by: user.name, post: id, message: post.message, old)
-        var steps: [Transaction.Step] = [.write(edit.fields, to: edit.space)]
+        let edit = Fact.edit(by: post.user, post: id, message: post.message, old)
+        var steps: [Transaction.Step] = right.checks + [.write(edit.fields, to: edit.space)] + further
+        // An owner changes neither pictures nor options.
+        guard right.isAuthor else { return try await replace(post, by: new, steps, as: user, atLeast: right.role) }
         if post.limited == nil, old != details {
             let former = Fact.details(by: user.name, post: id, old)
             steps.append(.takeIfAny(space: former.space, .init(former.template)))
@@ -90,21 +162,33 @@ extension PostService {
     /// - Parameter correct: must keep the plan's `lines`. It returns nil to change nothing.
     package func correctEvent(_ id: TupleID, _: JobPermit, _ correct: (EventPlan) -> EventPlan?) async throws {
         let space = BlogSpaces.limited
-        guard let tuple = index.read({ $0.limited.tuple(of: id) }),
-            let stored = try await server.readAll(LimitedPost.template, from: space, page: Page(only: tuple)).tuples
-                .first,
+        guard let stored = try await limitedTuple(of: id),
             var post = Post(stored, in: space), let plan = post.limited?.details.event.flatMap(correct)
         else { return }
         post.limited?.details.question = .event(plan)
         var transaction = BlogTransaction().charged(to: post.user).essential
         let found = transaction.replace(Template(exactly: stored.tuple.fields), in: space, with: post.fields)
         // The step may find an equal event, which needs the same correction.
-        transaction.federate(.correct(id, by: post.user, tuple == id ? found : nil))
+        transaction.federate(.correct(id, by: post.user, stored.id == id ? found : nil))
         do {
             try await database.commit(transaction)
         } catch let failure as Failure where failure.code == .statementFailed {
             // The author or another server was faster. The next search examines the result.
         }
+    }
+
+    /// Reads a limited post, whoever may see it.
+    func limitedTuple(of id: TupleID) async throws -> StoredTuple? {
+        guard let tuple = index.read({ $0.limited.tuple(of: id) }) else { return nil }
+        return try await server.readAll(LimitedPost.template, from: BlogSpaces.limited, page: Page(only: tuple)).tuples
+            .first
+    }
+
+    func lookedAfter(_ id: TupleID, by user: SignedInUser) async throws -> (Post, PostRight) {
+        guard let post = try await timelines.posts([id], for: user.reader).first ?? nil else { throw BlogError.noPost }
+        guard let right = PostRight(of: user, to: post, in: index) else { throw PostRight.refusal }
+        if !right.isAuthor { try database.require(.ownersOfPosts) }
+        return (post, right)
     }
 
     func editable(_ id: TupleID, by user: SignedInUser) async throws -> Post {
@@ -170,20 +254,28 @@ extension PostService {
     }
 
     /// - Parameter steps: done in the same transaction if possible, and before the replacement otherwise.
-    private func replace(_ post: Post, by new: Post, _ steps: [Transaction.Step], as user: SignedInUser) async throws {
+    private func replace(
+        _ post: Post, by new: Post, _ steps: [Transaction.Step], as user: SignedInUser,
+        atLeast role: Account.Role = .user
+    ) async throws {
+        func action(_ version: Post?) -> LocalAction {
+            post.user == user.name ? .edit(post.id, newVersion: version) : .correct(post.id, by: post.user, nil)
+        }
         // The server writes limited posts for their authors.
         let isPlain = new.limited == nil
         if !isPlain { try await checkRoom(of: user) }
         var transaction =
-            try isPlain ? BlogTransaction(as: user, steps) : BlogTransaction(for: user, atLeast: .user, steps)
+            try isPlain ? BlogTransaction(as: user, steps) : BlogTransaction(for: user, atLeast: role, steps)
+        if let announcement = index.read({ $0.announcements[post.id] }) {
+            transaction.reword(announcement, to: new.message, at: clock.now)
+        }
         guard let found = try await onlyOne(post) else {
-            let action = LocalAction.edit(post.id, newVersion: nil)
-            transaction.federate(action)
+            transaction.federate(action(nil))
             try await database.commit(transaction)
             let store =
                 isPlain ? database.store.acting(as: .user(user.name.text)) : database.server(chargingTo: user.name)
             try await replace(post, by: new, in: store)
-            return try await database.federateAgain(action, as: user)
+            return try await database.federateAgain(action(nil), as: user)
         }
         if post.space == new.space {
             transaction.replace(found, in: post.space, with: new.fields)
@@ -191,7 +283,7 @@ extension PostService {
             transaction.add(.take(space: post.space, .init(found)))
             transaction.add(.write(new.fields, to: new.space))
         }
-        transaction.federate(.edit(post.id, newVersion: isPlain ? nil : new))
+        transaction.federate(action(isPlain ? nil : new))
         do {
             try await database.commit(transaction)
         } catch let failure as Failure where failure.code == .statementFailed { throw PostHasChanged(post: post) }

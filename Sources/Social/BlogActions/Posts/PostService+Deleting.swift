@@ -25,14 +25,33 @@ extension PostService {
     package func delete(
         _ id: TupleID, canUndo: Bool = false, isNoted: Bool = true, rules: [Int] = [], as user: SignedInUser
     ) async throws -> Post {
-        let guests = EventGuests(database: database)
-        let expected = guests.expected(at: id)
-        let post = try await retryingOnConflict {
+        try await retryingOnConflict {
             try await deleteOnce(id, canUndo: canUndo, isNoted: isNoted, rules: rules, as: user)
         }
-        await guests.tell(expected, that: post, isDeleted: true, isByAuthor: post.user == user.name)
-        return post
     }
+
+    /// Deletes a post for its author, or for an owner of its group. The staff's records get nothing of a group's post.
+    package func remove(_ id: TupleID, canUndo: Bool = false, as user: SignedInUser) async throws {
+        _ = try await retryingOnConflict {
+            let (post, right) = try await lookedAfter(id, by: user)
+            // Admins remove a post for all members as moderators, so that its author can appeal.
+            guard let group = right.group, group != .everybody else {
+                let steps = right.isAuthor ? [] : try await stepsToModerate(post, isNoted: true, rules: [], as: user)
+                return try await erase(post, canUndo: canUndo, steps, as: user, atLeast: right.role)
+            }
+            var steps = right.checks
+            if right.role == .admin { steps.append(.auditEntry("delete", user.name, post.user, "\(id)")) }
+            if index.read({ $0.accounts[post.user.key]?.name == post.user }) {
+                let text = index.read { $0.groups[group]?.label }?.hidingNames(in: post.message) ?? post.message
+                let excerpt = String(text.unicodeScalars.prefix(Self.noticeLength))
+                steps += AccountEvent.removedByOwner.steps(toTell: post.user, key: id, excerpt)
+            }
+            return try await erase(post, canUndo: canUndo, steps, as: user, atLeast: right.role)
+        }
+    }
+
+    /// The characters of a removed post that its author's notice repeats.
+    private static let noticeLength = 100
 
     /// Deletes a post for an author who need not be signed in.
     /// - Parameter guarded: replaces the check of the session.
@@ -50,38 +69,56 @@ extension PostService {
         authorizedBy guarded: Transaction.Guard? = nil, checking checks: [Transaction.Step] = []
     ) async throws -> Post {
         // Moderators may delete reported posts that were not addressed to them. So read the post as its author.
-        let mayModerate = user.role >= .moderator && (user.session.kind != .application || user.isModerating)
+        let mayModerate = user.mayModeratePosts
         let reader = mayModerate ? index.read { $0.author(ofPost: id) } ?? user.name : user.name
         guard let post = try await timelines.posts([id], for: .member(reader)).first ?? nil else {
             throw BlogError.noPost
         }
         let isOwn = post.user == user.name
+        guard isOwn || mayModerate else { throw BlogError(.notAllowed, "Only the author can delete a post.") }
+        let steps = isOwn ? [] : try await stepsToModerate(post, isNoted: isNoted, rules: rules, as: user)
+        return try await erase(
+            post, canUndo: canUndo, checks + steps, as: user, atLeast: isOwn ? .user : .moderator, authorizedBy: guarded
+        )
+    }
+
+    private func stepsToModerate(_ post: Post, isNoted: Bool, rules: [Int], as user: SignedInUser) async throws
+        -> [Transaction.Step]
+    {
         var steps: [Transaction.Step] = []
-        if !isOwn {
-            guard mayModerate else {
-                throw BlogError(.notAllowed, "Only the author can delete a post.")
-            }
-            if let author = try await database.currentAccount(post.user), author.name == post.user {
-                try user.checkMayModerate(author)
-                let template = Account.layout.template([
-                    .key: .string(author.name.key), .name: .name(author.name), .role: .string(author.role.rawValue),
-                ])
-                steps.append(.read(space: BlogSpaces.accounts, .init(template)))
-            }
-            if isNoted { steps.append(.auditEntry("delete", user.name, post.user, "\(id)")) }
-            if isNoted { steps += try await database.steps(toTellOfDeleting: post, rules: rules, by: user.name) }
-            // Otherwise, the post would be fetched again with its thread.
-            if let uri = post.limited?.remote?.uri {
-                steps += FederationMark.steps(
-                    toMarkDeleted: uri, for: .milliseconds(FederationLimits.moderatedPostMilliseconds))
-            }
+        if let author = try await database.currentAccount(post.user), author.name == post.user {
+            try user.checkMayModerate(author)
+            let template = Account.layout.template([
+                .key: .string(author.name.key), .name: .name(author.name), .role: .string(author.role.rawValue),
+            ])
+            steps.append(.read(space: BlogSpaces.accounts, .init(template)))
         }
+        if isNoted { steps.append(.auditEntry("delete", user.name, post.user, "\(post.id)")) }
+        if isNoted { steps += try await database.steps(toTellOfDeleting: post, rules: rules, by: user.name) }
+        // Otherwise, the post would be fetched again with its thread.
+        if let uri = post.limited?.remote?.uri {
+            steps += FederationMark.steps(
+                toMarkDeleted: uri, for: .milliseconds(FederationLimits.moderatedPostMilliseconds))
+        }
+        return steps
+    }
+
+    /// - Parameter steps: they check the user's right, and tell the author.
+    private func erase(
+        _ post: Post, canUndo: Bool, _ steps: [Transaction.Step], as user: SignedInUser, atLeast role: Account.Role,
+        authorizedBy guarded: Transaction.Guard? = nil
+    ) async throws -> Post {
+        let (id, isOwn) = (post.id, post.user == user.name)
         let details = index.read { $0.details(of: id) } ?? PostDetails()
         let remains = PostRemains(post: id, author: post.user, pictures: details.attachments.map(\.id))
-        let role: Account.Role = isOwn ? .user : .moderator
+        let announcer = EventAnnouncer(database: database)
+        let listeners = announcer.listeners(of: id, to: user.name)
+        let seriesEnd = SeriesEnd(of: id, database)
+        var news = listeners.isEmpty ? nil : announcer.step(toAnnounce: .cancelled, of: post, hasTitle: isOwn, by: user)
+        let steps = steps + (post.group == .everybody ? [Announcement.removal(ofPost: id)] : [])
         func remove(keeping copy: Transaction.Step? = nil, _ record: [Transaction.Step]) async throws {
             let transaction = try BlogTransaction(
-                for: user, atLeast: role, authorizedBy: guarded, checks + steps + [copy].compactMap { $0 } + record,
+                for: user, atLeast: role, authorizedBy: guarded, steps + [copy, news].compactMap { $0 } + record,
                 federating: .delete(post.id, by: post.user, canUndo: copy != nil))
             try await take(post, in: copy == nil ? transaction.essential : transaction)
         }
@@ -95,7 +132,12 @@ extension PostService {
             isKept = try await Self.fits { try await remove(keeping: copy, [remains.written]) }
         }
         // Deleting must work when there is no room for the copy, or even for the record.
-        if !isKept, try await !Self.fits({ try await remove([remains.written]) }) { try await remove([]) }
+        if !isKept, try await !Self.fits({ try await remove([remains.written]) }) {
+            news = nil
+            try await remove([])
+        }
+        await announcer.tell(listeners, of: post, isGone: true, announcedBy: news == nil ? nil : user.name)
+        await seriesEnd?.tell()
         if post.limited != nil {
             // If a server crashed while it added a warning, the old tuple or a second one may be left.
             _ = try await server.take(id, from: BlogSpaces.posts)
@@ -149,8 +191,15 @@ extension PostService {
             .absent(space: BlogSpaces.limited, .init(LimitedPost.template(called: id))),
             .write(fields, to: BlogSpaces.limited),
         ]
-        if author != user.name { steps.append(.auditEntry("restore", user.name, author, "\(id)")) }
-        if author != user.name { steps += try await database.steps(toForgetDeleting: id, of: author) }
+        let post = Post(StoredTuple(id: id, tuple: Tuple(fields)), in: BlogSpaces.limited)
+        let right = post.flatMap { PostRight(of: user, to: $0, in: index) }
+        let role = right?.role ?? .moderator
+        guard user.role >= role else { throw PostRight.refusal }
+        if author != user.name {
+            let decisions = try await database.steps(toForgetDeleting: id, of: author)
+            if role > .user || !decisions.isEmpty { steps.append(.auditEntry("restore", user.name, author, "\(id)")) }
+            steps += (right?.checks ?? []) + decisions + [AccountEvent.removedByOwner.withdrawal(from: author, key: id)]
+        }
         // Keep the pictures, likes and replies first. If the server crashes here, the user can try again.
         let images = kept[4].entries.map { PostDetails($0).attachments.map(\.id) } ?? []
         let remains = PostRemains(post: id, author: author, pictures: images)
@@ -159,7 +208,7 @@ extension PostService {
         do {
             try await database.commit(
                 BlogTransaction(
-                    for: user, atLeast: author == user.name ? .user : .moderator, steps,
+                    for: user, atLeast: role, steps,
                     federating: .restore(id, by: author)))
         } catch {
             // Let the pictures, likes and replies expire after all, unless a second click has already restored the
@@ -170,13 +219,20 @@ extension PostService {
             if let failure = error as? Failure, failure.code == .statementFailed { throw isGone }
             throw error
         }
-        let guests = EventGuests(database: database)
-        if let post = Post(StoredTuple(id: id, tuple: Tuple(fields)), in: BlogSpaces.limited) {
-            await guests.tell(guests.expected(at: id), that: post, isDeleted: false, isByAuthor: author == user.name)
-        }
+        await SeriesEnd(of: id, database)?.withdraw()
+        if let post { try await announceReturn(of: post, as: user) }
         if try await wasDeletionFederated(id, by: author) {
             await database.tell(author, of: .restoredOnlyHere, key: id.rawValue)
         }
+    }
+
+    private func announceReturn(of event: Post, as user: SignedInUser) async throws {
+        let announcer = EventAnnouncer(database: database)
+        let listeners = announcer.listeners(of: event.id, to: user.name)
+        guard !listeners.isEmpty else { return }
+        let news = announcer.step(toAnnounce: .reinstated, of: event, by: user)
+        if let news { try await database.commit(BlogTransaction(for: user, [news], federating: .nothing).essential) }
+        await announcer.tell(listeners, of: event, isGone: false, announcedBy: news == nil ? nil : user.name)
     }
 
     private func wasDeletionFederated(_ id: TupleID, by author: AccountName) async throws -> Bool {
@@ -189,9 +245,7 @@ extension PostService {
         // Before the space was closed, anybody could have written such a tuple.
         guard await database.canUseLimited() else { return nil }
         let template = LimitedPost.deletedLayout.template([.id: .id(id), .deleter: .name(user.name)])
-        return try await server.read(
-            template, from: BlogSpaces.limited, timeout: .none, consistency: .linearizable
-        ).tuple?.tuple.fields
+        return try await database.read(template, from: BlogSpaces.limited, lasting: undoWindow)?.tuple.fields
     }
 }
 

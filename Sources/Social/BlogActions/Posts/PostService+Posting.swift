@@ -17,10 +17,11 @@ extension PostService {
     }
 
     /// - Parameter guarded: replaces the check of the user's session.
+    /// - Parameter further: steps for the transaction of an event.
     /// - Returns: the post as its author sees it.
     package func publish(
         _ draft: Draft, as user: SignedInUser, key: IdempotencyKey? = nil,
-        authorizedBy guarded: Transaction.Guard? = nil
+        authorizedBy guarded: Transaction.Guard? = nil, further: [Transaction.Step] = []
     ) async throws -> Status {
         // Nobody waits for a scheduled post. Its author is notified if it cannot be delivered.
         if draft.written == nil, guarded == nil, !draft.details.isMembersOnly {
@@ -31,8 +32,9 @@ extension PostService {
         let images = draft.details.attachments.map(\.id)
         // The pictures of a scheduled post are permanent already, and other servers may be publishing the same post.
         post.id = try await pictures.holding(guarded == nil ? images : [], of: user) { [post, draft] in
-            try await write(post, draft, answering: parent, as: user, key: key, authorizedBy: guarded)
+            try await write(post, draft, answering: parent, as: user, key: key, authorizedBy: guarded, further)
         }
+        if guarded == nil, draft.details.event != nil { await SeriesEnd(of: post.id, database)?.withdraw() }
         // If the app sent the post twice, it also uploaded the pictures twice. Drop the second copies.
         if !images.isEmpty, let shown = index.read({ $0.details(of: post.id)?.attachments }) {
             let others = images.filter { image in !shown.contains { $0.id == image } }
@@ -56,7 +58,10 @@ extension PostService {
         try check(draft.details)
         try draft.details.event?.occasion.check(now: clock.now)
         // An imported post keeps all its attachments.
-        if draft.written == nil { try draft.details.checkPlayers() }
+        if draft.written == nil {
+            try draft.details.checkPlayers()
+            try Self.check(audience, canDownloadFilesOf: draft.details)
+        }
         let message = draft.details.message(draft.quoted?.added(to: words) ?? words)
         var post = Post(id: .zero, user: user.name, topic: topic, message: message)
         post.limited = try await limits(of: draft, message, at: destination)
@@ -82,6 +87,9 @@ extension PostService {
         try UnclearNames.check(post, draft.details, by: user, in: index)
         try await database.checkForSpam(post, draft.details)
         if post.limited != nil { try await checkRoom(of: user) }
+        if audience.kind == .group, !post.isBackfilled, let group = audience.group {
+            try await FirstPost(database: database).prepare(in: group, isReply: parent != nil, by: user)
+        }
         return (post, parent, draft, audience)
     }
 
@@ -149,9 +157,15 @@ extension PostService {
 
     /// The local users whom a message mentions, and remote users by their full names. These need not be known yet.
     package func mentioned(in message: String, _ details: PostDetails) -> [AccountName] {
-        let parts = details.parts(of: message)
-        return index.read { state in
-            parts.compactMap { part in
+        mentions(in: message, details).known
+    }
+
+    /// - Returns: also the names that reach nobody.
+    func mentions(in message: String, _ details: PostDetails) -> (known: [AccountName], unknown: [AccountName]) {
+        let all = details.parts(of: message)
+        let parts = all.filter(\.isMention)
+        let found: [AccountName?] = index.read { state in
+            parts.map { part in
                 switch part {
                 case .mention(let name): return state.accounts[AccountName(name).key]?.name
                 case .handle(let name, let host):
@@ -164,12 +178,34 @@ extension PostService {
                 }
             }
         }
+        let unknown = zip(parts, found).compactMap { $1 == nil ? $0.accountName : nil }
+        return (found.compactMap { $0 }, unknown + malformedNames(in: all))
+    }
+
+    /// `@bob-can` is no mention at all, but its author means one. So does somebody who begins with `@ bob`.
+    private func malformedNames(in parts: [MessagePart]) -> [AccountName] {
+        parts.enumerated().flatMap { place, part -> [AccountName] in
+            guard case .text(let text) = part, text.utf8.contains(UInt8(ascii: "@")) else { return [] }
+            let prose = text.split(separator: "`", omittingEmptySubsequences: false).enumerated().filter {
+                $0.offset.isMultiple(of: 2)
+            }
+            let words = prose.flatMap { $0.element.split { $0.isWhitespace || ",;:!?()[]\"“”„«»".contains($0) } }
+            if place == 0, words.first == "@", let name = words.dropFirst().first,
+                index.read({ $0.accounts[AccountName(name).key] != nil })
+            {
+                return [AccountName(" " + name)]
+            }
+            return words.filter { word in
+                let name = word.dropFirst()
+                return word.first == "@" && name.drop { $0.isNumber || $0 == "_" }.first?.isLetter == true
+            }.map { AccountName($0.dropFirst()) }
+        }
     }
 
     /// - Returns: the post's id.
     private func write(
         _ post: Post, _ draft: Draft, answering parent: Post?, as user: SignedInUser, key: IdempotencyKey?,
-        authorizedBy guarded: Transaction.Guard?
+        authorizedBy guarded: Transaction.Guard?, _ further: [Transaction.Step]
     ) async throws -> TupleID {
         let showing = PictureService.steps(toShow: draft.details.attachments.map(\.id), by: user.name)
         guard post.limited != nil else {
@@ -188,7 +224,7 @@ extension PostService {
         if let time = draft.written {
             return try await write(post, of: draft, from: time, answering: parent, rights, showing, as: user)
         }
-        var transaction = try BlogTransaction(for: user, atLeast: .user, authorizedBy: guarded, rights)
+        var transaction = try BlogTransaction(for: user, atLeast: .user, authorizedBy: guarded, rights + further)
         let written = Self.add(post, of: draft, answering: parent, to: &transaction)
         transaction.add(contentsOf: showing)
         transaction.federate(.post(post, written, quoting: draft.quoted?.post))
@@ -258,11 +294,21 @@ extension PostService {
         return written
     }
 
+    /// Remote people cannot sign in here, so they get only the PDFs that visitors get.
+    static func check(_ audience: Audience, canDownloadFilesOf details: PostDetails) throws(BlogError) {
+        guard details.attachments.contains(where: { $0.kind == .pdf }), audience.visibility.isClosed,
+            audience.people.contains(where: \.isRemote)
+        else { return }
+        throw BlogError(
+            .invalid, "People on other instances can open a PDF only in a public post. Remove the file or their names.")
+    }
+
     func check(_ details: PostDetails) throws {
         if details.isMarkdown || details.replyRule != nil { try database.require(.richPosts) }
         try details.checkLimits()
         if details.event != nil {
             try database.require(.events)
+            if details.event?.occasion.isWeekly == true { try database.require(.weeklyEvents) }
             guard details.attachments.isEmpty else {
                 throw BlogError(.invalid, "An event cannot have pictures. Add them in a reply.")
             }

@@ -2,6 +2,7 @@ import BlogIndexing
 import BlogJobs
 import BlogMedia
 import BlogModel
+import BlogSignIn
 import BlogStore
 import BlogText
 import Localization
@@ -22,6 +23,8 @@ extension PostService {
         let (post, _, _, audience) = try await prepare(draft, as: user)
         _ = try steps(toCheck: user, mayPostTo: post.topic)
         draft.topic = post.topic.text
+        // A reply that becomes a message is for the parent's author.
+        if audience.kind == .people, draft.visibility != .direct { draft.addressesParent = true }
         draft.visibility = audience.visibility
         draft.details.isMembersOnly = audience.isMembersOnly
         // The change of `time` moves the end of the poll, so that it will be open as long as it would be now.
@@ -130,10 +133,11 @@ extension PostService {
                 index.enqueue(scheduledPost: id, at: now + .seconds(2))
                 return false
             }
-            guard let account = try await database.currentAccount(later.by) else {
+            guard let author = try await database.currentAccount(later.by) else {
                 _ = try await server.take(id, from: BlogSpaces.own)
                 return false
             }
+            let account = try await database.endingOverdueSuspension(of: author)
             let hasFailed = index.read { state in
                 later.draft.details.attachments.contains { state.media[$0.id]?.problem != nil }
             }
@@ -168,7 +172,7 @@ extension PostService {
     }
 
     /// The reason for the author; nil if another attempt may succeed.
-    private static func reason(ofLasting error: any Error) -> Phrase? {
+    static func reason(ofLasting error: any Error) -> Phrase? {
         switch error {
         case let problem as BlogError: return problem.kind == .notReady ? nil : problem.phrase
         case let problem as PostError: return problem.phrase
@@ -200,7 +204,7 @@ extension PostService {
         var now = later
         // The post is late if no server was running. The end of its poll moves, too.
         now.time = time
-        now.draft.originals = [later.audience].compactMap { $0 }
+        (now.draft.isStored, now.draft.decided) = (true, later.audience)
         now.draft.isTopicFinal = later.audience != nil
         var lost = BlogError.noPost
         for draft in now.draft.remainders {

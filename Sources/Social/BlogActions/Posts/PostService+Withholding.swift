@@ -60,6 +60,7 @@ extension PostService {
             writer.noteHarmless("deleted post", of: post.user)
             try await dropRemains(of: post, details)
         }
+        if details?.event != nil { await SeriesEnd(of: id, database)?.tell() }
         // Another post may have the same text, so a transaction could take the wrong one.
         _ = try await server.take(stored.id, from: space)
     }
@@ -73,6 +74,7 @@ extension PostService {
                 .write(Array(kept.tuple.fields.dropLast()), to: BlogSpaces.limited),
             ]
             try await database.commitUnlessChanged(BlogTransaction(steps, federating: .nothing))
+            await SeriesEnd(of: id, database)?.withdraw()
         }
     }
 

@@ -36,13 +36,11 @@ package struct PostStore: Sendable {
         }
     }
 
-    /// Whether one of a text's `GroupWords` names a group in which the user is or was.
-    package func namesGroup(_ words: Set<String>, user: String, topic: String) async throws(Failure) -> Bool {
-        for word in words.sorted() {
-            do { try await screen(user: user, topic: topic, message: "!" + word) } catch {
-                guard error.code == .notAllowed else { throw error }
-                if error.message == PostScreen.groupRefusal.message { return true }
-            }
+    /// Whether the site takes a word for the name of a group.
+    package func namesGroup(_ word: GroupWord, user: String, topic: String) async throws(Failure) -> Bool {
+        do { try await screen(user: user, topic: topic, message: (word.isExplicit ? "!" : "x!") + word.name) } catch {
+            guard error.code == .notAllowed else { throw error }
+            return error.message == PostScreen.groupRefusal.message
         }
         return false
     }

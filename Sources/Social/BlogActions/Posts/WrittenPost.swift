@@ -108,7 +108,7 @@ enum WrittenPost {
 
 extension Transaction.Alternative {
     /// The space of the guard or step with this number; nil unless it is a read.
-    fileprivate func space(readBy number: Int) -> String? {
+    package func space(readBy number: Int) -> String? {
         if number == 0, case .read(let space, _) = guarded { return space }
         guard number > 0, number <= steps.count, case .read(let space, _) = steps[number - 1] else { return nil }
         return space

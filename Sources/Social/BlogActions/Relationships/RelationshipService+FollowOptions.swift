@@ -4,6 +4,7 @@ import BlogStore
 import BlogText
 import BlogTimelines
 import Localization
+import Timeouts
 import TupleSpace
 
 /// A user's settings for another person whom they follow or mute, and their private notes.
@@ -51,6 +52,11 @@ extension RelationshipService {
         ]
         try await database.commit(
             BlogTransaction(as: user, steps + self.steps(to: followOptions, about: name, by: user.name)))
+    }
+
+    /// Ends mutes by the clock, until the task is cancelled.
+    package func endMutes() async {
+        while await Task.pause(for: .seconds(1)) { index.endMutes() }
     }
 
     /// Resets the settings that only make sense while the user follows or mutes somebody.

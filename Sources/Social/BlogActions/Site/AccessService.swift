@@ -68,7 +68,7 @@ package struct AccessService: BlogService {
     ]
 
     /// Adds the clause to the policies, and keeps whatever else an operator has put there.
-    private func guardPolicies() async throws {
+    func guardPolicies() async throws {
         for space in Self.openSpaces {
             var found = try await admin.policy(of: space).policy
             if found == nil { found = try await admin.policy(of: nil).policy }

@@ -88,8 +88,11 @@ package struct AnnouncementService: BlogService {
 
     /// Reads the current announcements from the cluster, oldest first. Commands have no index.
     package func read() async throws -> [Announcement] {
-        try await server.readAllPages(Announcement.template, from: BlogSpaces.settings, consistency: .linearizable)
-            .compactMap { Announcement($0) }.filter { $0.isCurrent(at: clock.now) }
+        var stored: [StoredTuple] = []
+        for template in Announcement.templates {
+            stored += try await server.readAllPages(template, from: BlogSpaces.settings, consistency: .linearizable)
+        }
+        return stored.compactMap { Announcement($0) }.filter { $0.isCurrent(at: clock.now) }.sorted { $0.id < $1.id }
     }
 
     /// - Parameter days: the time after which the announcement ends; nil if it stays.
@@ -107,40 +110,83 @@ package struct AnnouncementService: BlogService {
         }
         let (now, duration) = (clock.now, days.map { TimeSpan.days($0) })
         var new = Announcement(text: text, updated: now, end: duration.map { now + $0 })
-        new.notifies = database.offers(.groups)
-        if new.notifies, case .user(let user) = admin { new.publisher = user.account.id }
-        try await database.commit(
-            [
-                .write(new.fields, to: BlogSpaces.settings, lease: duration.map { .lasting($0) } ?? .forever),
-                .auditEntry("announce", admin.name, "", text.clipped(to: 100)),
-            ], byAdmin: admin)
+        var transaction = try BlogTransaction(
+            by: admin, atLeast: .admin, [.auditEntry("announce", admin.name, "", text.clipped(to: 100))])
+        var id = Transaction.Field.value(.null)
+        if let author = try await author(for: admin) {
+            try await database.openLimited()
+            var (post, details) = (
+                Post(id: .zero, user: author, topic: .group(.everybody), message: text), PostDetails()
+            )
+            (details.isMembersOnly, details.isMarkdown, new.author) = (true, true, author)
+            post.limited = LimitedPost(tuple: .zero, visibility: .unlisted, details: details)
+            id = transaction.add(.write(post.fields, to: post.space)).id
+            transaction.federate(.nothing)
+        } else {
+            new.notifies = database.offers(.groups)
+            if new.notifies, case .user(let user) = admin { new.publisher = user.account.id }
+        }
+        transaction.add(
+            .write(space: BlogSpaces.settings, new.tuple(ofPost: id), lease: duration.map { .lasting($0) } ?? .forever))
+        try await database.commit(transaction)
+    }
+
+    /// Operators have no account, so their posts have the name of the longest-standing admin. Only an owner's post would notify.
+    private func author(for admin: Administrator) async throws -> AccountName? {
+        guard database.offers(.announcedPosts) else { return nil }
+        let group = try await database.topicState(.everybody)
+        if case .user(let user) = admin { return group.isOwner(user.account) ? user.name : nil }
+        return try await database.readAll(Account.activeAdmins, from: BlogSpaces.accounts).compactMap(Account.init)
+            .filter(group.isOwner).min { $0.id < $1.id }?.name
     }
 
     /// Changes the text. Reactions stay, and so does the announcement's end.
     package func edit(_ id: TupleID, text: String, by admin: Administrator) async throws {
         let text = try Self.checked(text)
-        try await change(id, "edit announcement", by: admin) { former, transaction in
-            var new = former
-            (new.text, new.updated) = (text, clock.now)
-            transaction.replace(Template(exactly: former.fields), in: BlogSpaces.settings, with: new.fields)
+        var changed: Post?
+        try await change(id, "edit announcement", by: admin) { former, post, transaction in
+            transaction.reword(former, to: text, at: clock.now)
+            guard let post, let details = post.limited?.details else { return }
+            var new = post
+            new.message = details.message(text)
+            let edit = Fact.edit(by: post.user, post: id, message: post.message, details)
+            transaction.add(.write(edit.fields, to: edit.space))
+            changed = new
         }
+        if let changed { _ = try await server.replace(id, in: changed.space, with: Tuple(changed.fields)) }
     }
 
+    /// Deletes its post, too.
     package func delete(_ id: TupleID, by admin: Administrator) async throws {
-        try await change(id, "delete announcement", by: admin) { former, transaction in
+        var hasPost = false
+        try await change(id, "delete announcement", by: admin) { former, post, transaction in
             transaction.add(.take(space: BlogSpaces.settings, .init(exactly: former.fields)))
+            guard let post else { return }
+            transaction.add(
+                PostRemains(post: id, author: post.user, pictures: post.limited?.details.attachments.map(\.id) ?? [])
+                    .written)
+            hasPost = true
         }
+        if hasPost { _ = try await server.take(id, from: BlogSpaces.limited) }
         for kind in [PersonalRecord.Kind.announcementRead, .announcementReaction] {
             try await database.takeAll(kind.template(about: .id(id)), kind.space)
         }
     }
 
+    /// The caller changes the post afterwards, by its id, because an ended announcement may have left an equal one.
     private func change(
-        _ id: TupleID, _ action: String, by admin: Administrator, _ build: (Announcement, inout BlogTransaction) -> Void
+        _ id: TupleID, _ action: String, by admin: Administrator,
+        _ build: (Announcement, Post?, inout BlogTransaction) -> Void
     ) async throws {
         var transaction = try BlogTransaction(by: admin, atLeast: .admin)
         guard let former = try await read().first(where: { $0.id == id }) else { throw Self.gone }
-        build(former, &transaction)
+        var post: Post?
+        if former.author != nil {
+            let found = try await server.readAll(LimitedPost.template, from: BlogSpaces.limited, page: Page(only: id))
+            post = found.tuples.first.flatMap { Post($0, in: BlogSpaces.limited) }
+            transaction.federate(.nothing)
+        }
+        build(former, post, &transaction)
         transaction.add(.auditEntry(action, admin.name, "", former.text.clipped(to: 100)))
         do {
             try await database.commit(transaction)
@@ -156,5 +202,13 @@ package struct AnnouncementService: BlogService {
                 .invalid, "An announcement has 1 to \(limit) characters; this one has \(text.trimmed.count).")
         }
         return text
+    }
+}
+
+extension BlogTransaction {
+    mutating func reword(_ announcement: Announcement, to text: String, at now: WallTime) {
+        var new = announcement
+        (new.text, new.updated) = (text, now)
+        replace(Template(exactly: announcement.fields), in: BlogSpaces.settings, with: new.fields)
     }
 }

@@ -56,15 +56,19 @@ extension SiteService {
     package func backupProblem() async throws -> BackupProblem? {
         let found = try await server.read(
             BackupProblem.template, from: BlogSpaces.settings, timeout: .none, consistency: .local)
-        return (BackupProblem.layout.row(found.tuple)?[.map].entries?["text"]?.text).map(BackupProblem.init)
+        return found.tuple.flatMap { BackupProblem($0.tuple.fields) }
+    }
+
+    /// Removes the record of a problem, unless another one has replaced it.
+    package func forget(_ problem: BackupProblem) async throws {
+        try await database.submit(
+            BlogTransaction([.takeIfAny(space: BlogSpaces.settings, .init(Template(exactly: problem.fields)))]))
     }
 
     package func remember(_ problem: BackupProblem) async throws {
         let steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(BackupProblem.template)),
-            .write(
-                BackupProblem.layout.fields(map: .map(["text": .string(problem.text.clipped(to: 500))])),
-                to: BlogSpaces.settings),
+            .write(problem.fields, to: BlogSpaces.settings),
         ]
         try await database.submit(BlogTransaction(steps))
     }

@@ -102,17 +102,7 @@ extension SiteService {
         for name in readers.symmetricDifference(old.readers).sorted() {
             set(.reader(name, readers.contains(name)), !readers.contains(name))
         }
-        let group = try await group(topic, allowing: closing + opening)
-        try await beginNews(for: closing)
-        var steps = (closing + opening).map {
-            Self.steps(topic, $0, in: group, by: user.name) + welcome($0, in: group, by: .user(user))
-        }
-        repeat {
-            // Each transaction has a limited number of steps, and one of them checks the user's account.
-            let count = min(steps.count, (Limits.steps - 1) / Self.stepsOfChange)
-            try await database.commit(BlogTransaction(for: user, atLeast: .admin, steps.prefix(count).flatMap { $0 }))
-            steps.removeFirst(count)
-        } while !steps.isEmpty
+        try await TopicChanges(closing + opening, to: topic, by: .user(user), in: database).commit()
         return topic
     }
 
@@ -132,41 +122,7 @@ extension SiteService {
             }
         case .restricted, .isPrivate: break
         }
-        let group = try await group(topic, allowing: changes)
-        try await beginNews(for: changes)
-        let steps = changes.flatMap {
-            Self.steps(topic, $0, in: group, by: who) + welcome($0, in: group, by: .operator(who))
-        }
-        try await database.commit(BlogTransaction(steps))
-    }
-
-    /// A private topic is a group, whose promises also hold against these commands.
-    private func group(_ topic: String, allowing changes: [TopicChange]) async throws -> TopicState {
-        let group = try await database.topicState(GroupID(topic: topic))
-        for change in changes {
-            switch change {
-            case .isPrivate(false) where group.profile != nil: throw BlogError.staysPrivate
-            case .reader(_, true) where group.isDeleted, .poster(_, true) where group.isDeleted,
-                .restricted(false) where group.isDeleted:
-                throw BlogError(.invalid, "This topic belonged to a group that was deleted. Choose another name.")
-            case .reader(let name, true) where group[.left].contains(name),
-                .poster(let name, true) where group[.left].contains(name):
-                throw BlogError(.invalid, "@\(name) has left this group. Ask them back on the group’s page.")
-            default: continue
-            }
-        }
-        return group
-    }
-
-    private func beginNews(for changes: [TopicChange]) async throws {
-        for case .isPrivate(true) in changes where database.offers(.groups) {
-            try await GroupNews(database: database).beginTopicNews()
-        }
-    }
-
-    private func welcome(_ change: TopicChange, in group: TopicState, by actor: Administrator) -> [Transaction.Step] {
-        guard case .reader(let name, true) = change, !group.isMember(name), database.offers(.groups) else { return [] }
-        return GroupWelcome.steps(for: name, in: group.id, by: actor)
+        try await TopicChanges(changes, to: topic, by: .operator(who), in: database).commit()
     }
 
     /// Refuses to give rights to a name without an account, because whoever takes that name later would get them.
@@ -176,31 +132,5 @@ extension SiteService {
             throw BlogError(.invalid, "There is no account \(name).")
         }
         return known
-    }
-
-    /// The most steps of one change.
-    private static let stepsOfChange = 10
-
-    private static func steps(_ topic: String, _ change: TopicChange, in group: TopicState, by who: AccountName)
-        -> [Transaction.Step]
-    {
-        let (kind, name, isSet): (String, AccountName?, Bool) =
-            switch change {
-            case .restricted(let isSet): (TopicRight.restricted, nil, isSet)
-            case .isPrivate(let isSet): (TopicRight.isPrivate, nil, isSet)
-            case .poster(let name, let isSet): (TopicRight.poster, name, isSet)
-            case .reader(let name, let isSet): (TopicRight.reader, name, isSet)
-            }
-        // The ids of these tuples tell since when posts are news, and a restore knows a reader by that id. So they are not written again.
-        let holds =
-            change == .isPrivate(true)
-            ? group.isPrivate : name.map { change == .reader($0, true) && group.isMember($0) } ?? false
-        var steps = holds ? [] : GroupSteps.set(kind, in: topic, name, isSet)
-        if case .reader(let name, false) = change, group.profile != nil, group.isMember(name) {
-            let marks = GroupSteps(group)
-            steps += marks.set(.owner, name, false) + marks.set(.joined, name, true)
-        }
-        let words = [kind, topic, name?.text].compactMap { $0 }.joined(separator: " ")
-        return steps + [.auditEntry("topic", who, topic, words + (isSet ? "" : " no more"))]
     }
 }

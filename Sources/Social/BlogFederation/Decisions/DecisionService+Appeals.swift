@@ -75,7 +75,7 @@ extension DecisionService {
             $0.id > id
         }
         if isApproved, decision.ended == nil {
-            try await reactivate(after: decision, in: &transaction)
+            try await database.reactivate(after: decision, in: &transaction)
             decision.ended = clock.now
         }
         transaction.add(contentsOf: [

@@ -6,23 +6,13 @@ import BlogStore
 
 /// The background work for decisions. All servers do it, and the first one's transaction wins.
 extension DecisionService {
+    /// This goes by the clock, and not by the trusted time, because people were told the end, and nothing is deleted.
     package func endDecisions(_ permit: JobPermit) async throws {
+        guard clock.certainNow != nil else { return }
         let now = permit.clockTime
-        let due = index.read { state in
-            state.moderation.expiredDecisions(at: now).compactMap { decision, end -> Decision? in
-                // A decision from after a jump of the clock began by the same clock, so it has lasted its time.
-                let isAfterJump = permit.time > .epoch && clock.time(of: decision.id) > permit.time + .days(1)
-                return end <= permit.time || isAfterJump ? decision : nil
-            }
-        }
-        for decision in due {
-            var transaction = BlogTransaction([
-                .auditEntry("expiry", AccountName(BlogSpaces.server), decision.name, decision.kind.rawValue)
-            ])
-            transaction.end([decision], at: now)
-            try await reactivate(after: decision, in: &transaction)
+        for decision in index.read({ $0.moderation.expiredDecisions(at: now) }) {
             try await log.leftOut.skipIfRefused("decision", of: decision.name, from: .job) {
-                try await database.commitUnlessChanged(transaction)
+                try await database.expire(decision, at: now)
             }
         }
     }

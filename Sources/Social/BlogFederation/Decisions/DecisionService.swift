@@ -190,15 +190,6 @@ package struct DecisionService: BlogService {
         try await commit(transaction)
     }
 
-    /// Adds the steps that let a person sign in again when this decision ends, unless another suspension is in force.
-    func reactivate(after decision: Decision, in transaction: inout BlogTransaction) async throws {
-        guard decision.kind == .suspension,
-            try await database.decisionsInForce(.suspension, about: decision.name).map(\.id) == [decision.id],
-            var account = try await database.currentAccount(decision.name), account.standing == .suspended
-        else { return }
-        transaction.set(.active, of: &account)
-    }
-
     // MARK: - Checks
 
     /// The account with this name, if this member of the staff may act against it.
@@ -227,15 +218,5 @@ package struct DecisionService: BlogService {
         do {
             try await database.commit(transaction)
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
-    }
-}
-
-extension BlogTransaction {
-    /// Changes the standing. The transaction fails if the account has changed since it was read.
-    fileprivate mutating func set(_ standing: Account.Standing, of account: inout Account) {
-        let known = Template(exactly: account.fields)
-        account.standing = standing
-        let found = replace(known, in: BlogSpaces.accounts, with: account.fields)
-        federate(.changeProfile(of: account.name, found))
     }
 }

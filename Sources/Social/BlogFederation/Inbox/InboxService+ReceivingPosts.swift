@@ -123,8 +123,9 @@ extension InboxService {
         // One former version is enough: the other instance may send any number.
         let edits = FactKind.edit.template(by: name, about: .id(old.id))
         let edit = old.formerVersion
-        // Earlier releases stored polls as text.
-        if note.updated != nil || note.poll == nil || limited.details.poll != nil {
+        // Earlier releases stored polls and events as text.
+        let wasText = (note.poll != nil || note.content.event != nil) && limited.details.questionLines.isEmpty
+        if note.updated != nil || !wasText {
             transaction.add(.takeIfAny(space: edit.space, .init(edits)))
             transaction.add(.write(edit.fields, to: edit.space))
         }

@@ -98,6 +98,7 @@ extension PostDetails {
         if let code = note.language, (try? Self.check(language: code)) != nil { language = code }
         question = note.poll.flatMap { Poll($0, now: now) }.map { .poll($0) }
 
+        if question == nil { remoteEvent = note.content.event.map { EventPlan(remote: $0) } }
         replyRule = note.replyRule?.automatic == .everybody ? nil : note.replyRule
         quoteRule = note.quoteRule
         boostRule = note.limitOnBoosts

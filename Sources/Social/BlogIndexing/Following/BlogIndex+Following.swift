@@ -67,6 +67,7 @@ extension BlogIndex {
     /// Only a leader knows how much an earlier process may have shown. Later, this server's own tuples are enough, because they never go back.
     /// - Returns: the position that the index must reach before it serves.
     private func awaitFloor(of store: any TupleStore) async throws(Failure) -> Position {
+        defer { log.setAwaitsLeader(false) }
         var warning: ContinuousClock.Instant? = .now + .seconds(2)
         while true {
             do throws(Failure) {

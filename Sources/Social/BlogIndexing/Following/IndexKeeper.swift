@@ -151,10 +151,16 @@ package final class IndexKeeper: Sendable {
         return state.withLock { if case .stopped = $0.phase { $0.durable >= position } else { true } }
     }
 
-    /// Waits until an index whose task was cancelled has saved its last changes. This blocks.
+    /// Waits until an index whose task was cancelled has saved its last changes, and says so if it has not. This blocks.
     package func waitForLastSave() {
         wait { if case .following = $0.phase { true } else { false } }
-        state.withLock { if case .opening = $0.phase { $0.phase = .stopped } }
+        let isUnsaved = state.withLock { state -> Bool in
+            if case .following = state.phase { return true }
+            if case .opening = state.phase { state.phase = .stopped }
+            return state.isFailing
+        }
+        guard isUnsaved else { return }
+        tell("the index could not be saved before the stop. Nothing is lost, but the next start may take longer")
     }
 
     private func wait(while isPending: (State) -> Bool) {

@@ -12,7 +12,8 @@ package struct Events {
         let (key, isListed) = (TopicTable.key(topic), state.listings.isListed(for: reader))
         var found: [TupleID] = []
         state.polls.events.forEach(in: key, from: time, latestFirst: latestFirst) { post in
-            if state.limited[post]?.topic == key, isListed(post) { found.append(post) }
+            let agenda = state.limited[post].map { PostIndexer.agenda($0.topic, $0.details) }
+            if agenda == key, isListed(post) { found.append(post) }
             return found.count < limit
         }
         return found
@@ -29,7 +30,7 @@ package struct Events {
 
     /// Authors still read their event after they have left its private group, but no longer take part in it.
     func readsTopic(_ name: AccountName?, of post: TupleID) -> Bool {
-        state.limited[post].map { state.topicRules.isVisible($0.topic, to: name) } ?? false
+        state.limited.topic(of: post).map { state.topicRules.isVisible($0, to: name) } ?? false
     }
 
     /// The people who gave each answer, by its raw value, earliest first. Nobody is named whom the reader blocks, or who blocks the reader.
@@ -47,22 +48,119 @@ package struct Events {
         return names
     }
 
-    /// The readers who are coming, or may be.
-    package func expected(at post: TupleID) -> [AccountName] {
-        state.polls.voters(in: post).filter {
-            hears($0, ofEdit: .max, of: post) && state.access(for: .member($0)).allows(post)
+    /// A person's answer, unless it was for another day.
+    func answer(of name: AccountName, _ plan: EventPlan, in post: TupleID) -> Vote? {
+        state.polls.vote(in: post, by: name).flatMap {
+            $0.id > plan.askedAfter ?? .zero && EventAnswer($0) != nil ? $0 : nil
         }
     }
 
+    func hasAnswered(_ name: AccountName, _ post: TupleID) -> Bool {
+        state.details(of: post)?.event.flatMap { answer(of: name, $0, in: post) } != nil
+    }
+
+    /// The members of an event's group, and everybody who has ever answered it.
+    func invited(to post: TupleID) -> Set<AccountName> {
+        let group = state.groupFeeds.isInGroup(post) ? state.groups.id(ofPost: post) : nil
+        return Set(state.polls.voters(in: post)).union(group.map(state.groups.members) ?? [])
+    }
+
+    /// The invited people without an answer, by name.
+    package func unanswered(_ post: TupleID, for reader: AccountName) -> [Account] {
+        guard let plan = state.details(of: post)?.event, readsTopic(reader, of: post) else { return [] }
+        let isSeen = state.listings.isSeen(by: .member(reader))
+        return invited(to: post).filter {
+            answer(of: $0, plan, in: post) == nil && state.accounts.isActive($0) && isSeen($0)
+                && readsTopic($0, of: post) && state.access(for: .member($0)).allows(post)
+        }.sorted().map { state.author($0) }
+    }
+
+    /// The weekly events whose next date is due, longest first.
+    package func series(dueAt time: WallTime, limit: Int) -> [TupleID] {
+        state.polls.series.due(at: time, limit: limit).map(\.post)
+    }
+
+    /// An event's author, and then the owners of its group.
+    package func organizers(of post: TupleID) -> [AccountName] {
+        guard let author = state.author(ofPost: post) else { return [] }
+        let group = state.groupFeeds.isInGroup(post) ? state.groups.id(ofPost: post) : nil
+        let owners = group.map { id in state.groups.members(of: id).filter { state.groups.isOwner($0, of: id) } } ?? []
+        return ([author] + owners.filter { $0 != author }.sorted()).filter {
+            state.accounts.isActive($0) || state.accounts[$0.key]?.standing == .suspended
+        }
+    }
+
+    /// Whether an event is hidden from its guests, because its author is suspended or its group is deleted.
+    package func isHidden(_ post: TupleID) -> Bool {
+        state.author(ofPost: post).map { state.isSuspended($0) } == true || topic(of: post)?.isDeleted == true
+    }
+
+    private func topic(of post: TupleID) -> TopicState? {
+        state.limited.topic(of: post).flatMap { state.topicRights[$0] }
+    }
+
+    /// Everybody who should hear of an event's change, even if it is hidden now.
+    /// - Returns: those who hear of an owner's post by the sender anyway, and the other people who have answered.
+    package func listeners(of post: TupleID, to sender: AccountName) -> (members: [AccountName], guests: [AccountName])
+    {
+        guard let author = state.author(ofPost: post) else { return ([], []) }
+        let topic = topic(of: post)
+        let readers = topic.flatMap { $0.isPrivate ? $0.lastMembers : nil }
+        var members: Set<AccountName> = []
+        if let id = state.groups.id(ofPost: post) {
+            members = (readers ?? Set(state.groups.members(of: id))).filter {
+                state.groupNews.choice(of: $0, in: id).alerts != .nothing && state.person($0)?.mutes(sender) != true
+            }
+        }
+        let guests = Set(state.polls.voters(in: post) + [author]).filter {
+            !members.contains($0) || state.isLimited(sender) || state.person($0)?.attention.policies.isDefault == false
+        }
+        let isClosed = state.limited.visibility(of: post)?.isClosed == true
+        func knows(_ name: AccountName) -> Bool {
+            name != sender && state.accounts.isActive(name) && readers?.contains(name) != false
+                && (isClosed ? state.access(for: .member(name)).allows(post) : !state.blocks.areApart(author, name))
+        }
+        return (members.subtracting(guests).filter(knows).sorted(), guests.filter(knows).sorted())
+    }
+
+    package func newestAnswer(to post: TupleID) -> TupleID? { state.polls.votes(in: post).map(\.id).max() }
+
+    /// Somebody's events that have not ended.
+    package func coming(by name: AccountName) -> [TupleID] {
+        var (found, cursor) = ([TupleID](), AgendaCursor())
+        repeat {
+            found += state.polls.events.posts(endingAfter: state.clock.now, from: &cursor).filter {
+                state.author(ofPost: $0) == name
+            }
+        } while !cursor.isAtStart
+        return found
+    }
+
+    /// Whether somebody who may come hears of an edit itself, because no `EventNews` tells them.
     func hears(_ name: AccountName, ofEdit edit: TupleID, of post: TupleID) -> Bool {
         guard let vote = state.polls.vote(in: post, by: name), let answer = EventAnswer(vote) else { return false }
-        return answer != .notComing && vote.id < edit
+        let announcer = state.details(of: post)?.event?.announcer
+        return answer != .notComing && vote.id < edit && announcer.map { state.blocks.areApart($0, name) } ?? true
     }
 
-    package func reminderTime(of name: AccountName, _ plan: EventPlan, in post: TupleID) -> WallTime? {
-        state.polls.vote(in: post, by: name).flatMap {
-            plan.reminderTime(for: $0, givenAt: state.clock.time(of: $0.id))
+    /// A reminder to answer ends with its event, so that neither an upgrade nor a new index brings old ones.
+    func reminderTime(of name: AccountName, _ plan: EventPlan, in post: TupleID) -> WallTime? {
+        if let answer = answer(of: name, plan, in: post) {
+            return plan.reminderTime(for: answer, givenAt: state.clock.time(of: answer.id))
         }
+        guard state.clock.now < plan.lastMoment,
+            let since = state.groupFeeds.membership(of: name, for: post)?.since
+                ?? state.polls.vote(in: post, by: name)?.id
+        else { return nil }
+        return plan.timesToAsk(postedAt: state.clock.time(of: post)).first { since < state.clock.firstID(at: $0) }
+    }
+
+    /// Whether a person's choice in an event's group allowed a reminder to answer, at its time.
+    func wants(reminder id: NotificationID, of post: TupleID, _ name: AccountName) -> Bool {
+        guard let group = state.groupFeeds.membership(of: name, for: post)?.group else { return true }
+        // Only owners may call on people who want only their posts.
+        let isByOwner = state.author(ofPost: post).map { state.groups.isOwner($0, of: group) } ?? false
+        return state.groupNews.choice(of: name, in: group).wants(id.tuple, isByOwner: isByOwner)
     }
 
     func reminderID(at time: WallTime, of post: TupleID) -> NotificationID {

@@ -13,7 +13,8 @@ struct GroupAlertShortcut {
 
     /// Nil if the reader has settings that need the whole check.
     init?(for person: BlogIndex.Person, _ selection: NotificationSelection, in state: BlogIndex.State) {
-        guard !state.groupPosts.isEmpty, selection.from == nil, selection.kinds.contains(.status),
+        guard !state.groupPosts.isEmpty, selection.from == nil,
+            selection.kinds.isSuperset(of: [.groupPost, .groupNews]),
             person.attention.policies.isDefault, state.personal[person.name]?.mutedThreads.isEmpty ?? true
         else { return nil }
         self.state = state
@@ -21,7 +22,7 @@ struct GroupAlertShortcut {
         memberships = state.groupFeeds.memberships(of: person.name)
     }
 
-    /// - Parameter position: the place of a notification of the kind `status` in the reader's list.
+    /// - Parameter position: the place of a `groupPost` or `groupNews` in the reader's list.
     mutating func confirms(at position: Int) -> Bool {
         let row = person.notifications.row(at: position)
         let (id, post) = (row.notification, row.post.id)

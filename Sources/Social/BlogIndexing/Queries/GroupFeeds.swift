@@ -6,7 +6,7 @@ package struct GroupFeeds {
     let state: BlogIndex.State
 
     /// An unread count looks at so many of a group's newest posts.
-    private static let lookedAt = 300
+    static let lookedAt = 300
 
     // MARK: - Memberships
 
@@ -18,11 +18,13 @@ package struct GroupFeeds {
                 let since = max(joined, beginning(of: id))
                 found[state.groupPosts.number(of: id)] = .init(
                     group: id, since: since,
-                    notifiesSince: max(since, state.groupNews.choice(of: name, in: id).allSince), lastRead: since)
+                    notifiesSince: max(since, state.groupNews.choice(of: name, in: id).allSince),
+                    seen: SeenPosts(upTo: since),
+                    ownership: state.accounts[name.key].flatMap { state.groups[id]?.ownership(of: $0) })
             }
-            for marker in state.people.records(.marker, of: name).values.compactMap(GroupMarker.init) {
-                let number = state.groupPosts.number(of: marker.group)
-                if let known = found[number] { found[number]?.lastRead = max(known.lastRead, marker.lastRead) }
+            for marker in state.people.records(.marker, of: name).values.compactMap(SeenMarker.init) {
+                guard let group = marker.group else { continue }
+                found[state.groupPosts.number(of: group)]?.seen.formUnion(marker.seen)
             }
             return found
         }
@@ -47,11 +49,11 @@ package struct GroupFeeds {
         return page.merge([state.groups.posts(in: id)], where: state.listings.isListed(for: reader))
     }
 
-    /// The number of other people's posts that a member has not seen on a group's page.
+    /// The number of other people's posts that a member has not seen in a group.
     package func unread(in id: GroupID, of name: AccountName, upTo limit: Int) -> Int {
         let number = state.groupPosts.number(of: id)
         guard let membership = memberships(of: name)[number], let posts = state.groupPosts[number] else { return 0 }
-        return count(posts, after: membership.lastRead, upTo: limit, where: isNews(to: name))
+        return count(posts, without: membership.seen, upTo: limit, where: isNews(to: name))
     }
 
     /// The number of groups with unread posts.
@@ -59,37 +61,36 @@ package struct GroupFeeds {
         guard !state.groupPosts.isEmpty else { return 0 }
         var test: ((TupleID) -> Bool)?
         return memberships(of: name).count { number, membership in
-            guard let posts = state.groupPosts[number], let newest = posts.newest, newest > membership.lastRead else {
+            guard let posts = state.groupPosts[number], let newest = posts.newest, newest > membership.seen.floor else {
                 return false
             }
             let isWanted = test ?? isNews(to: name)
             test = isWanted
-            return isWanted(newest) || count(posts, after: membership.lastRead, upTo: 1, where: isWanted) > 0
+            return newest > membership.seen.newest && isWanted(newest)
+                || count(posts, without: membership.seen, upTo: 1, where: isWanted) > 0
         }
     }
 
-    /// The newest post that a user has read in any group.
-    package func newestRead(by name: AccountName) -> TupleID {
-        guard !state.groupPosts.isEmpty else { return .zero }
-        return memberships(of: name).values.reduce(TupleID.zero) { $1.since < $1.lastRead ? max($0, $1.lastRead) : $0 }
+    /// Whether a new post counts as unread in one of the user's groups.
+    package func isNews(_ post: TupleID, to name: AccountName) -> Bool {
+        membership(of: name, for: post) != nil && isNews(to: name)(post)
     }
 
-    package func hasRead(_ name: AccountName, _ post: TupleID) -> Bool {
-        membership(of: name, for: post).map { $0.since < post && post <= $0.lastRead } ?? false
-    }
-
-    private func isNews(to name: AccountName) -> (TupleID) -> Bool {
+    func isNews(to name: AccountName) -> (TupleID) -> Bool {
         let (isListed, reader) = (state.listings.isListed(for: .member(name)), state.people.number(of: name))
         return { state.posts[$0]?.author != reader && isListed($0) }
     }
 
-    private func count(_ posts: StoredList, after last: TupleID, upTo limit: Int, where isWanted: (TupleID) -> Bool)
+    private func count(_ posts: StoredList, without seen: SeenPosts, upTo limit: Int, where isWanted: (TupleID) -> Bool)
         -> Int
     {
         var (count, rest) = (0, Self.lookedAt)
-        posts.forEach(above: last, newestFirst: true) { post in
-            if isWanted(post) { count += 1 }
-            rest -= 1
+        seen.forEachGap { above, below in
+            posts.forEach(above: above, below: below, newestFirst: true) { post in
+                if isWanted(post) { count += 1 }
+                rest -= 1
+                return count < limit && rest > 0
+            }
             return count < limit && rest > 0
         }
         return count
@@ -98,11 +99,11 @@ package struct GroupFeeds {
     // MARK: - Notifications
 
     /// Whether a member's choice asks for a notification of a post.
-    func notifies(_ name: AccountName, of post: TupleID, by author: AccountName) -> Bool {
+    func notifies(_ name: AccountName, of post: TupleID, by author: AccountName, isNews: Bool) -> Bool {
         guard let membership = membership(of: name, for: post), membership.since < post else { return false }
         return membership.notifiesSince < post
             || state.groupNews.choice(of: name, in: membership.group).wants(post, isByOwner: true)
-                && ownerSince(author, of: membership.group) < post
+                && (isNews || ownerSince(author, of: membership.group) < post)
     }
 
     /// Returns `max` for somebody who is no owner.

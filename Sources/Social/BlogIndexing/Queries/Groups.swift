@@ -20,7 +20,7 @@ package struct Groups {
     }
 
     package func names(knownTo name: AccountName) -> GroupNames {
-        GroupNames(known(to: name).map { ($0.id, $0.names) })
+        GroupNames(of: name, known: known(to: name))
     }
 
     /// The groups of a member, in no order.
@@ -46,6 +46,46 @@ package struct Groups {
         state.accounts[name.key].flatMap { self[id]?.isOwner($0) } ?? false
     }
 
+    /// The group of a post, if the reader owns it. Messages and followers-only posts are in no group.
+    package func id(ofPost post: TupleID, ownedBy reader: Reader) -> GroupID? {
+        guard let membership = state.groupFeeds.membership(of: reader.name, for: post) else { return nil }
+        switch membership.ownership {
+        case .personal?: return membership.group
+        case .asAdmin?: return reader.isStaff ? membership.group : nil
+        case nil: return nil
+        }
+    }
+
+    /// A group's pinned posts, the newest pin first. `ReadAccess` decides who may read them.
+    package func pinnedPosts(in id: GroupID) -> [TupleID] {
+        let announced =
+            id == .everybody ? state.announcements.current(at: state.clock.now).filter { $0.author != nil } : []
+        return announced.map(\.id).sorted(by: >)
+            + state.groupNews.pins(in: id).filter {
+                state.groupPosts.number(ofPost: $0.post) == state.groupPosts.number(of: id)
+                    && !state.isSuspended($0.author)
+            }.map(\.post)
+    }
+
+    package func isPinned(_ post: TupleID, in id: GroupID) -> Bool {
+        state.announcements[post] != nil || state.groupNews.pins(in: id).contains { $0.post == post }
+    }
+
+    /// Whether somebody has never had a part in a post's private group. Their programs can still write a like.
+    package func isOutsider(_ name: AccountName, toPost post: TupleID) -> Bool {
+        privateGroup(ofPost: post).map { !$0.isKnown(to: name) && name != state.author(ofPost: post) } ?? false
+    }
+
+    /// Whether somebody has left a post's private group, or was removed from it.
+    package func isFormerMember(_ name: AccountName, atPost post: TupleID) -> Bool {
+        privateGroup(ofPost: post).map { $0[.joined].contains(name) && !$0.isMember(name) } ?? false
+    }
+
+    private func privateGroup(ofPost post: TupleID) -> TopicState? {
+        guard state.groupFeeds.isInGroup(post), let id = id(ofPost: post), let group = self[id] else { return nil }
+        return group.isPrivate ? group : nil
+    }
+
     package func members(of id: GroupID) -> [AccountName] {
         guard let group = self[id] else { return [] }
         return id == .everybody ? state.accounts.all.map(\.name).filter(group.isMember) : Array(group.members.names)
@@ -63,20 +103,22 @@ package struct Groups {
         guard isMembersOnly || !state.topicRights.privateHashtags.isEmpty else { return nil }
         let key = state.limited.topic(of: post) ?? state.topics.key(of: header.topic)
         if isMembersOnly, case .group(let id) = PostTopic(key) { return id }
-        return state.topicRights.privateHashtags.contains(key) ? GroupID(topic: key) : nil
+        if state.topicRights.privateHashtags.contains(key) { return GroupID(topic: key) }
+        return isMembersOnly && state.limited.details(of: post)?.goesToAllMembers == true ? .everybody : nil
     }
 
     /// The posts for the whole group. Direct messages and followers-only posts in a private topic are not among them.
     package func posts(in id: GroupID) -> StoredList { state.groupPosts[state.groupPosts.number(of: id)] ?? .empty }
 
-    /// The group of a post: its own, or the private topic that its hashtag names now.
-    func id(of post: Post) -> GroupID? {
+    /// The group of a post: its own, the private topic that its hashtag names now, or that of all members.
+    package func id(of post: Post) -> GroupID? {
         if let group = post.group { return group }
         let hashtags = state.topicRights.privateHashtags
-        return !hashtags.isEmpty && hashtags.contains(post.topic.key) ? GroupID(of: post.topic) : nil
+        if !hashtags.isEmpty, hashtags.contains(post.topic.key) { return GroupID(of: post.topic) }
+        return post.limited?.details.goesToAllMembers == true ? .everybody : nil
     }
 
-    func label(of id: GroupID, for reader: AccountName?) -> GroupLabel {
+    package func label(of id: GroupID, for reader: AccountName?) -> GroupLabel {
         guard let group = self[id], group.mayRead(reader) else { return GroupLabel(id: id) }
         return group.label
     }

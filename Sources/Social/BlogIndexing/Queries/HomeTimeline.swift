@@ -57,7 +57,9 @@ package struct HomeTimeline {
             let name = state.people.name(of: publisher)
             // Only posts outside the public timeline can be in a group, unless it is a private topic.
             let mayBeInGroup = isPost && (hasPrivateTopics || written[post - 1].value.topic == .notPublic)
-            guard name == person.name || person.follows(name) || mayBeInGroup && state.groupFeeds.isInGroup(id),
+            guard
+                name == person.name || person.follows(name)
+                    || mayBeInGroup && state.groupFeeds.membership(of: person.name, for: id) != nil,
                 isShown(id)
             else { continue }
             if found.ids.last != id { found.ids.append(id) }
@@ -112,11 +114,14 @@ package struct HomeTimeline {
     }
 
     private func passes(_ id: TupleID, for person: BlogIndex.Person, _ tests: HomeTests) -> Bool {
-        guard let group = state.groupPosts.number(ofPost: id) else {
+        let group = state.groupPosts.number(ofPost: id)
+        guard let group, tests.groups[group] != nil else {
+            // Leaving an open group also ends its posts by followed people. Those for all members still go to followers.
+            if group != nil, state.limited.details(of: id)?.goesToAllMembers != true {
+                return state.author(ofPost: id) == person.name
+            }
             return tests.access.allows(id) && isWanted(id, atHomeOf: person) && tests.passesOptions?(id) ?? true
         }
-        // Membership alone delivers a group's posts, so leaving an open group also ends those by followed people.
-        guard tests.groups[group] != nil else { return state.author(ofPost: id) == person.name }
         return tests.access.allows(id) && !state.listings.isLimited(id, for: person)
             && !state.listings.isHidden(id, from: person) && !mentionsHidden(id, by: person)
     }
@@ -132,7 +137,7 @@ package struct HomeTimeline {
         func cameBefore(_ other: TupleID, by publisher: PersonID) -> Bool {
             other < id && state.clock.time(of: id) < state.clock.time(of: other) + Self.repeatInterval
                 && (publisher == reader || person.follows(state.people.name(of: publisher))
-                    || state.groupFeeds.isInGroup(other))
+                    || state.groupFeeds.membership(of: person.name, for: other) != nil)
                 && passes(other, for: person, tests)
         }
         if let author = state.posts[post]?.author, cameBefore(post, by: author) { return true }
@@ -148,11 +153,13 @@ package struct HomeTimeline {
     /// Whether a new post belongs on the user's home timeline in an app. The cost does not depend on how many users they follow.
     package func contains(_ id: TupleID, by author: AccountName, of name: AccountName) -> Bool {
         if author == name { return true }
-        let person = state.person(name) ?? BlogIndex.Person(name: name)
+        // Each post asks this for every open stream, so the usual answer must not copy the person.
+        let number = state.people.number(of: name)
         guard
-            person.follows(author) || isInFollowedTopic(id, of: person)
+            number.map({ state.people.follows($0, author) || isIn(state.people[$0].topics, id) }) == true
                 || state.groupFeeds.membership(of: name, for: id) != nil
         else { return false }
+        let person = state.person(name) ?? BlogIndex.Person(name: name)
         let tests = homeTests(of: name)
         return passes(id, for: person, tests) && !isRepeated(id, for: person, tests)
     }
@@ -165,11 +172,11 @@ package struct HomeTimeline {
         guard person.topics.keys.contains(where: { state.topicRights[$0]?.isRestricted ?? false }),
             let author = state.author(ofPost: id), author != person.name, !person.follows(author)
         else { return true }
-        return isInFollowedTopic(id, of: person)
+        return isIn(person.topics, id)
     }
 
-    private func isInFollowedTopic(_ id: TupleID, of person: BlogIndex.Person) -> Bool {
-        person.topics.keys.contains { state.hashtags.spellings(of: $0).contains { state.topicLists.isUnder($0, id) } }
+    private func isIn(_ followedTopics: [String: TupleID], _ id: TupleID) -> Bool {
+        followedTopics.keys.contains { state.hashtags.spellings(of: $0).contains { state.topicLists.isUnder($0, id) } }
     }
 
     /// Returns a test whether the user wants a post or boost from the user who wrote or boosted it; nil if the user wants all.

@@ -33,7 +33,9 @@ package struct Listings {
             guard isListed(id) else { return false }
             let author = state.author(ofPost: id)
             if author == reader.name { return true }
-            return (state.limited.visibility(of: id) != .unlisted || state.groups.id(ofPost: id)?.isHashtag == false)
+            return
+                (state.limited.visibility(of: id) != .unlisted
+                || state.limited.topic(of: id).map { PostTopic($0).isGroup } == true)
                 && author.map { state.preferences(of: $0).isIndexable } ?? true
         }
     }
@@ -51,7 +53,7 @@ package struct Listings {
     package func isSeen(by reader: Reader?, withBlocked: Bool = false) -> (AccountName) -> Bool {
         let person = reader.name.flatMap { state.people.number(of: $0) }
         return { name in
-            guard state.account(name) != nil, !state.federation.isSuspended(name) else { return false }
+            guard state.hasAccount(name), !state.federation.isSuspended(name) else { return false }
             guard let reader else { return true }
             guard let other = state.people.number(of: name) else {
                 return withBlocked

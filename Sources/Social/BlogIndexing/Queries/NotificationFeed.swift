@@ -41,11 +41,17 @@ package struct NotificationFeed {
         guard first < end else { return }
         let isNotified = isNotified(to: person, selection, hearsOfReports: reader.hearsOfReports)
         var shortcut = GroupAlertShortcut(for: person, selection, in: state)
+        // Each page may skip hundreds of these.
+        let takesGroupPosts = Hearing(of: .groupPost).channels.contains(selection.channel)
         for offset in 0..<end - first {
             let position = newestFirst ? end - 1 - offset : first + offset
+            let kind = person.notifications.kind(at: position)
+            guard kind == .groupPost ? takesGroupPosts : Hearing(of: kind).channels.contains(selection.channel) else {
+                continue
+            }
             let next = notification(person.notifications[position])
             guard isWanted(next) else { continue }
-            let isConfirmed = if case .status = next.kind { shortcut?.confirms(at: position) ?? false } else { false }
+            let isConfirmed = (kind == .groupPost || kind == .groupNews) && shortcut?.confirms(at: position) == true
             if isConfirmed || isNotified(next), !body(next) { return }
         }
     }
@@ -62,13 +68,11 @@ package struct NotificationFeed {
             senders[sender] = isShown
             return isShown
         }
-        let (access, isSilenced) = (state.access(for: .member(person.name)), isSilenced(for: person))
+        let (access, hearing) = (state.access(for: .member(person.name)), hearing(for: person))
         let account = state.author(person.name)
         return { notification in
             guard selection.kinds.contains(notification.kind), selection.from.map({ $0 == notification.from }) ?? true,
                 notification.id > person.clearedUpTo, !person.dismissed.contains(notification.id),
-                !isSilenced(notification),
-                notification.kind == .report || isShown(notification.from),
                 notification.kind != .boost || access.allows(notification.id.tuple)
             else { return false }
             // Moderators see a report until one of them has resolved it.
@@ -87,26 +91,31 @@ package struct NotificationFeed {
                 return false
             }
             if let post = notification.post {
-                guard state.posts[post] != nil, access.allows(post), isConfirmed(notification, of: post, to: person)
+                guard state.posts[post] != nil, isConfirmed(notification, of: post, to: person)
                 else { return false }
             }
-            switch action(on: notification, for: person) {
-            case .accept: return true
-            case .filter: return selection.includingFiltered
-            case .drop: return false
-            }
+            var hearing = hearing(notification)
+            hearing.mayRead =
+                (notification.kind == .report || isShown(notification.from))
+                && notification.post.map(access.allows) ?? true
+            hearing.isFiltered =
+                action(on: notification, for: person) > (selection.includingFiltered ? .filter : .accept)
+            return hearing.channels.contains(selection.channel)
         }
     }
 
     /// Whether the current posts confirm the notification. For example, a favourite must be of the reader's own post.
     private func isConfirmed(_ notification: BlogNotification, of post: TupleID, to person: BlogIndex.Person) -> Bool {
         let author = state.author(ofPost: post)
-        if notification.kind == .favourite || notification.kind == .boost { return author == person.name }
+        if notification.kind == .favourite || notification.kind == .boost {
+            return author == person.name && !state.groups.isOutsider(notification.from, toPost: post)
+        }
         if notification.kind == .quotedUpdate { return isConfirmed(notification, ofQuoteIn: post, to: person) }
         guard let author, author == notification.from else { return false }
         switch notification.kind {
         case .favourite, .boost, .mention, .follow, .followRequest, .report, .quotedUpdate, .severed, .undelivered,
-            .accountNotice, .moderationWarning, .addedToCollection, .collectionUpdate, .addedToGroup, .announcement:
+            .accountNotice, .moderationWarning, .addedToCollection, .collectionUpdate, .addedToGroup, .announcement,
+            .eventGone, .status, .groupPost, .groupNews, .eventChange:
             return true
         case .quote:
             guard let quoted = state.quoted(by: post), state.author(ofPost: quoted) == person.name else { return false }
@@ -114,24 +123,18 @@ package struct NotificationFeed {
                 && !person.notifications.hasMention(notification.id)
         case .poll: return state.details(of: post)?.poll?.end == notification.pollEnd
         case .eventReminder: return state.events.isReminder(notification.id, of: post, for: person.name)
-        case .eventChange:
-            return state.events.hears(person.name, ofEdit: notification.id.tuple, of: post)
-                && isLatest(edit: notification.id.tuple, of: post) && !person.notifications.hasMention(notification.id)
         case .update:
-            guard let boost = state.reactions.id(of: .boost, by: person.name, on: post), boost < notification.id.tuple,
-                !state.events.hears(person.name, ofEdit: notification.id.tuple, of: post)
-            else { return false }
-            return isLatest(edit: notification.id.tuple, of: post) && !person.notifications.hasMention(notification.id)
-        case .status:
-            return wants(post, by: author, person) && !state.threads.isReplyToOther(post)
-                && person.notifications.isFirst(notification.id, notification.kind)
+            let edit = notification.id.tuple
+            let isBoosted = state.reactions.id(of: .boost, by: person.name, on: post).map { $0 < edit } ?? false
+            return (isBoosted || state.events.hears(person.name, ofEdit: edit, of: post))
+                && isLatest(edit: edit, of: post) && !person.notifications.hasMention(notification.id)
         }
     }
 
     /// Whether the reader has asked to hear of a post. A group's post notifies only its members.
-    private func wants(_ post: TupleID, by author: AccountName, _ person: BlogIndex.Person) -> Bool {
+    private func wants(_ post: TupleID, by author: AccountName, isNews: Bool, _ person: BlogIndex.Person) -> Bool {
         if state.groupFeeds.isInGroup(post) {
-            if state.groupFeeds.notifies(person.name, of: post, by: author) { return true }
+            if state.groupFeeds.notifies(person.name, of: post, by: author, isNews: isNews) { return true }
             guard state.groupFeeds.membership(of: person.name, for: post) != nil else { return false }
         }
         // The option counts only while the user follows the author: earlier servers left it in place after an unfollow.
@@ -156,18 +159,45 @@ package struct NotificationFeed {
 
     private func isLatest(edit: TupleID, of post: TupleID) -> Bool { state.claims.all(of: post)?.edited == edit }
 
-    /// Returns a test whether the user muted the sender of a notification, or its thread.
-    private func isSilenced(for person: BlogIndex.Person) -> (BlogNotification) -> Bool {
+    /// Returns a function that collects the user's choices about a notification.
+    private func hearing(for person: BlogIndex.Person) -> (BlogNotification) -> Hearing {
         let personal = state.personal[person.name]
         return { notification in
-            if person.mutes(notification.from),
-                !(personal?.followOptions[notification.from]?.followOptions.hearsMuted ?? false)
-            {
-                return true
+            let (kind, sender) = (notification.kind, notification.from)
+            var hearing = Hearing(of: kind)
+            hearing.mutesSender =
+                person.mutes(sender) && personal?.followOptions[sender]?.followOptions.hearsMuted != true
+            guard let post = notification.post else { return hearing }
+            if let personal, !personal.mutedThreads.isEmpty {
+                hearing.mutesThread = personal.mutedThreads[state.threads.beginning(ofThreadWith: post)] != nil
             }
-            guard let personal, !personal.mutedThreads.isEmpty, let post = notification.post else { return false }
-            return personal.mutedThreads[state.threads.beginning(ofThreadWith: post)] != nil
+            if kind == .eventReminder {
+                // People mute an event's replies, not its date.
+                hearing.mutesThread = false
+                hearing.isGuest = state.events.hasAnswered(person.name, post)
+                hearing.isChosen = state.events.wants(reminder: notification.id, of: post, person.name)
+                return hearing
+            }
+            hearing.isGuest =
+                kind == .eventChange && state.details(of: post)?.news?.guests.contains(person.name) == true
+            guard kind.has(.isNewPost) else { return hearing }
+            hearing.isChosen =
+                wants(post, by: sender, isNews: kind == .eventChange, person) && !state.threads.isReplyToOther(post)
+            hearing.isRepeat = !person.notifications.isFirst(notification.id, kind)
+            return hearing
         }
+    }
+
+    /// The time of a person's reminder, unless their choices hold it back. An answer then still earns them one.
+    package func timeOfWantedReminder(of name: AccountName, _ plan: EventPlan, in post: TupleID) -> WallTime? {
+        guard let time = state.events.reminderTime(of: name, plan, in: post), let author = state.author(ofPost: post)
+        else { return nil }
+        guard let person = state.person(name) else { return time }
+        let id = state.events.reminderID(at: time, of: post)
+        let reminder = BlogNotification(id: id, kind: .eventReminder, from: author, post: post)
+        var hearing = hearing(for: person)(reminder)
+        hearing.isFiltered = action(on: reminder, for: person) > .accept
+        return hearing.channels.isEmpty ? nil : time
     }
 
     private static let newFollower = TimeSpan.days(3)
@@ -204,7 +234,10 @@ package struct NotificationFeed {
     }
 
     private func obeysPolicy(_ notification: BlogNotification, of person: BlogIndex.Person, isLimited: Bool) -> Bool {
-        guard notification.kind == .status, let post = notification.post else {
+        let asksToAnswer =
+            notification.kind == .eventReminder && notification.from != person.name
+            && notification.post.map { state.events.hasAnswered(person.name, $0) } == false
+        guard notification.kind.has(.isNewPost) || asksToAnswer, let post = notification.post else {
             return notification.kind.has(.obeysPolicy) && notification.from != person.name
         }
         return isLimited || !person.follows(notification.from) && state.groupFeeds.isUnasked(post, by: person.name)

@@ -14,6 +14,20 @@ package struct PictureAccess {
     /// - Parameter reader: nil for a visitor who is not signed in.
     package func isShown(picture image: TupleID, of owner: AccountName, to reader: Reader?) -> Bool {
         if owner == PictureRecord.emojiOwner || isOnProfile(picture: image, of: owner) { return true }
+        return isInPost(image, of: owner, readableBy: reader)
+    }
+
+    /// The record of a file that the reader may download now. No signature gives this right.
+    /// - Parameter record: nil if the file is deleted. A report may still have it.
+    package func download(_ id: TupleID, _ record: PictureRecord?, for reader: Reader?, seesReports: Bool)
+        -> PictureRecord?
+    {
+        if seesReports, let copy = state.media.reportedCopy(of: id) { return copy }
+        guard let record else { return nil }
+        return reader?.name == record.owner || isInPost(id, of: record.owner, readableBy: reader) ? record : nil
+    }
+
+    private func isInPost(_ image: TupleID, of owner: AccountName, readableBy reader: Reader?) -> Bool {
         let access = state.access(for: reader)
         // Readers of further posts get a signature.
         return state.picturedPosts.hasPost(showing: image, by: owner, amongOldest: StatusPage.lookedAt) {
@@ -90,6 +104,7 @@ package struct PictureAccess {
         _ image: AttachedPicture, _ record: PictureRecord?, of owner: AccountName, signedFor readers: PictureReaders?
     ) -> ShownPicture {
         let id = image.id
+        if image.kind == .pdf { return ShownPicture(image: image, address: FileLabel.path(of: id), kind: .pdf) }
         var signature = ""
         if let secret = state.settings.currentSecret, let readers {
             signature = "?key=\(Self.key(ofPicture: id, of: owner, for: readers, secret))"

@@ -9,11 +9,12 @@ import TupleSpace
 ///
 /// 1. A closed site shows posts only to its members.
 /// 2. A post that the index lacks is `unknown`.
-/// 3. A block between the reader and the author, or the booster, hides the post.
+/// 3. A block between the reader and the author, or the booster, hides the post. But an author's block hides nothing
+///    from the owners of the post's group.
 /// 4. A boost is hidden if the booster is suspended, or made it for followers only and the reader is none. Only the
 ///    booster sees one that lacks the author's consent.
 /// 5. Authors read their own posts.
-/// 6. The posts of suspended people are hidden.
+/// 6. The posts of suspended people are hidden. A group's owners still read its events, to cancel them.
 /// 7. A private topic or group shows its posts only to its readers.
 /// 8. The post's visibility decides: see `allowsLimited`.
 ///
@@ -78,10 +79,11 @@ package struct ReadAccess {
         let boost = state.facts.boost(id)
         let post = boost?.post ?? id
         guard let header = state.posts[post] else { return .unknown }
-        if isBlocked(header.author) { return .denied }
+        if isBlocked(header.author), !ownerPassesBlock(of: header.author, on: post) { return .denied }
         if let booster = boost?.by, !allowsBoost(id, of: post, by: booster) { return .denied }
         if header.author == person { return .allowed }
-        if isSuspended(header.author) || closedTopics.contains(header.topic) { return .denied }
+        if isSuspended(header.author), !ownsGroup(of: post) || state.details(of: post)?.event == nil { return .denied }
+        if closedTopics.contains(header.topic) { return .denied }
         return header.topic != .notPublic || allowsLimited(post, by: header.author) ? .allowed : .denied
     }
 
@@ -109,6 +111,15 @@ package struct ReadAccess {
         }
         guard let reader else { return false }
         return state.limited.audience(of: id).contains(reader.name) || post.visibility == .private && follows(author)
+    }
+
+    private func ownsGroup(of post: TupleID) -> Bool {
+        reader.flatMap { state.groups.id(ofPost: post, ownedBy: $0) } != nil
+    }
+
+    /// An owner's own blocks still hold.
+    private func ownerPassesBlock(of author: PersonID, on post: TupleID) -> Bool {
+        ownsGroup(of: post) && person.map { state.people.blocks($0, state.people.name(of: author)) } != true
     }
 
     private func isBlocked(_ other: PersonID) -> Bool {

@@ -56,13 +56,17 @@ package struct StatusBuilder {
         if let parent = claims?.parent, state.posts[parent.post] != nil { view.remote?.answers = nil }
         view.results = view.details.question.map { state.voteCounts.results(of: $0, in: post.id, for: reader.name) }
         let group = state.groups.id(of: post)
-        view.isInPrivateTopic = group != nil
+        view.isInPrivateTopic = group.map { $0.isHashtag || post.topic.isGroup } ?? false
         if let group, post.visibility != .direct {
             // Whoever may read somebody else's post in a group may read the group, too.
             let readsGroup = post.topic.isGroup && reader.map { $0.name != post.user } ?? false
             view.group =
                 (readsGroup ? state.topicRights[group.topic]?.label : nil)
                 ?? state.groups.label(of: group, for: reader.name)
+            if let reader, state.groups.id(ofPost: post.id, ownedBy: reader) != nil {
+                view.isInOwnedGroup = true
+                view.isPinnedInGroup = state.groups.isPinned(post.id, in: group)
+            }
         }
         addPermissions(of: post.id, below: claims?.parent, for: reader, to: &view)
         if let quote = claims?.quoted.map({ state.quoteRules.quote(of: $0, in: post.id, for: reader) }) {

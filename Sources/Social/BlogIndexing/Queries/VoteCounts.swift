@@ -5,7 +5,6 @@ import TupleSpace
 package struct VoteCounts {
     let state: BlogIndex.State
 
-    private static let namesInPost = 8
     /// An answer replaces the one before it. If it is still on its way when the event begins, its owner must not lose both.
     private static let lateAnswers = TimeSpan.seconds(30)
 
@@ -18,14 +17,18 @@ package struct VoteCounts {
     /// The same test, without the check that the voter may read the post now.
     func isGiven(in question: PostQuestion, of post: TupleID) -> (Vote) -> Bool {
         let (author, digest) = (state.author(ofPost: post), question.digest)
-        let (end, mayAuthorVote) =
+        let (after, end, mayAuthorVote) =
             switch question {
-            case .poll(let poll): (poll.end, false)
-            case .event(let plan): (plan.endOfAnswers + Self.lateAnswers, state.events.readsTopic(author, of: post))
+            case .poll(let poll): (TupleID.zero, poll.end, false)
+            case .event(let plan):
+                (
+                    plan.askedAfter ?? .zero, plan.endOfAnswers + Self.lateAnswers,
+                    state.events.readsTopic(author, of: post)
+                )
             }
         return { vote in
             vote.question == digest && state.clock.time(of: vote.id) < end && (vote.by != author || mayAuthorVote)
-                && question.allows(vote.choices)
+                && vote.id > after && question.allows(vote.choices)
         }
     }
 
@@ -48,7 +51,6 @@ package struct VoteCounts {
         results.isOpenToReader = reader != nil && reader != author && results.ownChoices.isEmpty
         if case .event = question, let reader, !reader.isRemote {
             results.isOpenToReader = state.events.readsTopic(reader, of: post)
-            results.names = state.events.names(in: post, for: reader, upTo: Self.namesInPost)
         }
         return results
     }

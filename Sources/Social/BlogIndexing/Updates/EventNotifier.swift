@@ -1,7 +1,7 @@
 import BlogModel
 import TupleSpace
 
-/// Notifies the people who answered an event.
+/// Notifies the people who answered an event, and reminds those who have not.
 ///
 /// No tuple is written for a reminder. Its id follows from the plan and the answer, so every server derives the same one, also after a start or a
 /// restore. One of them claims its push message.
@@ -10,7 +10,10 @@ struct EventNotifier {
 
     func remind(of plan: EventPlan, in post: TupleID, by author: AccountName, at time: WallTime) {
         let id = state.events.reminderID(at: time, of: post)
-        for name in state.polls.voters(in: post) where state.events.reminderTime(of: name, plan, in: post) == time {
+        let asks =
+            state.clock.now < plan.lastMoment && plan.timesToAsk(postedAt: state.clock.time(of: post)).contains(time)
+        let names = asks ? state.events.invited(to: post) : Set(state.polls.voters(in: post))
+        for name in names where state.events.reminderTime(of: name, plan, in: post) == time {
             state.notifier.notify(name, .init(id: id, kind: .eventReminder, from: author, post: post))
         }
     }
@@ -18,7 +21,7 @@ struct EventNotifier {
     func notify(_ names: some Collection<AccountName>, ofEdit edit: TupleID, of post: TupleID, by author: AccountName) {
         guard !names.isEmpty, state.details(of: post)?.event != nil else { return }
         for name in names where state.events.hears(name, ofEdit: edit, of: post) {
-            state.notifier.notify(name, .init(id: NotificationID(edit), kind: .eventChange, from: author, post: post))
+            state.notifier.notify(name, .init(id: NotificationID(edit), kind: .update, from: author, post: post))
         }
     }
 

@@ -55,8 +55,7 @@ struct FactIndexer {
             state.bookmarks.set(post, by: person, isPresent: isPresent)
             state.people.list(bookmark: id, by: person, isPresent: isPresent)
         case .mute(let name, let other):
-            state.people.change(mute: other, id, by: person, isPresent: isPresent)
-            state.knownConversations.forget([name])
+            MuteIndexer(state: state).change(mute: other, id, by: name, isPresent: isPresent)
         case .block(let name, let other):
             state.people.change(block: other, id, by: person, isPresent: isPresent)
             state.knownConversations.forget([name, other])

@@ -2,14 +2,20 @@ import BlogModel
 import RecordCoding
 import TupleSpace
 
-/// Notifies the members of groups. A post's notification is the same as that for an author's watchers, so nobody gets both.
+/// Notifies the members of groups.
 struct GroupNotifier {
     let state: BlogIndex.State
 
     func notifyMembers(of post: TupleID) {
         guard let author = state.author(ofPost: post), mayNotify(post) else { return }
-        let notification = BlogNotification(id: NotificationID(post), kind: .status, from: author, post: post)
-        forEachRecipient(of: post, by: author) { state.notifier.notify($0, notification) }
+        forEachRecipient(of: post, by: author) {
+            state.notifier.notify($0, .init(id: NotificationID(post), kind: $1, from: author, post: post))
+        }
+    }
+
+    private func kind(of post: TupleID, isByOwner: Bool) -> NotificationKind {
+        let details = state.limited.details(of: post)
+        return details?.news != nil ? .eventChange : isByOwner || details?.event != nil ? .groupNews : .groupPost
     }
 
     /// Readers would skip the notifications of replies to others, but those would take room in their lists.
@@ -20,18 +26,22 @@ struct GroupNotifier {
 
     /// The post must still be in the index.
     func retract(_ post: TupleID, by author: AccountName) {
-        forEachRecipient(of: post, by: author) { state.notifier.retract($0, post, only: .status) }
+        forEachRecipient(of: post, by: author) { state.notifier.retract($0, post, only: $1) }
     }
 
-    private func forEachRecipient(of post: TupleID, by author: AccountName, _ visit: (AccountName) -> Void) {
+    private func forEachRecipient(
+        of post: TupleID, by author: AccountName, _ visit: (AccountName, NotificationKind) -> Void
+    ) {
         guard state.groupFeeds.isInGroup(post), let id = state.groups.id(ofPost: post), let group = state.groups[id],
             state.groupFeeds.beginning(of: id) < post
         else { return }
         let (choices, usual) = (state.groupNews.choices(in: id), GroupChoice(usualIn: id))
-        let isByOwner = state.groupFeeds.ownerSince(author, of: id) < post
+        let isOwner = state.groupFeeds.ownerSince(author, of: id) < post
+        let kind = kind(of: post, isByOwner: isOwner)
+        let isByOwner = isOwner || kind == .eventChange
         func offer(to name: AccountName, since: TupleID?) {
             guard let since, since < post else { return }
-            if (choices[name]?.value ?? usual).wants(post, isByOwner: isByOwner) { visit(name) }
+            if (choices[name]?.value ?? usual).wants(post, isByOwner: isByOwner) { visit(name, kind) }
         }
         if id == .everybody {
             let names = isByOwner ? state.groups.members(of: id) : Array(choices.keys)
@@ -59,6 +69,8 @@ struct GroupNotifier {
         } else if let welcome = GroupWelcome(fields) {
             state.groupNews.set(welcome, id, isPresent: isPresent)
             state.notifier.set(.addedToGroup, id, for: welcome.user, from: welcome.sender, isPresent: isPresent)
+        } else if let pin = GroupPin(fields) {
+            state.groupNews.set(pin, id, isPresent: isPresent)
         } else if TopicNewsMark.layout.matches(fields) {
             state.groupNews.set(topicMark: id, isPresent: isPresent)
             state.knownMemberships.forgetAll()
@@ -70,7 +82,7 @@ struct GroupNotifier {
 
     // MARK: - Building the index
 
-    private typealias Candidate = (post: TupleID, author: PersonID, isByOwner: Bool)
+    private typealias Candidate = (post: TupleID, author: PersonID, isByOwner: Bool, kind: NotificationKind)
 
     /// Restores each member's newest notifications of posts. A build reads the posts before the groups.
     func notifyOfStoredPosts() {
@@ -89,9 +101,9 @@ struct GroupNotifier {
                     $0.author != reader && choice.wants($0.post, isByOwner: $0.isByOwner)
                 }
             }
-            for (post, author, _) in wanted.sorted(by: { $0.post < $1.post }).suffix(BlogLimits.notifications) {
+            for (post, author, _, kind) in wanted.sorted(by: { $0.post < $1.post }).suffix(BlogLimits.notifications) {
                 state.notifier.notify(
-                    reader, .init(id: NotificationID(post), kind: .status, from: author, post: post, pollEnd: nil))
+                    reader, .init(id: NotificationID(post), kind: kind, from: author, post: post, pollEnd: nil))
             }
         }
     }
@@ -103,10 +115,12 @@ struct GroupNotifier {
             guard let author = state.posts[post]?.author else { return true }
             let since = owners[author] ?? state.groupFeeds.ownerSince(state.people.name(of: author), of: id)
             owners[author] = since
-            guard since < post || found.count < BlogLimits.notifications, mayNotify(post)
+            let kind = kind(of: post, isByOwner: since < post)
+            let isByOwner = since < post || kind == .eventChange
+            guard isByOwner || found.count < BlogLimits.notifications, mayNotify(post)
             else { return true }
-            found.append((post, author, since < post))
-            if since < post { byOwners += 1 }
+            found.append((post, author, isByOwner, kind))
+            if isByOwner { byOwners += 1 }
             return byOwners < BlogLimits.notifications
         }
         return found

@@ -213,7 +213,9 @@ struct Notifier {
         for position in person.notifications.indices.reversed() {
             let item = person.notifications[position]
             let hasRoom =
-                if case .status = item.kind { ofPosts.hasRoom(for: item, isUnwanted: isUnwanted) } else {
+                if item.kind == .status || item.kind == .groupPost {
+                    ofPosts.hasRoom(for: item, isUnwanted: isUnwanted)
+                } else {
                     retention.hasRoom(for: item, isUnwanted: isUnwanted)
                 }
             if hasRoom { continue }

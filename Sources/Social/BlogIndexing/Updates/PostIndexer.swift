@@ -47,7 +47,7 @@ struct PostIndexer {
         }
         // Nobody is notified again because a post was edited, moved or restored.
         state.newNotifications.drop { name, notification in
-            notification.post == key && (notifiedBefore.contains(name) || stays && notification.kind == .status)
+            notification.post == key && (notifiedBefore.contains(name) || stays && notification.kind.has(.isNewPost))
                 || !stays && !new.isNew
         }
         // Imported and fetched posts are not news. A relayed post is, but not again when its own instance delivers it.
@@ -92,6 +92,9 @@ struct PostIndexer {
                 account.name, .init(id: NotificationID(id), kind: .mention, from: post.user, post: id))
             mention(state.people.register(account.name), in: id, isPresent: true)
         }
+        for name in post.limited?.details.news?.guests ?? [] {
+            state.notifier.notify(name, .init(id: NotificationID(id), kind: .eventChange, from: post.user, post: id))
+        }
         if !post.isBackfilled { state.notifier.notifyWatchers(of: post.user, posted: id) }
     }
 
@@ -122,7 +125,7 @@ struct PostIndexer {
             state.picturedPosts.set(image.id, in: id, by: post.user, isPresent: true)
         }
         if let question = new.details.question, !new.isBackfilled || new.remote != nil {
-            state.polls.schedule(question, of: id, in: post.topic.key, isPresent: true)
+            state.polls.schedule(question, of: id, in: Self.agenda(post.topic.key, new.details), isPresent: true)
         }
         if new.visibility == .direct { list(direct: id, for: new.localAudience + [post.user], isPresent: true) }
     }
@@ -153,7 +156,7 @@ struct PostIndexer {
                 state.picturedPosts.set(image.id, in: id, by: author, isPresent: false)
             }
             if let question = old.details.question {
-                state.polls.schedule(question, of: id, in: old.topic, isPresent: false)
+                state.polls.schedule(question, of: id, in: Self.agenda(old.topic, old.details), isPresent: false)
             }
             if old.details.isMembersOnly { state.members.remove(id) }
             if old.visibility != .public { state.hashtagsOutsideTimelines.remove(wordsOf: id) }
@@ -170,6 +173,11 @@ struct PostIndexer {
             state.notifier.retract(state.people.name(of: person), mentionIn: id, by: author)
         }
         state.notifier.retractFromWatchers(of: author, posted: id)
+    }
+
+    /// The topic that lists an event.
+    static func agenda(_ topic: String, _ details: PostDetails) -> String {
+        details.goesToAllMembers ? GroupID.everybody.topic : topic
     }
 
     private func list(direct post: TupleID, for names: [AccountName], isPresent: Bool) {
@@ -208,7 +216,8 @@ struct PostIndexer {
         for post in found {
             if let header = state.posts[post] { state.people.countClosedPosts(isClosed ? 1 : -1, of: header.author) }
             guard group.isHashtag, state.federation.posts[post] == nil else { continue }
-            if isClosed { state.groupPosts.insert(post, in: group) } else { state.groupPosts.remove(post) }
+            state.groupPosts.remove(post)
+            if let id = state.groups.id(ofPost: post) { state.groupPosts.insert(post, in: id) }
         }
     }
 

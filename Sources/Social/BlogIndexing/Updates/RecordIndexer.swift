@@ -38,8 +38,9 @@ struct RecordIndexer {
         case .followOptions:
             change(watching: record, id, isPresent: isPresent)
             state.personal.change(of: record.by) { $0.change(followOptions: record, id, isPresent: isPresent) }
+            if let other = record[.user].name { MuteIndexer(state: state).update(.init(user: record.by, other: other)) }
         case .marker:
-            if GroupMarker(record) != nil { state.knownMemberships.forget(record.by) }
+            if SeenMarker(record)?.group != nil { state.knownMemberships.forget(record.by) }
             state.people.changeAttention(of: person) { $0.change(marker: record, id, isPresent: isPresent) }
         case .notificationPolicy:
             state.people.changeAttention(of: person) { $0.change(policy: record, isPresent: isPresent) }
@@ -91,6 +92,8 @@ struct RecordIndexer {
     private func change(_ notice: AccountNotice, _ id: TupleID, for name: AccountName, isPresent: Bool) {
         guard isPresent else { return state.notifier.retract(name, id) }
         switch notice {
+        case .event(.eventDeleted, _, _), .event(.eventRestored, _, _), .event(.seriesEnded, _, _):
+            state.notifier.notify(name, .init(id: NotificationID(id), kind: .eventGone, from: name))
         case .event: state.notifier.notify(name, .init(id: NotificationID(id), kind: .accountNotice, from: name))
         case .severed: state.notifier.notify(name, .init(id: NotificationID(id), kind: .severed, from: name))
         case .undelivered(_, let post):

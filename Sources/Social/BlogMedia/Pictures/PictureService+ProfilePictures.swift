@@ -76,7 +76,7 @@ extension PictureService {
             let pictures = [(account.profile.avatar, PictureRequest.Use.avatar), (account.profile.header, .header)]
             return pictures.compactMap { picture, use in
                 guard let id = picture, let record = state.media[id], record.owner == account.name,
-                    let files = record.files, files.recording == nil,
+                    let files = record.files, files.recording == nil, files.name == nil,
                     !state.pictureAccess.isPosted(picture: id, of: account.name),
                     !use.fits(width: record.width, height: record.height, hasSmall: files.small != nil)
                 else { return nil }

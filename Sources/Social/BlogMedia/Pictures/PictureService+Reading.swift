@@ -20,8 +20,8 @@ package struct ServedPicture: Sendable {
 
 /// A picture that the reader may see, before its file is opened.
 package struct FoundPicture: Sendable {
-    fileprivate var record: PictureRecord
-    fileprivate var content: Value
+    var record: PictureRecord
+    var content: Value
     /// Whether everybody may see it.
     package var isForAll: Bool
     /// Whether it is on its owner's profile.
@@ -94,12 +94,14 @@ extension PictureService {
     ///   - key: the signature at the end of the picture's address; nil if there is none.
     ///   - reader: the user who asks; nil if they are not signed in.
     /// - Returns: nil if there is no such picture or the reader may not see it. The two look the same, so that guesses reveal nothing.
+    ///   It finds no PDF: see `PDFFiles`.
     package func findPicture(_ id: TupleID, key: String?, for reader: Reader?) async throws -> FoundPicture? {
         guard index.isServing else { throw BlogError.reading }
         if let key, let record = index.read({ $0.pictureAccess.reportedPicture(id, key: key) }) {
-            return record.isReady ? FoundPicture(record: record, content: .null, isForAll: false) : nil
+            return record.isReady && record.kind != .pdf
+                ? FoundPicture(record: record, content: .null, isForAll: false) : nil
         }
-        guard let (record, content) = try await current(id), record.isReady else { return nil }
+        guard let (record, content) = try await current(id), record.isReady, record.kind != .pdf else { return nil }
         let owner = record.owner
         let (isOnProfile, isForAll, isTheirs, rightKeys) = index.read { state in
             (

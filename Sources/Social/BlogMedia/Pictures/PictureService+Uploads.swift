@@ -42,11 +42,16 @@ extension PictureService {
     }
 
     /// Stores a picture: upright, in two sizes, and without data about the place and the camera. A post's file may also be a video or sound.
+    /// - Parameter name: the file's name, if it may also be a PDF.
     package func upload(
-        _ file: TemporaryFile, for use: PictureRequest.Use = .post, description: String, as user: SignedInUser
+        _ file: TemporaryFile, named name: String? = nil, for use: PictureRequest.Use = .post, description: String,
+        as user: SignedInUser
     ) async throws -> AttachedPicture {
         try Self.check(description)
         do {
+            if let name, PDFFiles.isPDF(beginning: try file.bytes(upTo: PDFFiles.headerBytes)) {
+                return try await pdfs.store(file, named: name, description: description, as: user)
+            }
             if use == .post, PictureFile.isVideoOrSound(beginning: try file.bytes(upTo: 64)) {
                 return try await uploadVideo(file, description: description, as: user)
             }
@@ -64,16 +69,23 @@ extension PictureService {
             throw BlogError(video: error)
         } catch let failure as BlobFailure {
             throw BlogError(storing: failure)
-        } catch PictureError.unreadable where use == .post && takesVideo {
+        } catch PictureError.unreadable where use == .post {
+            guard name != nil else { throw unreadable }
             throw BlogError(
-                .invalid,
-                "This is not a picture, video or audio file that this server can read. It reads \(pictureFormats.names), MP4, MOV, WebM, MP3, M4A, Ogg, FLAC and WAV."
-            )
+                .invalid, "\(unreadable.phrase) You can also attach a PDF of up to \(PDFFiles.byteLimit >> 20) MB.")
         } catch let error as PictureError {
             throw BlogError(error, reading: pictureFormats)
         } catch let error as InputError {
             throw BlogError(.notReady, Phrase(verbatim: error.description.sentence))
         }
+    }
+
+    private var unreadable: BlogError {
+        guard takesVideo else { return BlogError(.unreadable, reading: pictureFormats) }
+        return BlogError(
+            .invalid,
+            "This is not a picture, video or audio file that this server can read. It reads \(pictureFormats.names), MP4, MOV, WebM, MP3, M4A, Ogg, FLAC and WAV."
+        )
     }
 
     static func check(_ description: String) throws {

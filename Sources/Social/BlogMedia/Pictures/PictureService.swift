@@ -20,7 +20,7 @@ package final class PictureService: BlogService {
     package let looseImageLifetime: TimeSpan
     /// Limits how many pictures are processed at once, because each may take much memory.
     let turns = FairSemaphore.forPictures(permits: 2, waiting: 64)
-    /// The same for video and audio, which take seconds to store.
+    /// The same for video, audio and PDFs, which take seconds to store.
     let videoTurns = FairSemaphore.forPictures(permits: 2, waiting: 64)
     /// The same for remote files, which must not keep members' uploads waiting.
     let remoteTurns = FairSemaphore.forPictures(permits: 1, waiting: 64)

@@ -1,4 +1,4 @@
-/// The media types of stored files. Browsers run no scripts in any of them.
+/// The media types of stored files. Browsers run no scripts in any of them but PDF, which is served only as a download.
 package enum ServedType: String, CaseIterable, Sendable {
     case jpg = "image/jpeg"
     case png = "image/png"
@@ -7,6 +7,7 @@ package enum ServedType: String, CaseIterable, Sendable {
     case mp4 = "video/mp4"
     case m4a = "audio/mp4"
     case mp3 = "audio/mpeg"
+    case pdf = "application/pdf"
 
     package var fileExtension: String { "\(self)" }
 }

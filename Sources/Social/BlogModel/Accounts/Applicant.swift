@@ -10,6 +10,8 @@ package struct Applicant: Sendable, Identifiable {
     package var reason = ""
     /// The session that the approval opens for the app in which the person signed up.
     package var session: SessionRecord?
+    /// The address from the sign-up form. It is stored apart, because moderators must not see it.
+    package var mailbox: Mailbox?
 
     package init(name: AccountName, displayName: String = "", reason: String) {
         self.name = name

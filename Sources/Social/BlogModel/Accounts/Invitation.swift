@@ -37,12 +37,22 @@ package struct Invitation: Equatable, Sendable, Identifiable {
     /// The host's own note, for example for whom the invitation is.
     package var note = ""
     package var end: WallTime = .epoch
-    /// The groups that newcomers join.
+    /// The groups that its users join.
     package var groups: [GroupID] = []
     /// Operators may name any group. Only an invitation with groups stores this.
     package var isByOperator = false
+    /// Only a group's link has this. Its code follows from the seed and the site's secret, so owners can see it again.
+    package var seed: String?
+    /// Whether it creates no accounts, because its host could not invite newcomers when making it.
+    package var isForMembers = false
 
     package var isUsedUp: Bool { used >= places }
+
+    package var usedUpError: BlogError {
+        places == 1
+            ? BlogError(.notAllowed, "This invitation has been used. Ask for a new one.")
+            : BlogError(.notAllowed, "This invitation has been used up. Ask for a new one.")
+    }
 
     package init(as role: Account.Role = .user, places: Int = 1, note: String = "", groups: [GroupID] = []) {
         self.groups = Set(groups).subtracting([.everybody]).sorted()
@@ -72,6 +82,8 @@ package struct Invitation: Equatable, Sendable, Identifiable {
         end = entries["end"]?.time ?? .epoch
         if case .list(let topics)? = entries["groups"] { groups = topics.compactMap(\.text).map(GroupID.init(topic:)) }
         isByOperator = entries["operator"] == .bool(true)
+        seed = entries["seed"]?.text
+        isForMembers = entries["members"] == .bool(true)
     }
 
     /// Finds invitations with this number of fields: 4, or 3 for those of earlier releases.
@@ -94,6 +106,7 @@ package struct Invitation: Equatable, Sendable, Identifiable {
                     "note": note.isEmpty ? nil : .string(note), "end": .time(end),
                     "groups": groups.isEmpty ? nil : .list(groups.map { .string($0.topic) }),
                     "operator": isByOperator && !groups.isEmpty ? .bool(true) : nil,
+                    "seed": seed.map(Value.string), "members": isForMembers ? .bool(true) : nil,
                 ])
             }
         }
@@ -122,5 +135,9 @@ extension Account {
     /// Whether this account may invite people to a role. Its invitations stop working when it no longer may.
     package func mayInvite(as role: Role) -> Bool {
         standing == .active && self.role >= (role == .user ? .moderator : .admin)
+    }
+
+    package func mayHost(_ invitation: Invitation) -> Bool {
+        invitation.isForMembers ? standing == .active : mayInvite(as: invitation.role)
     }
 }

@@ -20,6 +20,27 @@ package enum SetupMark {
     }
 }
 
+/// When the first account was made. It tells two sites apart that began with the same plan, and so have the same cluster id. Sites from before
+/// release 0.5.0 have no such tuple.
+package enum Founding {
+    enum Column: Int, CaseIterable { case time }
+    static let layout = RecordLayout<Column>(
+        "founded", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
+
+    package static let template = layout.template()
+
+    package static func fields(at time: WallTime) -> [Value] {
+        layout.fields {
+            switch $0 {
+            case .time: .time(time)
+            }
+        }
+    }
+
+    package static func time(in fields: [Value]) -> WallTime? { layout.row(fields)?[.time].time }
+}
+
 /// Lets one setup run at a time. Both columns are empty.
 package enum SetupTurn {
     package enum Column: Int, CaseIterable { case first, second }

@@ -1,7 +1,7 @@
 import BlogText
 import TupleSpace
 
-/// The readers of a post, besides its author. A reader must pass all of these limits. `Destination.init` decides them.
+/// The readers of a post, besides its author, in the form in which all releases store them. `Destination.init` decides them.
 package struct Audience: Hashable, Sendable {
     package let visibility: Visibility
     /// Whether only signed-in local users may read the post.
@@ -21,6 +21,13 @@ package struct Audience: Hashable, Sendable {
         self.people = visibility.isClosed ? Set(people).sorted() : []
     }
 
+    /// Earlier releases could also limit followers or named people to the readers of a private topic. Such posts keep both limits.
+    package var kind: AudienceKind {
+        if visibility.isClosed { return visibility == .direct ? .people : .followers }
+        if let privateTopic, privateTopic != .group(.everybody) { return .group }
+        return isMembersOnly ? .members : .public
+    }
+
     package var group: GroupID? { privateTopic.map(GroupID.init(of:)) }
 
     /// The same audience with other named people.
@@ -28,24 +35,9 @@ package struct Audience: Hashable, Sendable {
         Audience(visibility, isMembersOnly: isMembersOnly, privateTopic: privateTopic, people: people)
     }
 
-    /// Whether the post has a limit that Mastodon's apps do not know, and so cannot copy.
-    package var isUnknownToApps: Bool { isMembersOnly || privateTopic != nil }
-
     /// The visibility that apps are told. They copy this value when they post a text again.
     package func visibilityForApps(on site: SiteAccess) -> Visibility {
         privateTopic != nil || isMembersOnly && site == .open ? visibility.narrowed(to: .private) : visibility
-    }
-
-    /// The text that an app posts again. It names the private topic, so that the copy stays there.
-    package func sourceForApps(_ text: String, _ details: PostDetails) -> String {
-        guard let privateTopic else { return text }
-        if case .group(let group) = privateTopic { return GroupLabel(id: group).naming(in: text) }
-        let names = PrivateTopicNames(keys: [privateTopic.key])
-        // The end of a text can be within a block of code, and most apps send Markdown back as plain text.
-        return [text, "\(text)\n\n#\(privateTopic.text)"].first { source in
-            [details, PostDetails()].allSatisfy { !names.keys(in: source, $0).isEmpty }
-        }
-            ?? "#\(privateTopic.text)\n\n\(text)"
     }
 }
 

@@ -9,6 +9,9 @@ package enum AudienceRefusal: Error, Equatable, Sendable {
     case outsider(AccountName, topic: PostTopic)
     case remotePerson(AccountName)
     case quotedIsNotNamed(AccountName)
+    case followersOrGroup
+    case messageToGroup
+    case reachesNobody(AccountName)
 
     /// - Parameter handle: the name by which people know an account.
     package func problem(handle: (AccountName) -> AccountName) -> BlogError {
@@ -51,6 +54,16 @@ package enum AudienceRefusal: Error, Equatable, Sendable {
                 .invalid,
                 "This post is for members only, so @\(handle(name)) would not get it. Leave them out, or write a post that is not for members only."
             )
+        case .followersOrGroup:
+            BlogError(
+                .invalid,
+                "This post is for followers, but names a group. Begin it with the group’s !name to post there, or remove the name."
+            )
+        case .messageToGroup:
+            BlogError(
+                .invalid, "A private message cannot go to a group. Mention people, or send it as an ordinary post.")
+        case .reachesNobody(let name):
+            BlogError(.invalid, "This message would not reach @\(name). Correct that name, or remove its @.")
         case .quotedIsNotNamed(let name):
             BlogError(.invalid, "Mention @\(handle(name)) to quote them in a post for mentioned people only.")
         }

@@ -28,6 +28,8 @@ package struct AudienceSigns: Sendable {
         package var visibility: Visibility
         package var isMembersOnly: Bool
         package var topic: Topic
+        /// Whether it went to all members, where only owners post, and the new post's author is none.
+        package var isAnnouncement = false
 
         package init(by author: AccountName, _ visibility: Visibility, isMembersOnly: Bool = false, in topic: Topic) {
             self.author = author
@@ -46,6 +48,10 @@ package struct AudienceSigns: Sendable {
     // The text.
     /// The private topics that the text names, among those that the author may know.
     package var namedTopics: [Topic] = []
+    /// Whether a group's name begins the text or has a line of its own, so that it is no part of a sentence.
+    package var addressesGroup = false
+    /// A mention that reaches nobody.
+    package var unknownName: AccountName?
     /// The first hashtag that is no private topic.
     package var hashtag: Topic?
     package var mentioned: [AccountName] = []
@@ -55,16 +61,19 @@ package struct AudienceSigns: Sendable {
     /// See `Draft.reachesParent`.
     package var reachesParent = true
     package var quoted: Related?
-    /// See `Draft.originals`.
-    package var originals: [Audience] = []
-    /// The private topics of the originals, as they are now.
-    package var originalTopics: [Topic] = []
+    /// See `Draft.isStored` and `Draft.decided`.
+    package var isStored = false
+    package var decided: Audience?
+    /// The private topic of `decided`, as it is now.
+    package var decidedTopic: Topic?
     /// An imported post is sent to nobody, and a name in it may belong to somebody else here.
     package var isImported = false
 
     // The site.
     package var defaultTopic = Topic(.none)
-    package var isSiteClosed = false
+    package var access = SiteAccess.open
+    /// Whether the author's posts for members go to the Home of all of them.
+    package var reachesAllMembers = false
     package var federates = false
 
     package init(by author: AccountName, _ visibility: Visibility) {

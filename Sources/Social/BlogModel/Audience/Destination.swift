@@ -3,26 +3,30 @@
 package struct Destination: Equatable, Sendable {
     package let audience: Audience
     package let topic: PostTopic
+    /// See `PostDetails.goesToAllMembers`.
+    package let goesToAllMembers: Bool
 
-    /// Decides who reads a post. Where the signs conflict, the narrower one wins. If neither is narrower, or the post
-    /// would miss somebody whom it addresses, it is refused.
+    /// Decides who reads a post. It is refused if the signs conflict, or if it would miss somebody whom it addresses.
     package init(_ signs: AudienceSigns) throws(AudienceRefusal) {
-        var topic = try signs.privateTopic() ?? signs.openTopic
-        let visibility = signs.narrowestVisibility
-        let isMembersOnly = signs.isForMembers(visibility)
+        let group = try signs.group()
+        let visibility = try signs.visibility(in: group)
+        let isMembersOnly = signs.staysOnSite || signs.access == .closed && !visibility.isClosed
         if isMembersOnly, !signs.isImported { try signs.refuseRemotePeople() }
         let people = try signs.people(visibility)
-        if visibility == .direct, topic.isPrivate, !topic.isOpenGroup, topic.mayPost || topic.isGroup,
-            let outsider = people.first(where: { $0 != signs.author && !topic.readers.contains($0) })
-        {
-            throw .outsider(outsider, topic: topic.name)
+        var topic = group ?? signs.openTopic
+        if visibility == .direct {
+            try signs.checkMessage(to: people, in: group)
+            // A message belongs to its people, and stays theirs when they leave the group.
+            if group != nil { topic = signs.defaultTopic }
+        } else if let group {
+            guard group.mayPost else { throw .mayNotPost(group.name) }
+            if let chosen = signs.chosenTopic, !chosen.mayPost { topic = chosen }
         }
-        // A message belongs to its people, and stays theirs when they leave the group.
-        if visibility == .direct, topic.isGroup { topic = signs.defaultTopic }
         self.topic = topic.name
         audience = Audience(
             visibility, isMembersOnly: isMembersOnly, privateTopic: topic.isPrivate ? topic.name : nil,
             people: people)
+        goesToAllMembers = audience.kind == .members && !topic.isPrivate && signs.reachesAllMembers && !signs.isImported
     }
 }
 
@@ -30,20 +34,27 @@ extension Audience {
     /// The audience after an edit: the same, with the people whom the edit adds to the text.
     /// - Parameter added: has only the people and topics that the former text did not name.
     package func edited(_ added: AudienceSigns) throws(AudienceRefusal) -> Audience {
-        if let other = added.namedTopics.first(where: { $0.name != privateTopic }) { throw .editMoves(other.name) }
+        let own = kind == .members ? .group(.everybody) : privateTopic
+        if let other = added.namedTopics.first(where: { $0.name != own }) { throw .editMoves(other.name) }
         if isMembersOnly { try added.refuseRemotePeople() }
+        if kind == .people, let name = added.unknownName { throw .reachesNobody(name) }
         return added.isImported ? self : naming(people + added.mentioned)
     }
 }
 
 extension AudienceSigns {
     /// Whether the decision depends on `mentioned`. Most posts are spared the search for names.
-    package var needsMentions: Bool { narrowestVisibility.isClosed || federates && isForMembers(narrowestVisibility) }
+    package var needsMentions: Bool {
+        narrowestVisibility.isClosed || repliesByMessage || federates && (staysOnSite || access == .closed)
+    }
 
-    fileprivate func privateTopic() throws(AudienceRefusal) -> Topic? {
-        if let opened = originalTopics.first(where: { !$0.isPrivate }) { throw .topicWasOpened(opened.name) }
-        var topics = originalTopics + namedTopics
-        for case let topic? in [parent?.topic, quoted?.topic] where topic.isPrivate { topics.append(topic) }
+    /// The one group or private topic that the signs point to.
+    fileprivate func group() throws(AudienceRefusal) -> Topic? {
+        if let decidedTopic, !decidedTopic.isPrivate { throw .topicWasOpened(decidedTopic.name) }
+        var topics = namedTopics
+        for case let topic? in [decidedTopic, parent?.topic, quoted?.topic] where topic.isPrivate {
+            topics.append(topic)
+        }
         // Outsiders can choose any topic, and no refusal may tell them that it is private. The write fails for them.
         if let chosenTopic, chosenTopic.isPrivate,
             chosenTopic.mayPost || chosenTopic.isGroup || chosenTopic.wasMember
@@ -53,9 +64,7 @@ extension AudienceSigns {
         }
         guard let topic = topics.first else { return nil }
         if let other = topics.first(where: { $0.name != topic.name }) { throw .twoTopics(topic.name, other.name) }
-        if topic.isGroup, narrowestVisibility == .direct { return topic }
-        guard topic.mayPost else { throw .mayNotPost(topic.name) }
-        return chosenTopic?.mayPost == false ? chosenTopic : topic
+        return topic
     }
 
     fileprivate var openTopic: Topic {
@@ -66,25 +75,44 @@ extension AudienceSigns {
         return parent.topic
     }
 
-    private var isForGroup: Bool {
-        chosenTopic?.isGroup == true || parent?.topic.isGroup == true || quoted?.topic.isGroup == true
-            || namedTopics.contains(where: \.isGroup) || originalTopics.contains(where: \.isGroup)
+    fileprivate func visibility(in group: Topic?) throws(AudienceRefusal) -> Visibility {
+        var visibility = narrowestVisibility
+        if visibility == .direct || repliesByMessage { return .direct }
+        if visibility == .private, !isStored, try !meansFollowers(in: group) {
+            visibility = parent?.visibility == .unlisted ? .unlisted : .public
+        }
+        // A group's post is on no list of hashtags.
+        return group?.isGroup == true ? visibility.narrowed(to: .unlisted) : visibility
     }
 
-    fileprivate var narrowestVisibility: Visibility {
-        // A group's post is for the whole group, and on no public list. Apps know it as followers-only, and reply in the same way.
-        let staysClosed =
-            self.visibility == .direct || self.visibility == .private && parent?.visibility.isClosed == true
-        let visibility = isForGroup && !staysClosed ? .unlisted : self.visibility
+    private var narrowestVisibility: Visibility {
         // Everybody who can read a quote should be able to read the quoted post.
         let own = quoted?.visibility == .private ? visibility.narrowed(to: .private) : visibility
-        return originals.reduce(own) { $0.narrowed(to: $1.visibility) }
+        return decided.map { own.narrowed(to: $0.visibility) } ?? own
     }
 
-    /// The posts of a closed site are for members, so that opening the site later does not publish them.
-    fileprivate func isForMembers(_ visibility: Visibility) -> Bool {
-        isMembersOnly || isForGroup || parent?.isMembersOnly == true || quoted?.isMembersOnly == true
-            || originals.contains(where: \.isMembersOnly) || isSiteClosed && !visibility.isClosed
+    /// Apps are told that a post for a group or for members is followers-only, and repeat that in replies and copies.
+    private func meansFollowers(in group: Topic?) throws(AudienceRefusal) -> Bool {
+        let related = [parent, quoted].compactMap { $0 }
+        let isAmongFollowers = related.contains(where: \.visibility.isClosed)
+        guard let group else { return isAmongFollowers || access != .open || !related.contains(where: \.isMembersOnly) }
+        let isChosen = addressesGroup || (related.map(\.topic) + [chosenTopic]).contains { $0?.name == group.name }
+        if isAmongFollowers && !addressesGroup || group.isOpenGroup && !isChosen { throw .followersOrGroup }
+        return false
+    }
+
+    /// Whether this replies to somebody in a group, and cannot go to that whole group.
+    private var repliesByMessage: Bool {
+        guard let parent, !isStored else { return false }
+        if parent.topic.isPrivate, parent.visibility.isClosed { return true }
+        return parent.author != author && (parent.topic.isPrivate ? !parent.topic.mayPost : parent.isAnnouncement)
+    }
+
+    fileprivate var staysOnSite: Bool {
+        isMembersOnly || parent?.isMembersOnly == true || quoted?.isMembersOnly == true
+            || decided?.isMembersOnly == true
+            || chosenTopic?.isGroup == true || namedTopics.contains(where: \.isGroup)
+            || parent?.topic.isGroup == true || quoted?.topic.isGroup == true
     }
 
     /// The author of a members-only post would believe that these people got it.
@@ -93,16 +121,29 @@ extension AudienceSigns {
         if federates, let name = addressed.first(where: \.isRemote) { throw .remotePerson(name) }
     }
 
+    fileprivate func checkMessage(to people: [AccountName], in group: Topic?) throws(AudienceRefusal) {
+        let others = people.filter { $0 != author }
+        if let group, !group.isOpenGroup, let outsider = others.first(where: { !group.readers.contains($0) }) {
+            throw .outsider(outsider, topic: group.name)
+        }
+        guard !isStored else { return }
+        if others.isEmpty, !namedTopics.isEmpty || chosenTopic?.isGroup == true && parent == nil {
+            throw .messageToGroup
+        }
+        if let unknownName { throw .reachesNobody(unknownName) }
+    }
+
     fileprivate func people(_ visibility: Visibility) throws(AudienceRefusal) -> [AccountName] {
         guard visibility.isClosed, !isImported else { return [] }
         var people = mentioned
-        if let parent, reachesParent { people.append(parent.author) }
+        if let parent, reachesParent || repliesByMessage && self.visibility != .direct { people.append(parent.author) }
         if let quoted = quoted?.author {
             guard visibility != .direct || quoted == author || people.contains(quoted) else {
                 throw .quotedIsNotNamed(quoted)
             }
             people.append(quoted)
         }
-        return people.filter { name in originals.allSatisfy { !$0.visibility.isClosed || $0.people.contains(name) } }
+        guard let decided, decided.visibility.isClosed else { return people }
+        return people.filter(decided.people.contains)
     }
 }

@@ -1,3 +1,4 @@
+import BlogText
 import RecordCoding
 import TupleSpace
 
@@ -72,15 +73,29 @@ package struct Backup: Equatable, Sendable {
     package static let lostTemplate = lostLayout.template(last: .map)
 }
 
-/// Why the last attempt to make a backup failed. Kept as `("backup problem", map)` in the settings until the next good backup.
+/// Why the last attempt to make a backup, or to copy the log, failed. Kept as `("backup problem", map)` in the settings until the next good backup.
 package struct BackupProblem: Equatable, Sendable {
     package static let layout = RecordLayout<MapColumn>(
         "backup problem", in: BlogSpaces.settings, limits: .servers(.large, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
 
     package var text: String
+    /// Whether the copy of the log is behind. The tuple then also goes when the copy has caught up.
+    package var concernsLog: Bool
 
-    package init(text: String) { self.text = text }
+    package init(text: String, concernsLog: Bool = false) {
+        self.text = text
+        self.concernsLog = concernsLog
+    }
+
+    package init?(_ fields: [Value]) {
+        guard let entries = Self.layout.row(fields)?[.map].entries, let text = entries["text"]?.text else { return nil }
+        self.init(text: text, concernsLog: entries["log"] == .bool(true))
+    }
+
+    package var fields: [Value] {
+        Self.layout.fields(map: .map(["text": .string(text.clipped(to: 500)), "log": concernsLog ? .bool(true) : nil]))
+    }
 
     package static let template = layout.template(last: .map)
 }

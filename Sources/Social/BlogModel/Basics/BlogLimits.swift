@@ -56,6 +56,12 @@ import BlogText
     package static let mailedLinksPerDay = 5
     /// For the whole site. As many requests for password links can wait, too.
     package static let waitingMails = 1_000
+    /// The same for mails with news. The second half is kept for people with a cancellation. Further news waits in the notifications.
+    package static let waitingNewsMails = 20_000
+    /// In a day, from one member who is no staff to one recipient. News of events that the recipient has answered may double it.
+    package static let newsMailsPerSender = 20
+    /// The days for which a mail with news is tried.
+    package static let newsMailDays = 4
     /// The mails that were given up, and that admins still see.
     package static let failedMails = 100
     /// The accounts with one address that get a password link if somebody enters this address.
@@ -76,6 +82,8 @@ import BlogText
     package static let wrongCodesPerDay = 20
     /// The time for the second step of a sign-in, and for adding a factor.
     package static let ticketLifetime = TimeSpan.minutes(10)
+    /// How long a link works that sets a password, or confirms an e-mail address.
+    package static let linkLifetime = TimeSpan.days(1)
 
     // MARK: - People and topics
 
@@ -152,8 +160,8 @@ import BlogText
     package static let signUpReasonLength = 500
     /// The actions that a restore undid, of all people together.
     package static let undoneActions = 1_000
-    /// A latest state that is more than this older than the backup counts as missing.
-    package static let latestStateTolerance = TimeSpan.minutes(10)
+    /// A restored site opens by itself only if the restore knows it until this long ago.
+    package static let unknownBeforeOpening = TimeSpan.hours(1)
     /// The deleted posts of one person that admins delete again by one button.
     package static let undonePosts = 500
     /// How long followers whom somebody blocked can report posts for followers from before.

@@ -12,6 +12,8 @@ package enum EventAnswer: Int, CaseIterable, Sendable {
         self.init(rawValue: vote.choices[0])
     }
 
+    package static func titles(in language: Language) -> [String] { allCases.map { language($0.title) } }
+
     package var title: Phrase {
         switch self {
         case .coming: Phrase("Coming")

@@ -7,8 +7,14 @@ package struct EventPlan: Hashable, Sendable {
     private static let reminderLeads: [TimeSpan] = [.days(1), .hours(1), .minutes(5), .zero]
     /// The time in which a correction reaches all servers.
     private static let correctionDelay: TimeSpan = .seconds(30)
+    /// People have this long to answer before they are reminded to.
+    private static let timeToAnswer: TimeSpan = .hours(6)
 
     package var occasion: Occasion
+    /// This date of a series before it was moved. Later weeks follow it.
+    package private(set) var usual: Occasion?
+    /// Whether a later date has taken over the series.
+    package private(set) var hasNextDate = false
     package var isCancelled = false
     /// When the event was last moved, or its cancellation undone. Reminders begin anew then.
     package private(set) var rescheduled: WallTime?
@@ -16,6 +22,12 @@ package struct EventPlan: Hashable, Sendable {
     package var edition: ZoneEdition?
     /// When a server last changed the offsets, to keep the local times.
     package private(set) var corrected: WallTime?
+    /// Answers up to this one were for another day.
+    package var askedAfter: TupleID?
+    /// The person who made the last edit, if it had `EventNews` or needs none.
+    package var announcer: AccountName?
+    /// Whether people were told that the event is hidden, with its author or its group.
+    package var isHidden = false
     /// After a correction, one time for each of `reminderLeads`.
     private var reminders: [WallTime]?
 
@@ -27,15 +39,20 @@ package struct EventPlan: Hashable, Sendable {
     package var start: EventTime { occasion.start }
     package var end: EventTime? { occasion.end }
 
-    /// An event without an end stays listed for a while, because latecomers look for its place.
-    package var lastMoment: WallTime { end?.moment ?? start.moment + .hours(3) }
+    package var lastMoment: WallTime { occasion.lastMoment }
+
+    /// When answers can no longer change. People may join or leave an event of several days until its end.
+    package var closingTime: WallTime { lastMoment > start.moment + .days(1) ? lastMoment : start.moment }
+
+    /// When the site posts the next date. A date that was put off must not hold up the following weeks.
+    package var nextDateDue: WallTime? { occasion.isWeekly ? min(lastMoment, (usual ?? occasion).lastMoment) : nil }
 
     /// The moments at which people are reminded, earliest first. Each person gets only one of them.
     package var reminderTimes: [WallTime] { isCancelled ? [] : reminders ?? usualReminders }
     private var usualReminders: [WallTime] { Self.reminderLeads.map { start.moment - $0 } }
 
     /// Answers from before this time count. A correction can move the start before answers that were given in time.
-    package var endOfAnswers: WallTime { max(start.moment, reminders?.last ?? .epoch) }
+    package var endOfAnswers: WallTime { max(closingTime, reminders?.last ?? .epoch) }
 
     /// The time of a person's one reminder: the first after their answer, unless an earlier answer had its reminder already.
     package func reminderTime(for answer: Vote, givenAt time: WallTime) -> WallTime? {
@@ -44,7 +61,27 @@ package struct EventPlan: Hashable, Sendable {
         return EventAnswer(answer) == .coming ? reminderTimes.first { $0 > max(time, since) } : nil
     }
 
+    /// The times at which people without an answer can be reminded. Minutes before the start, an answer helps nobody.
+    package func timesToAsk(postedAt posted: WallTime) -> [WallTime] {
+        reminderTimes.prefix(2).filter { $0 >= max(posted, rescheduled ?? .epoch) + Self.timeToAnswer }
+    }
+
     // MARK: - Changes
+
+    /// Changes this date alone.
+    package mutating func change(to new: Occasion) {
+        let former = usual ?? occasion
+        usual = occasion.isWeekly && new.isWeekly && new != former ? former : nil
+        occasion = new
+        // A form from before the next date must not begin a second series.
+        if hasNextDate { occasion.isWeekly = false }
+    }
+
+    package mutating func leaveSeries(hasNextDate: Bool) {
+        (occasion.isWeekly, usual, self.hasNextDate) = (false, nil, hasNextDate)
+    }
+
+    package func isOnSameDay(as other: EventPlan) -> Bool { start.local.dayNumber == other.start.local.dayNumber }
 
     package mutating func restartReminders(at now: WallTime) { (rescheduled, reminders) = (now, nil) }
 
@@ -69,27 +106,31 @@ package struct EventPlan: Hashable, Sendable {
     }
 
     init?(_ entries: [Value.MapEntry]) {
-        guard let start = entries["start"].flatMap(EventTime.init(stored:)), let zone = entries["zone"]?.text,
-            zone.utf8.count <= 64, let place = entries["place"]?.text
-        else { return nil }
-        let end = entries["end"].flatMap(EventTime.init(stored:))
-        occasion = Occasion(start: start, end: end, zone: zone, place: place)
+        guard let occasion = Occasion(entries) else { return nil }
+        self.occasion = occasion
+        usual = entries["usual"]?.entries.flatMap { Occasion($0) }
+        hasNextDate = entries["continued"] == .bool(true)
         isCancelled = entries["cancelled"] == .bool(true)
+        isHidden = entries["hidden"] == .bool(true)
         rescheduled = entries["rescheduled"]?.time
         edition = entries["edition"]?.text.flatMap(ZoneEdition.init(text:))
         corrected = entries["corrected"]?.time
+        (askedAfter, announcer) = (entries["asked"]?.tupleID, entries["announcer"]?.name)
         if case .list(let list)? = entries["reminders"], list.count == Self.reminderLeads.count {
             reminders = list.map { min($0.time ?? .epoch, Poll.endLimit - .milliseconds(1)) }
         }
     }
 
     var value: Value {
-        .map([
-            "start": start.value, "end": end?.value, "zone": .string(occasion.zone), "place": .string(occasion.place),
+        let history = Value.map([
+            "usual": usual?.value, "continued": hasNextDate ? .bool(true) : nil,
             "cancelled": isCancelled ? .bool(true) : nil, "rescheduled": rescheduled.map { .time($0) },
             "edition": edition.map { .string($0.text) }, "corrected": corrected.map { .time($0) },
-            "reminders": reminders.map { .list($0.map { .time($0) }) },
+            "asked": askedAfter.map { .id($0) }, "announcer": announcer.map { .name($0) },
+            "hidden": isHidden ? .bool(true) : nil, "reminders": reminders.map { .list($0.map { .time($0) }) },
         ])
+        let entries = (occasion.value.entries ?? []) + (history.entries ?? [])
+        return .map(entries.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) })
     }
 }
 

@@ -1,3 +1,4 @@
+import Localization
 import TupleSpace
 import WebBasics
 
@@ -28,6 +29,24 @@ package struct EventTime: Hashable, Sendable {
     package var offsetText: String {
         let (hours, minutes) = abs(offsetMinutes).quotientAndRemainder(dividingBy: 60)
         return "UTC\(offsetMinutes < 0 ? "-" : "+")\(hours)\(minutes == 0 ? "" : ":\(minutes)")"
+    }
+
+    /// Such as `19:00`.
+    package var clock: String { String(localText.suffix(5)) }
+
+    /// Such as `Sunday, Mar 28, 2027, 19:00`.
+    package func words(_ say: Language) -> String {
+        let date = say.date(local)
+        // 1970 began with a Thursday.
+        return switch local.dayNumber % 7 {
+        case 0: say("Thursday, \(date), \(clock)")
+        case 1: say("Friday, \(date), \(clock)")
+        case 2: say("Saturday, \(date), \(clock)")
+        case 3: say("Sunday, \(date), \(clock)")
+        case 4: say("Monday, \(date), \(clock)")
+        case 5: say("Tuesday, \(date), \(clock)")
+        default: say("Wednesday, \(date), \(clock)")
+        }
     }
 
     init?(stored: Value) {

@@ -53,20 +53,3 @@ package struct GroupID: Hashable, Comparable, Sendable {
 
     package static func < (one: Self, other: Self) -> Bool { one.topic < other.topic }
 }
-
-/// What a post shows of its group.
-package struct GroupLabel: Hashable, Sendable {
-    package let id: GroupID
-    /// Empty for an author who can no longer read the group.
-    package let title: String
-    /// The short name, without its sign. Empty if the title is.
-    package let name: String
-    package let isOpen: Bool
-
-    package init(id: GroupID, title: String = "", name: String = "", isOpen: Bool = false) {
-        self.id = id
-        self.title = title
-        self.name = name
-        self.isOpen = isOpen
-    }
-}

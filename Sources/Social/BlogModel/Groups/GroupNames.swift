@@ -1,86 +1,77 @@
 import BlogText
 
-/// Finds the groups that a `!word` may mean, among those of one person.
+/// The exact names of one person's groups.
 package struct GroupNames {
-    private var whole: [String: Set<GroupID>] = [:]
-    /// The single words of names.
-    private var parts: [String: Set<GroupID>] = [:]
-    /// The key of each group's current name.
-    private var current: [(key: [Unicode.Scalar], id: GroupID)] = []
-    /// Pages translate the title of the group of everybody, so people will try these words.
-    private static let wordsForEverybody = Set(
-        ["all", "everyone", "alle", "todo", "todos", "tous", "tout", "الجميع", "全員", "みんな"].map { GroupWords.key($0) })
-    /// Shorter words resemble too many others.
-    private static let shortestTypo = 4
+    package enum Meaning: Equatable, Sendable {
+        case group(GroupID)
+        /// The person must use the long name of one of these.
+        case unclear([GroupID])
+        /// The person is no longer in the group of this name.
+        case former
+        case unknown
+    }
 
-    package init(_ groups: [(id: GroupID, names: [String])]) {
-        for (id, names) in groups {
-            for name in names + names.map({ Self.long($0, of: id) }) + [id.topic] {
-                whole[GroupWords.key(name), default: []].insert(id)
-            }
-            for part in names.flatMap({ $0.split(separator: "-") }) {
-                parts[GroupWords.key(part), default: []].insert(id)
-            }
-            if let name = names.first { current.append((Array(GroupWords.key(name).unicodeScalars), id)) }
+    private let person: AccountName?
+    private let known: [TopicState]
+    private var places: [String: [Int]] = [:]
+
+    /// - Parameters:
+    ///   - person: nil for an operator, who may name all groups.
+    ///   - known: the groups in which the person is or was.
+    package init(of person: AccountName?, known: [TopicState]) {
+        self.person = person
+        self.known = known
+        for (place, group) in known.enumerated() {
+            for key in group.label.keys { places[key, default: []].append(place) }
         }
     }
 
-    /// The short names of a group, the current one first.
-    package static func all(of id: GroupID, _ profile: GroupProfile?) -> [String] {
-        if id == .everybody { return [id.text] }
-        return (profile?.names ?? []) + (id.isHashtag ? [GroupWords.name(ofTitle: id.topic)] : [])
+    package var hasPrivateGroup: Bool { known.contains { $0.isPrivate && isOwn($0) } }
+
+    /// - Parameter context: the groups that a post has for other reasons. They decide between groups of the same name.
+    /// - Parameter isCasual: whether the word may be no name at all, as in `Nice day! Thanks`.
+    package func meaning(of name: String, in context: [GroupID] = [], isCasual: Bool = false) -> Meaning {
+        let key = GroupWord.key(name)
+        let named = places[key, default: []].map { known[$0] }
+        if let group = named.first(where: { context.contains($0.id) }) { return .group(group.id) }
+        var own = named.filter(isOwn)
+        // A group of an earlier release can have the title of all members.
+        if own.count > 1, key != GroupID.everybody.text { own.removeAll { $0.id == .everybody } }
+        guard let group = own.first else { return named.isEmpty ? .unknown : .former }
+        let isLong = [group.label.longName, group.id.topic].contains { GroupWord.key($0) == key }
+        return own.count == 1 && (isLong || !mayBeDecoy(group, isCasual: isCasual))
+            ? .group(group.id) : .unclear(own.map(\.id))
     }
 
-    /// A name that tells groups with the same title apart.
-    package static func long(_ name: String, of id: GroupID) -> String {
-        id.isHashtag || id == .everybody ? name : "\(name)-\(id.text.prefix(6))"
-    }
-
-    /// The groups with the longest name that the word begins with: `!choir-news` can mean the choir.
-    package func groups(named word: String) -> Set<GroupID> {
-        var (key, found) = ("", Set<GroupID>())
-        for part in word.split(whereSeparator: { $0 == "-" || $0 == "_" }) {
-            key += GroupWords.key(part)
-            found = whole[key] ?? found
+    /// The shortest name that means the group for this person, without its sign.
+    package func name(of group: GroupLabel) -> String {
+        switch meaning(of: group.name) {
+        case .group(group.id), .former, .unknown: group.name.isEmpty ? group.longName : group.name
+        case .group, .unclear: group.longName
         }
-        return found
-    }
-
-    /// The groups whose name the author may have tried to write, as in `!Book club` or `!chior`. Empty for an exact name.
-    package func groups(resembling word: String) -> Set<GroupID> {
-        let key = GroupWords.key(word)
-        guard whole[key] == nil else { return [] }
-        let typed = Array(key.unicodeScalars)
-        let similar = current.filter { name, _ in
-            // Some scripts have no space after a name.
-            typed.starts(with: name) && name.last?.properties.generalCategory == .otherLetter
-                || typed.count >= Self.shortestTypo && (name.starts(with: typed) || GroupWords.areClose(name, typed))
-        }
-        let first = GroupWords.key(word.prefix { $0 != "-" })
-        return parts[first, default: Self.wordsForEverybody.contains(first) ? [.everybody] : []].union(
-            similar.map(\.id))
-    }
-
-    /// The groups of a text's first doubtful name that fits none of these groups. "Everybody" is too common a word for that.
-    package func groups(doubtedIn text: String, besides meant: [GroupID]) -> Set<GroupID> {
-        GroupWords.doubtful(in: text).lazy.map { groups(named: $0).subtracting([.everybody]) }
-            .first { !$0.isEmpty && $0.isDisjoint(with: meant) } ?? []
     }
 
     /// What the person types to post in a group, with its sign.
     package func address(of group: TopicState) -> String {
-        guard !group.id.isHashtag else { return "#" + (group.spelling ?? group.id.topic) }
-        guard let name = group.names.first else { return group.id.topic }
-        let isClear = whole[GroupWords.key(name), default: []].isSubset(of: [group.id])
-        return "!" + (isClear ? name : Self.long(name, of: group.id))
+        group.id.isHashtag ? "#" + (group.spelling ?? group.id.topic) : "!" + name(of: group.label)
     }
-}
 
-extension GroupLabel {
-    /// The text with a word that names the group, so that an app's copy stays there.
-    func naming(in text: String) -> String {
-        let address = name.isEmpty ? id.text : GroupNames.long(name, of: id)
-        let keys = [name, address, id.text].map { GroupWords.key($0) }
-        return GroupWords.all(in: text).contains { keys.contains(GroupWords.key($0)) } ? text : "\(text)\n\n!\(address)"
+    private func isOwn(_ group: TopicState) -> Bool {
+        group.isGroup && person.map { group.isMember($0) || group.posters.contains($0) } ?? true
+    }
+
+    /// Any member could found *Board*, add somebody from *Board 2027*, and wait for their `!board`.
+    private func mayBeDecoy(_ group: TopicState, isCasual: Bool) -> Bool {
+        guard let person, group[.unconfirmed].contains(person) else { return false }
+        return isCasual || known.contains { $0.isPrivate && $0.id != group.id && !Self.isSibling(group, of: $0) }
+    }
+
+    /// Whether the founder of `other` has chosen the name of `group`, and would gain no post by a confusion of both.
+    /// Any owner can rename a group, and the site does not record who did.
+    private static func isSibling(_ group: TopicState, of other: TopicState) -> Bool {
+        group.profile?.names.count == 1
+            && group[.founder].names.contains { founder in
+                other[.founder].contains(founder) && (other.isMember(founder) || !group.isMember(founder))
+            }
     }
 }

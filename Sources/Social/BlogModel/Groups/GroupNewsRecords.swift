@@ -45,26 +45,6 @@ package struct GroupWelcome: Equatable, Sendable {
     }
 }
 
-/// How far a member has read a group's page. It is the marker of a timeline that apps do not know.
-package struct GroupMarker: Sendable {
-    package let group: GroupID
-    package let lastRead: TupleID
-
-    private static let prefix = "group "
-
-    package init?(_ record: PersonalRecord) {
-        guard record.kind == .marker, record.isWellFormed, let timeline = record[.timeline].text,
-            timeline.hasPrefix(Self.prefix), let lastRead = record[.lastRead].tupleID
-        else { return nil }
-        self.lastRead = lastRead
-        group = GroupID(topic: String(timeline.dropFirst(Self.prefix.count)))
-    }
-
-    package static func record(of name: AccountName, in group: GroupID, lastRead: TupleID) -> PersonalRecord {
-        .marker(by: name, timeline: .string(prefix + group.topic), lastRead: .id(lastRead), version: .int(0))
-    }
-}
-
 /// In private topics, only the posts after this tuple notify and count as unread. Earlier ones are from a release without groups.
 package enum TopicNewsMark {
     package static let layout = RecordLayout<TimeColumn>(

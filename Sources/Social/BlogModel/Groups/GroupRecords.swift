@@ -17,12 +17,14 @@ package enum GroupMark: String, CaseIterable, Sendable {
     case removed = "removed from group"
     /// The user has left, and may return.
     case askedBack = "asked back to group"
+    /// An ordinary member has added the user or renamed the group, and the user has begun no thread there since: see `GroupNames`.
+    case unconfirmed = "unconfirmed in group"
 
     var shape: RecordShape {
         let rule: RestoreRule =
             switch self {
             case .deleted, .founder, .joined: .addedFromLatestState
-            case .onlyOwnersPost, .owner, .left, .removed: .replacedFromLatestState
+            case .onlyOwnersPost, .owner, .left, .removed, .unconfirmed: .replacedFromLatestState
             case .askedBack: .ifInLatestState
             }
         return TopicRight.shape(rawValue, namesUser: self != .onlyOwnersPost && self != .deleted, afterRestore: rule)

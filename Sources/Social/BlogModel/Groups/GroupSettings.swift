@@ -52,6 +52,7 @@ package enum GroupLimits {
     package static let foundedPerMember = 50
     package static let groups = 1_000
     package static let addedAtOnce = 100
+    package static let pins = 5
     /// The short names of one group. Each new title adds one.
     package static let names = 20
 }
@@ -59,7 +60,11 @@ package enum GroupLimits {
 extension BlogError {
     package static let noGroup = BlogError(.notFound, "There is no such group.")
     package static let reservedGroupTitle = BlogError(
-        .invalid, "This title belongs to the group of everybody. Choose another one.")
+        .invalid, "This title is reserved for all members. Choose another one.")
+    package static let topicStaysPrivate = BlogError(
+        .invalid,
+        "This topic has been used as a private group, and opening it would publish its posts. Add readers, or use another topic."
+    )
     package static let staysPrivate = BlogError(
         .invalid, "A private group stays private. Create an open group instead.")
 }

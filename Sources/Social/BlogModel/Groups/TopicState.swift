@@ -1,3 +1,4 @@
+import Localization
 import BlogText
 import TupleSpace
 
@@ -86,10 +87,11 @@ package struct TopicState: Sendable {
     package var isGroup: Bool { !isDeleted && (id.isHashtag ? isPrivate : isRestricted || id == .everybody) }
     package var isOpen: Bool { !isPrivate && isGroup }
     package var profile: GroupProfile? { profiles.max { $0.key < $1.key }?.value }
-    package var names: [String] { GroupNames.all(of: id, profile) }
-    private var title: String { id == .everybody ? "Everybody" : profile?.title ?? spelling ?? "" }
+    private var title: String {
+        id == .everybody ? AudienceKind.members.label.description : profile?.title ?? spelling ?? ""
+    }
     private mutating func renewLabel() {
-        label = GroupLabel(id: id, title: title, name: names.first ?? "", isOpen: isOpen)
+        label = GroupLabel(id: id, title: title, names: profile?.names ?? [], isOpen: isOpen)
     }
 
     package var settings: GroupSettings {
@@ -109,16 +111,38 @@ package struct TopicState: Sendable {
         id == .everybody ? !name.isRemote && !self[.left].contains(name) : !isDeleted && members.contains(name)
     }
 
+    /// The members, or those at the time of the group's deletion.
+    package var lastMembers: Set<AccountName> {
+        isDeleted
+            ? Set(self[.joined].names).subtracting(self[.left].names).subtracting(self[.removed].names)
+            : Set(members.names)
+    }
+
     /// Whether somebody has, or has had, a part in the topic.
     package func isKnown(to name: AccountName) -> Bool {
         members.contains(name) || posters.contains(name) || self[.joined].contains(name)
     }
 
-    /// If no owner is left, the longest-standing member takes over. Empty if the admins own the group.
-    package var owners: [AccountName] {
-        let named = self[.owner].names.filter(members.contains)
-        guard named.isEmpty, !id.isHashtag, let heir = readers.min(by: { $0.value < $1.value }) else { return named }
-        return [heir.key]
+    /// Empty if the admins own the group.
+    package var owners: [AccountName] { heir().map { [$0] } ?? self[.owner].names.filter(members.contains) }
+
+    /// The longest-standing member, if no owner is left. They own the group even before `GroupSuccession` has written that.
+    package func heir(after leaver: AccountName? = nil) -> AccountName? {
+        guard !id.isHashtag, !self[.owner].names.contains(where: { $0 != leaver && members.contains($0) }) else {
+            return nil
+        }
+        return readers.lazy.filter { $0.key != leaver }.min { $0.value < $1.value }?.key
+    }
+
+    package enum Ownership: Sendable {
+        case personal
+        /// It counts only in sessions that have an admin's rights.
+        case asAdmin
+    }
+
+    package func ownership(of account: Account) -> Ownership? {
+        guard isOwner(account) else { return nil }
+        return owners.isEmpty ? .asAdmin : .personal
     }
 
     package func isOwner(_ account: Account) -> Bool {

@@ -55,3 +55,24 @@ package enum PasswordRequest {
         }
     }
 }
+
+/// Marks when mail was turned on, or all servers could mail news. Older news is not mailed.
+package enum NewsMailStart {
+    package static let layout = RecordLayout<NoColumns>(
+        "news mail start", in: BlogSpaces.credentials, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
+
+    package static var written: Transaction.Step { .write(layout.fields(), to: layout.space) }
+}
+
+/// Whether mails contain the texts of posts. A new site stores `on`. Sites of earlier releases have no such tuple, which means `off`.
+package enum MailTexts: String, CaseIterable, Sendable {
+    case on, off
+
+    package static let layout = RecordLayout<ChoiceColumn>(
+        "mail texts", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .replacedFromLatestState)
+
+    package var fields: [Value] { Self.layout.fields(choice: .string(rawValue)) }
+    package var written: Transaction.Step { .write(fields, to: BlogSpaces.settings) }
+}

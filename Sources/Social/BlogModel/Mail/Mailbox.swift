@@ -15,6 +15,10 @@ package struct Mailbox: Equatable, Sendable {
         "new mailbox", in: BlogSpaces.credentials, limits: .servers(.small, .onePer("account")),
         onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .dropped)
+    enum ApplicantColumn: Int, CaseIterable { case key, address, language }
+    static let applicantLayout = RecordLayout<ApplicantColumn>(
+        "sign-up mailbox", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing),
+        onAccountDeletion: .keep(because: "an applicant has no account yet"), afterRestore: .dropped)
 
     package var name: AccountName
     package var address: String
@@ -22,8 +26,8 @@ package struct Mailbox: Equatable, Sendable {
     package var language: String
     /// Whether a moderator or admin hears of reports and other work that waits.
     package var getsStaffMail = true
-    /// Whether the person hears of mentions, messages and news from groups that they have not seen.
-    package var getsMissedMail = false
+    /// Whether the person gets news at once, and the daily mail about notifications that they have not seen.
+    package var getsMissedMail = true
 
     package init(of name: AccountName, address: String, language: String) {
         self.name = name
@@ -61,7 +65,7 @@ package struct Mailbox: Equatable, Sendable {
         }
     }
 
-    /// Replaces the stored tuple of the same address.
+    /// Replaces the stored tuple of the same address. News from before the new tuple is not mailed.
     package var stepsToStore: [Transaction.Step] {
         [
             .take(space: BlogSpaces.credentials, .init(Self.template(of: name, address: address))),
@@ -88,6 +92,26 @@ package struct Mailbox: Equatable, Sendable {
         unconfirmedLayout.template([
             .user: name.map { .name($0) }, .digest: code.map { .string(Secret.digest($0).text) },
         ])
+    }
+
+    /// The tuple of an address whose owner waits for approval.
+    package var fieldsOfApplicant: [Value] {
+        Self.applicantLayout.fields {
+            switch $0 {
+            case .key: .string(name.key)
+            case .address: .string(address)
+            case .language: .string(language)
+            }
+        }
+    }
+
+    package init?(ofApplicant name: AccountName, _ fields: [Value]) {
+        guard let row = Self.applicantLayout.row(fields), let address = row[.address].text else { return nil }
+        self.init(of: name, address: address, language: row[.language].text ?? "")
+    }
+
+    package static func template(ofApplicant name: AccountName) -> Template {
+        applicantLayout.template([.key: .string(name.key)])
     }
 
     /// The page of a person's e-mail settings.

@@ -3,13 +3,18 @@ import RecordCoding
 import SMTP
 import TupleSpace
 
-/// A mail that waits, or was given up. Kept as `("mail" or "failed mail", name, number, map)` in the credentials.
+/// A mail that waits, or was given up. Kept as `("mail", "news mail" or "failed mail", name, number, map)` in the credentials.
 package struct QueuedMail: Equatable, Sendable {
     enum Column: Int, CaseIterable { case user, number, map }
     static let layout = RecordLayout<Column>(
         "mail", in: BlogSpaces.credentials, limits: .servers(.full, .atMost(BlogLimits.waitingMails, per: "site")),
         onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .custom("becomes a `failed mail`"))
+    /// News has its own queue, so that it takes no room from password links.
+    static let newsLayout = RecordLayout<Column>(
+        "news mail", in: BlogSpaces.credentials,
+        limits: .servers(.small, .atMost(BlogLimits.waitingNewsMails, per: "site")),
+        onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .custom("becomes a `failed mail`"))
     static let failedLayout = RecordLayout<Column>(
         "failed mail", in: BlogSpaces.credentials,
         limits: .servers(.full, .atMost(BlogLimits.failedMails, per: "site")),
@@ -21,7 +26,7 @@ package struct QueuedMail: Equatable, Sendable {
     package var number = UInt64.random(in: 0...UInt64(Int64.max))
     package var address: String
     package var subject: String
-    /// The text, sealed by `MailSeal`; nil if the mail was given up.
+    /// The text, sealed by `MailSeal`; nil for news, and if the mail was given up.
     package var body: Value?
     /// When the mail was queued.
     package var time: WallTime
@@ -35,6 +40,11 @@ package struct QueuedMail: Equatable, Sendable {
     package var problem: MailProblem?
     /// The text in the body that stands for the code of a password link. The code is made when the mail is sent, so that it is never stored.
     package var placeholder: String?
+    /// The link that stops such mails, sealed by `MailSeal`.
+    package var stopLink: Value?
+    /// The notification from which the mail is written when it is sent. The stored subject is only for the admins' list.
+    package var news: NotificationID?
+    package var isCancellation = false
 
     package init(
         name: AccountName, number: UInt64 = UInt64.random(in: 0...UInt64(Int64.max)), address: String, subject: String,
@@ -58,18 +68,28 @@ package struct QueuedMail: Equatable, Sendable {
     package static func waiting(_ number: UInt64? = nil) -> Template {
         layout.template([.number: number.map { .unsigned($0) }])
     }
+    package static let waitingNews = newsLayout.template()
     package static func failed(_ number: UInt64? = nil) -> Template {
         failedLayout.template([.number: number.map { .unsigned($0) }])
     }
+
+    /// Finds this mail while it waits.
+    package var template: Template {
+        (news == nil ? Self.layout : Self.newsLayout).template([.user: .name(name), .number: .unsigned(number)])
+    }
+
+    /// - Parameter current: the id of the site's mail settings.
+    package func isDue(at now: WallTime, settings current: TupleID) -> Bool { due <= now || settings < current }
 
     package var fields: [Value] {
         let entries: KeyValuePairs<String, Value?> = [
             "address": .string(address), "subject": .string(subject), "body": body, "time": .time(time),
             "test": .bool(isTest), "attempts": .int(Int64(attempts)), "due": .time(due), "settings": .id(settings),
             "placeholder": placeholder.map { .string($0) }, "cause": problem.map { .string($0.cause) },
-            "detail": problem.map { .string($0.detail) },
+            "detail": problem.map { .string($0.detail) }, "stop": stopLink, "news": news.map { .id($0.tuple) },
+            "cancellation": isCancellation ? .bool(true) : nil,
         ]
-        return (body == nil ? Self.failedLayout : Self.layout).fields {
+        return (news != nil ? Self.newsLayout : body == nil ? Self.failedLayout : Self.layout).fields {
             switch $0 {
             case .user: .name(name)
             case .number: .unsigned(number)
@@ -81,7 +101,8 @@ package struct QueuedMail: Equatable, Sendable {
 
 extension QueuedMail {
     package init?(_ fields: [Value]) {
-        guard let row = Self.layout.row(fields) ?? Self.failedLayout.row(fields), let name = row[.user].name,
+        guard let row = Self.layout.row(fields) ?? Self.newsLayout.row(fields) ?? Self.failedLayout.row(fields),
+            let name = row[.user].name,
             let number = row[.number].unsigned, let entries = row[.map].entries
         else { return nil }
         self.init(
@@ -90,6 +111,9 @@ extension QueuedMail {
             body: entries["body"], time: entries["time"]?.time ?? .epoch)
         isTest = entries["test"] == .bool(true)
         placeholder = entries["placeholder"]?.text
+        stopLink = entries["stop"]
+        news = entries["news"]?.notificationID
+        isCancellation = entries["cancellation"] == .bool(true)
         attempts = entries["attempts"]?.int ?? 0
         due = entries["due"]?.time ?? .epoch
         settings = entries["settings"]?.tupleID ?? .zero

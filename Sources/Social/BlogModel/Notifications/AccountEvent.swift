@@ -16,9 +16,17 @@ package enum AccountEvent: String, Sendable, CaseIterable {
     case restoredOnlyHere = "restored post"
     /// See `FollowersOnlyChange`.
     case followersOnlyChange = "followers only"
-    /// The detail names an event that the member meant to come to.
+    /// The detail names a coming event.
     case eventDeleted = "deleted event"
     case eventRestored = "restored event"
+    /// The detail names the last date of a weekly event.
+    case seriesEnded = "ended series"
+    /// The detail is the reason.
+    case nextDateFailed = "next date"
+    /// The detail is the beginning of the post.
+    case removedByOwner = "removed by owner"
+    /// The detail is the group's title.
+    case inheritedGroup = "inherited group"
 
     package func phrase(_ detail: Phrase) -> Phrase {
         switch self {
@@ -36,8 +44,12 @@ package enum AccountEvent: String, Sendable, CaseIterable {
             Phrase("This site has replaced its keys. Turn push notifications on again. Apps may ask you to sign in.")
         case .restoredOnlyHere:
             Phrase("The post that you restored stays deleted on other instances. Post it again to show it there.")
-        case .eventDeleted: Phrase("An event that you answered was deleted: \(detail)")
-        case .eventRestored: Phrase("A deleted event is back, with your answer: \(detail)")
+        case .eventDeleted: Phrase("An event is cancelled, because it is no longer on this site: \(detail)")
+        case .eventRestored: Phrase("An event is back, with its answers: \(detail)")
+        case .seriesEnded: Phrase("This event no longer repeats every week: \(detail)")
+        case .nextDateFailed: Phrase("The next date of your weekly event was not posted. \(detail)")
+        case .removedByOwner: Phrase("An owner of the group has removed your post: \(detail)")
+        case .inheritedGroup: Phrase("You now own the group \(detail), because it had no owner left.")
         case .followersOnlyChange:
             Phrase(
                 "From now on, your posts for followers also reach your followers on other instances. Older posts keep their readers. In your preferences, you can choose to approve who follows you."
@@ -50,8 +62,21 @@ package enum AccountEvent: String, Sendable, CaseIterable {
         switch self {
         case .passwordChanged, .passwordLink, .factorsChanged, .recoveryCodeUsed: Phrase("Your account’s security")
         case .scheduledPostFailed, .restored, .secretsReplaced, .restoredOnlyHere, .followersOnlyChange: nil
-        case .eventDeleted, .eventRestored: nil
+        case .eventDeleted, .eventRestored, .seriesEnded, .nextDateFailed, .removedByOwner, .inheritedGroup: nil
         }
+    }
+
+    /// The steps that tell a member, in place of an earlier notice with this key. They send no mail.
+    package func steps(toTell name: AccountName, key: TupleID, _ detail: String) -> [Transaction.Step] {
+        let record = AccountNotice.event(self, key: key.rawValue, detail: Phrase(verbatim: detail)).record(for: name)
+        return [
+            withdrawal(from: name, key: key), .write(record.fields, to: record.kind.space, lease: AccountNotice.lease),
+        ]
+    }
+
+    package func withdrawal(from name: AccountName, key: TupleID) -> Transaction.Step {
+        let record = AccountNotice.event(self, key: key.rawValue, detail: nil).record(for: name)
+        return .takeIfAny(space: record.kind.space, .init(record.template(ignoring: .detail)))
     }
 
     private static func warning(_ event: Phrase) -> Phrase {

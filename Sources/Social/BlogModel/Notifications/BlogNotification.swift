@@ -48,10 +48,11 @@ package struct NotificationSelection: Sendable {
     private static let allKinds = Set(NotificationKind.allCases)
 
     package var kinds = allKinds
+    package var channel: Channels
     /// The user who must have caused the notifications; nil: anybody.
     package var from: AccountName?
     /// Whether to include notifications that the `NotificationPolicy` filters.
     package var includingFiltered = false
 
-    package init() {}
+    package init(for channel: Channels = .apps) { self.channel = channel }
 }

@@ -10,9 +10,9 @@ import Localization
     case favourite, boost, follow
     /// Somebody wants to follow the user, who approves each follower.
     case followRequest = "follow_request"
-    /// The user wants to hear of this author's posts, or of those in the post's group.
+    /// The user wants to hear of this author's posts.
     case status
-    /// A post that the user boosted was edited.
+    /// A post that the user boosted, or an event to which they may come, was edited.
     case update
     /// Somebody quoted a post of the user.
     case quote
@@ -20,7 +20,7 @@ import Localization
     case quotedUpdate = "quoted_update"
     /// A poll ended that the user had started or voted in.
     case poll
-    /// An event was edited, moved or cancelled to which the user is coming, or may come.
+    /// A post with `EventNews`.
     case eventChange = "event_change"
     /// An event to which the user is coming begins soon.
     case eventReminder = "event_reminder"
@@ -40,6 +40,12 @@ import Localization
     case addedToGroup = "added_to_group"
     /// The admins published an `Announcement`.
     case announcement
+    /// An ordinary post in one of the user's groups.
+    case groupPost = "group_post"
+    /// An owner's post there, or an event.
+    case groupNews = "group_news"
+    /// An `AccountNotice` of a coming event that has vanished or returned, where no post can say so.
+    case eventGone = "event_gone"
 
     package struct Traits: OptionSet, Sendable {
         package let rawValue: UInt16
@@ -60,8 +66,8 @@ import Localization
         package static let ignoresPushPolicy = Traits(rawValue: 1 << 5)
         /// No notification that other people can cause pushes it out of the list.
         package static let hasOwnRoom = Traits(rawValue: 1 << 6)
-        /// The daily mail counts it while it is unread.
-        package static let isMailed = Traits(rawValue: 1 << 7)
+        /// Mastodon lacks its type.
+        package static let isOurOwn = Traits(rawValue: 1 << 7)
         /// Its post is new to the user, so the page shows all of it.
         package static let showsWholePost = Traits(rawValue: 1 << 8)
         /// It is listed among the mentions, and opening its post reads it.
@@ -70,29 +76,33 @@ import Localization
         package static let letsStaffPass = Traits(rawValue: 1 << 10)
         /// Its content is an `AccountNotice`.
         package static let isAccountNotice = Traits(rawValue: 1 << 11)
-        /// Apps cannot ask for it by name, so it is pushed to the devices that want to hear of posts.
+        /// `GroupNews.notice` has its content.
         package static let isGroupNotice = Traits(rawValue: 1 << 12)
         package static let isAboutCollection = Traits(rawValue: 1 << 13)
         package static let isAboutEvent = Traits(rawValue: 1 << 14)
+        /// It tells of a new post that does not address the user.
+        package static let isNewPost = Traits(rawValue: 1 << 15)
     }
 
     private var traits: Traits {
         switch self {
         case .favourite, .boost, .follow: [.isGrouped, .obeysPolicy]
         case .followRequest: .obeysPolicy
-        case .mention: [.obeysPolicy, .isMailed, .showsWholePost, .isMention, .letsStaffPass]
+        case .mention: [.obeysPolicy, .showsWholePost, .isMention, .letsStaffPass]
         case .quote: [.obeysPolicy, .showsWholePost, .isMention]
-        case .status: [.isMailed, .showsWholePost, .letsStaffPass]
+        case .status, .groupPost, .groupNews: [.isNewPost, .showsWholePost, .letsStaffPass]
         case .update, .quotedUpdate: []
         case .addedToCollection, .collectionUpdate: [.obeysPolicy, .needsFallback, .isAboutCollection]
-        case .addedToGroup: [.obeysPolicy, .needsFallback, .mayBeOwn, .isMailed, .letsStaffPass, .isGroupNotice]
-        case .announcement: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .hasOwnRoom, .isMailed, .isGroupNotice]
+        case .addedToGroup: [.obeysPolicy, .needsFallback, .mayBeOwn, .isOurOwn, .letsStaffPass, .isGroupNotice]
+        case .announcement: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .hasOwnRoom, .isOurOwn, .isGroupNotice]
         case .poll: [.mayBeOwn, .isLate]
-        case .eventChange: [.ignoresPushPolicy, .isMailed, .showsWholePost, .isAboutEvent]
-        case .eventReminder: [.mayBeOwn, .isLate, .ignoresPushPolicy, .isMailed, .showsWholePost, .isAboutEvent]
+        case .eventChange: [.isNewPost, .letsStaffPass, .ignoresPushPolicy, .showsWholePost, .isAboutEvent]
+        case .eventReminder: [.mayBeOwn, .isLate, .ignoresPushPolicy, .showsWholePost, .isAboutEvent]
         case .report: [.isLate, .needsFallback]
-        case .severed, .undelivered: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .isAccountNotice]
-        case .accountNotice: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .hasOwnRoom, .isAccountNotice]
+        case .severed: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .isAccountNotice]
+        case .undelivered: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .isAccountNotice, .isOurOwn]
+        case .accountNotice: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .hasOwnRoom, .isAccountNotice, .isOurOwn]
+        case .eventGone: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .isAccountNotice, .isOurOwn, .isAboutEvent]
         case .moderationWarning: [.mayBeOwn, .needsFallback, .ignoresPushPolicy, .hasOwnRoom]
         }
     }
@@ -101,9 +111,10 @@ import Localization
     package static func all(with trait: Traits) -> Set<Self> { Set(allCases.filter { $0.has(trait) }) }
     package static let grouped = all(with: .isGrouped)
 
-    /// The name in the Mastodon API. Apps drop types that they do not know, so events borrow two that show the post.
+    /// The name in the Mastodon API. Events borrow the one type that all apps ask for and show.
     package var apiName: String {
-        if has(.isAboutEvent) { return self == .eventChange ? "update" : "status" }
+        if has(.isAboutEvent) { return self == .eventGone ? "account_notice" : "mention" }
+        if has(.isNewPost) { return "status" }
         return self == .boost ? "reblog" : rawValue
     }
 
@@ -116,7 +127,7 @@ import Localization
         case .boost: Phrase("\(name) boosted your post")
         case .follow: Phrase("\(name) followed you")
         case .followRequest: Phrase("\(name) wants to follow you")
-        case .status: Phrase("\(name) posted")
+        case .status, .groupPost, .groupNews: Phrase("\(name) posted")
         case .update, .quotedUpdate: Phrase("\(name) edited a post")
         case .quote: Phrase("\(name) quoted your post")
         case .addedToCollection: Phrase("\(name) added you to a collection")
@@ -124,6 +135,7 @@ import Localization
         case .poll: Phrase("A poll has ended")
         case .eventChange: Phrase("\(name) changed an event")
         case .eventReminder: Phrase("Reminder of an event")
+        case .eventGone: Phrase("News of an event")
         case .report: Phrase("\(name) reported something")
         case .severed, .undelivered: Phrase("Federation")
         case .accountNotice: Phrase("Your account")
@@ -146,7 +158,7 @@ import Localization
         case .boost: "boosted this"
         case .follow: "followed you"
         case .followRequest: "wants to follow you"
-        case .status: "posted"
+        case .status, .groupPost, .groupNews: "posted"
         case .update: "edited what you boosted"
         case .quote: "quoted you"
         case .quotedUpdate: "edited what you quoted"
@@ -158,7 +170,7 @@ import Localization
         case .report: "reported something"
         case .severed: "lost follows, because this site blocked an instance or account: see the page /notifications"
         case .undelivered: "has a problem with another instance: see the page /notifications"
-        case .accountNotice: "has a notice about their account: see the page /notifications"
+        case .accountNotice, .eventGone: "has a notice about their account: see the page /notifications"
         case .moderationWarning: "has a message from the moderators: see the page /account/moderation"
         case .addedToGroup: "added you to a group, or asked you back: see starling group list"
         case .announcement: "has an announcement to read: see the page /announcements"

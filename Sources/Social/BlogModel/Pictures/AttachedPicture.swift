@@ -11,6 +11,8 @@ package struct AttachedPicture: Hashable, Sendable, Identifiable {
     package var kind = MediaKind.image
     /// It counts only in posts by remote users.
     @Boxed package var remote: RemoteFile?
+    /// Set for a PDF.
+    @Boxed package var label: FileLabel?
 
     package init(id: TupleID, description: String, width: Int, height: Int) {
         self.id = id
@@ -27,6 +29,7 @@ package struct AttachedPicture: Hashable, Sendable, Identifiable {
         self.init(id: id, description: entries["description"]?.text ?? "", width: width, height: height)
         kind = entries["kind"]?.text.map(MediaKind.init(stored:)) ?? .image
         remote = RemoteFile(entries)
+        if kind == .pdf { label = FileLabel(name: entries["name"]?.text ?? "", byteCount: entries["bytes"]?.int ?? 0) }
     }
 
     var value: Value {
@@ -36,6 +39,7 @@ package struct AttachedPicture: Hashable, Sendable, Identifiable {
             "kind": kind == .image ? nil : .string(kind.rawValue),
             "duration": remote?.milliseconds.map { .int(Int64($0)) }, "poster": remote?.poster.map(Value.string),
             "blurhash": remote?.blurhash.map(Value.string), "focus": remote?.focus.map(Value.string),
+            "name": label.map { .string($0.name) }, "bytes": label.map { .int(Int64($0.byteCount)) },
         ])
     }
 }
@@ -52,5 +56,6 @@ extension AttachedPicture {
     package init(_ id: TupleID, _ record: PictureRecord) {
         self.init(id: id, description: record.description, width: record.width, height: record.height)
         kind = record.kind
+        label = record.label
     }
 }

@@ -2,7 +2,7 @@ import Blobs
 import RecordCoding
 import TupleSpace
 
-/// The tuple of a picture, video or sound in `BlogSpaces.media`: `(user, media type, description, width, height, content)`.
+/// The tuple of a picture, video, sound or PDF in `BlogSpaces.media`: `(user, media type, description, width, height, content)`.
 package struct PictureRecord: Equatable, Sendable {
     package enum Column: Int, CaseIterable { case owner, type, description, width, height, content }
     package static let layout = RecordLayout<Column>(
@@ -22,6 +22,8 @@ package struct PictureRecord: Equatable, Sendable {
 
         /// Set for a video or sound. Then `full` is its first part, and `small` its poster.
         @Boxed package var recording: Recording?
+        /// Set for a PDF.
+        @Boxed package var name: String?
 
         package init(
             full: BlobID, byteCount: Int, small: Small? = nil, blurhash: String? = nil, focus: PictureFocus? = nil,
@@ -86,6 +88,12 @@ package struct PictureRecord: Equatable, Sendable {
     /// The number of bytes that the picture takes outside the tuplespace.
     var byteCount: Int { files.map { $0.byteCount + ($0.small?.byteCount ?? 0) } ?? 0 }
 
+    /// Nil unless this is a PDF.
+    package var label: FileLabel? {
+        guard let files, let name = files.name else { return nil }
+        return FileLabel(name: name, byteCount: files.byteCount)
+    }
+
     package static let template = layout.template()
 
     /// - Parameter content: the last field; nil to use `files`.
@@ -119,13 +127,14 @@ extension PictureRecord.Files {
         focus = entries["focus"]?.text.flatMap { try? PictureFocus($0) }
         isAnimated = entries["animated"] == .bool(true)
         recording = entries["recording"]?.entries.flatMap(Recording.init)
+        name = entries["name"]?.text
     }
 
     package var value: Value {
         .map([
             "blob": .string(full.description), "bytes": .int(Int64(byteCount)), "small": small?.value,
             "blurhash": blurhash.map { .string($0) }, "focus": focus.map { .string($0.text) },
-            "animated": isAnimated ? .bool(true) : nil, "recording": recording?.value,
+            "animated": isAnimated ? .bool(true) : nil, "recording": recording?.value, "name": name.map(Value.string),
         ])
     }
 }

@@ -56,7 +56,7 @@ package struct Recording: Hashable, Sendable {
 }
 
 extension PictureRecord {
-    package var kind: MediaKind { files?.recording?.kind ?? .image }
+    package var kind: MediaKind { files?.recording?.kind ?? (files?.name == nil ? .image : .pdf) }
 
     /// Whether this is a video or sound that waits for its conversion, or is being converted.
     package var isProcessing: Bool { if case .pending? = files?.recording?.state { true } else { false } }

@@ -19,8 +19,12 @@ package struct Draft: Equatable, Sendable {
     package var quotePolicy = QuotePolicy.everybody
     /// The original time of an imported post. The post is sorted by this time, and nobody is notified of it.
     package var written: WallTime?
-    /// The audiences of the posts that this one copies. It gets no reader whom one of them lacks.
-    package var originals: [Audience] = []
+    /// Whether the post was scheduled or imported, so that nobody can be asked about its readers any more.
+    package var isStored = false
+    /// The audience that a stored post had. It gets no further reader.
+    package var decided: Audience?
+    /// The name in the label that an app has copied from an earlier post.
+    package var labelledGroup: String?
     /// The audience that the author was shown. The post is refused if it would get another one.
     package var expected: Audience?
 

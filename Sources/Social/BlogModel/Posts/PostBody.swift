@@ -95,7 +95,7 @@ extension PostDetails {
 }
 
 extension PostContent {
-    package var body: FormattedText { details.body(of: ownText) }
+    package var body: FormattedText { details.body(of: shownText) }
 
     /// The topic as a hashtag; nil if the author neither wrote nor chose it.
     var chosenTopic: String? { inheritsTopic ? nil : topic.hashtag }

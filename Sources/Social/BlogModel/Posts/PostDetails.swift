@@ -12,11 +12,14 @@ package struct PostDetails: Hashable, Sendable {
     package var language: String?
     package var attachments: [AttachedPicture] = []
     package var question: PostQuestion?
+    @Boxed package var news: EventNews?
     /// The application that sent the post; nil if unknown.
     package var application: String?
 
     /// Whether only signed-in local users may read the post. This counts only in `BlogSpaces.limited`, which programs cannot write.
     package var isMembersOnly = false
+    /// Whether a members-only post goes to the Home of all members. Those of earlier releases went only to followers.
+    package var goesToAllMembers = false
     package var isMarkdown = false
     /// The people who may reply, besides those whom the post mentions; nil for everybody.
     package var replyRule: InteractionRule?
@@ -31,6 +34,8 @@ package struct PostDetails: Hashable, Sendable {
     /// When a stored remote post got its first `quoteRule`. Older quotes stay.
     package var quoteRuleSince: WallTime?
     @Boxed package var remote: RemoteContent?
+    /// An event of another instance. It takes no answers, and its zone may be only an offset, such as `UTC-8`.
+    @Boxed package var remoteEvent: EventPlan?
 
     /// The people who may reply. Mentioned people always may.
     package var replyPolicy: QuotePolicy {
@@ -46,6 +51,7 @@ package struct PostDetails: Hashable, Sendable {
         isMarkdown = entries["format"]?.text == "markdown"
         needsQuoteApproval = entries["asks"] == .bool(true)
         isMembersOnly = entries["local"] == .bool(true)
+        goesToAllMembers = isMembersOnly && entries["home"] == .bool(true)
         replyRule = entries["replies"]?.text.flatMap(InteractionRule.init(text:))
         replySeal = entries["seal"]?.unsigned
         if isRemote {
@@ -53,6 +59,7 @@ package struct PostDetails: Hashable, Sendable {
             quoteRule = entries["quotes"]?.text.flatMap(InteractionRule.init(text:))
             boostRule = entries["boosters"]?.text.flatMap(InteractionRule.init(text:))
             remote = RemoteContent(entries)
+            remoteEvent = entries["remote event"]?.entries.flatMap { EventPlan($0) }
         }
         warning = entries["warning"]?.text ?? ""
         isSensitive = entries["sensitive"] == .bool(true)
@@ -62,6 +69,7 @@ package struct PostDetails: Hashable, Sendable {
         }
         question = entries["poll"]?.entries.flatMap { Poll($0, isRemote: isRemote) }.map { .poll($0) }
         if mayBeEvent, let plan = entries["event"]?.entries { question = EventPlan(plan).map { .event($0) } }
+        if mayBeEvent { news = entries["news"]?.entries.flatMap { EventNews($0) } }
         // Long names are ignored: any program may write such a map, and every reader receives the name.
         application = entries["application"]?.text.flatMap { $0.utf8.count <= 800 ? $0 : nil }
     }
@@ -117,9 +125,10 @@ package struct PostDetails: Hashable, Sendable {
             "warning": warning.isEmpty ? nil : .string(warning), "sensitive": isSensitive ? .bool(true) : nil,
             "language": language.map { .string($0) },
             "images": attachments.isEmpty ? nil : .list(attachments.map(\.value)),
-            "poll": poll?.value, "event": event?.value,
+            "poll": poll?.value, "event": event?.value, "news": news?.value, "remote event": remoteEvent?.value,
             "application": application.map { .string($0) },
-            "local": isMembersOnly ? .bool(true) : nil, "boosters": boostRule.map { .string($0.text) },
+            "local": isMembersOnly ? .bool(true) : nil, "home": goesToAllMembers ? .bool(true) : nil,
+            "boosters": boostRule.map { .string($0.text) },
         ])
     }
 }

@@ -30,7 +30,7 @@ package indirect enum PostQuestion: Hashable, Sendable {
     package var end: WallTime {
         switch self {
         case .poll(let poll): poll.end
-        case .event(let plan): plan.start.moment
+        case .event(let plan): plan.closingTime
         }
     }
 
@@ -50,14 +50,6 @@ package indirect enum PostQuestion: Hashable, Sendable {
         switch self {
         case .poll(let poll): poll.digest
         case .event: EventAnswer.question
-        }
-    }
-
-    /// The texts that the author wrote, for filters.
-    package var authorsWords: [String] {
-        switch self {
-        case .poll(let poll): poll.options
-        case .event(let plan): [plan.occasion.place]
         }
     }
 
@@ -82,12 +74,12 @@ extension PostDetails {
     /// Clients of the tuplespace, feeds and earlier servers do not know questions. For them, these lines follow the
     /// message: a poll's options, or an event's time and place.
     package var questionLines: String {
-        switch question {
-        case nil: ""
-        case .poll(let poll): poll.options.map { "\n- \($0)" }.joined()
-        case .event(let plan): "\n\n" + plan.lines.joined(separator: "\n")
-        }
+        if let poll { return poll.options.map { "\n- \($0)" }.joined() }
+        return shownEvent.map { "\n\n" + $0.lines.joined(separator: "\n") } ?? ""
     }
+
+    /// The texts in those lines that the author wrote, for filters.
+    var wordsInQuestionLines: [String] { poll?.options ?? shownEvent.map { [$0.occasion.place] } ?? [] }
 
     /// The message for the post's tuple: the author's words and the question's lines.
     package func message(_ words: String) -> String {
@@ -97,7 +89,7 @@ extension PostDetails {
     /// The author's own text, without the question's lines.
     package func ownText(of message: String) -> String {
         if !attachments.isEmpty, message == PostRules.wordlessMessage { return "" }
-        guard question != nil, message.hasSuffix(questionLines) else { return message }
+        guard question != nil || remoteEvent != nil, message.hasSuffix(questionLines) else { return message }
         return String(message.dropLast(questionLines.count))
     }
 }

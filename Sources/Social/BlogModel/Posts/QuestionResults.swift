@@ -8,8 +8,6 @@ package struct QuestionResults: Equatable, Sendable {
     package var ownChoices: [Int] = []
     /// Whether the reader may vote while the poll is open.
     package var isOpenToReader = false
-    /// The first people who gave each answer to an event. It is empty for polls, and for visitors.
-    package var names: [[Account]] = []
 
     package init(_ question: PostQuestion) {
         self.question = question
@@ -19,7 +17,7 @@ package struct QuestionResults: Equatable, Sendable {
     package func isOver(at now: WallTime) -> Bool {
         switch question {
         case .poll(let poll): poll.end <= now
-        case .event(let plan): plan.start.moment <= now || plan.isCancelled
+        case .event(let plan): plan.closingTime <= now || plan.isCancelled
         }
     }
 

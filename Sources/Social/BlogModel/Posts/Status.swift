@@ -116,6 +116,10 @@ package struct PostContent: Equatable, Sendable {
     package var isAuthorMuted = false
     /// Whether the reader pinned this post on their own profile.
     package var isPinned = false
+    /// Whether the reader owns the post's group.
+    package var isInOwnedGroup = false
+    /// Only the group's owners are told this.
+    package var isPinnedInGroup = false
     /// The reader's filters that match the post.
     package var filters: [FilterMatch] = []
     package var quotePolicy = QuotePolicy.everybody
@@ -160,6 +164,7 @@ package struct PostContent: Equatable, Sendable {
         content.isBookmarked = false
         content.isMuted = false
         content.isPinned = false
+        (content.isInOwnedGroup, content.isPinnedInGroup) = (false, false)
         content.isAuthorMuted = false
         content.filters = []
         content.quotePolicy = .everybody
@@ -181,11 +186,18 @@ package struct PostContent: Equatable, Sendable {
 
     package var visibilityForApps: Visibility { standInVisibility ?? visibility }
 
-    /// The text that an app posts again. A reply gets its private topic from its parent.
-    package var sourceForApps: String {
-        if inheritsTopic, parent != nil { return ownText }
-        if let group, topic.isGroup { return group.naming(in: ownText) }
-        return audience.sourceForApps(ownText, details)
+    /// The text for readers. It lacks the `!name` that addressed the post, because the group's label says that.
+    package var shownText: String { shown(ownText) }
+
+    package var shownWarning: String { shown(warning: details.warning) }
+
+    /// The same for any version of the text.
+    package func shown(_ text: String) -> String { group?.hidingNames(in: text, mentioning: mentioned) ?? text }
+
+    /// A warning never becomes empty, because it would then hide nothing.
+    package func shown(warning: String) -> String {
+        guard !warning.isEmpty, case let shown = shown(warning), !shown.isEmpty else { return warning }
+        return shown
     }
 
     /// The author's text, without what the message has for clients that do not support pictures, polls or quotes.

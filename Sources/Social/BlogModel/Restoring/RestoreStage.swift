@@ -6,18 +6,20 @@ import TupleSpace
 package enum RestoreStage: String, Sendable {
     /// `RestoreService` has not finished.
     case running
-    /// There was no latest state, or the cluster refused a part of it. So only an admin can know what has returned.
+    /// The restore does not know the last hour, or the cluster refused a restriction. So only an admin can know what has returned.
     case awaitsAdmin = "awaits admin"
 
     package static let layout = RecordLayout<ChoiceColumn>(
         "restoring", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .custom("replaced"))
 
+    package var fields: [Value] { Self.layout.fields(choice: .string(rawValue)) }
+
     /// The steps that begin a stage, or open the site.
     package static func steps(to stage: RestoreStage?) -> [Transaction.Step] {
         let removal = Transaction.Step.takeIfAny(space: BlogSpaces.settings, .init(layout.template()))
         return [removal]
-            + (stage.map { [.write(layout.fields(choice: .string($0.rawValue)), to: BlogSpaces.settings)] } ?? [])
+            + (stage.map { [.write($0.fields, to: BlogSpaces.settings)] } ?? [])
     }
 }
 

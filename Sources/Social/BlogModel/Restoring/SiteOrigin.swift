@@ -7,7 +7,7 @@ package struct RestoredData: Sendable {
     package var cluster: String
     /// When the data came here.
     package var time: WallTime
-    /// An encoded `LatestState` from after the backup; may be empty.
+    /// An encoded `RestoreNote`; may be empty.
     package var later: [UInt8]
 
     package init(cluster: String, time: WallTime, later: [UInt8]) {
@@ -26,6 +26,8 @@ package struct SiteOrigin: Equatable, Sendable {
     package var cluster: String
     /// When the last restore was finished: the `RestoredData.time`.
     package var restored: WallTime
+    /// Nil after a salvage, and after a restore by a release before 0.5.0.
+    package var reach: RestoreReach?
 
     package static let template = layout.template(last: .map)
 
@@ -39,9 +41,11 @@ package struct SiteOrigin: Equatable, Sendable {
             let cluster = entries["cluster"]?.text
         else { return nil }
         self.init(cluster: cluster, restored: entries["restored"]?.time ?? .epoch)
+        reach = entries["reach"].flatMap(RestoreReach.init)
     }
 
     package var fields: [Value] {
-        Self.layout.fields(map: .map(["cluster": .string(cluster), "restored": .time(restored)]))
+        Self.layout.fields(
+            map: .map(["cluster": .string(cluster), "restored": .time(restored), "reach": reach?.value]))
     }
 }

@@ -33,6 +33,8 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
         /// The detail is the space, or the topic.
         case policy
         case topicRights = "topic rights"
+        /// A deleted group is back. The detail is its title.
+        case deletedGroup = "deleted group"
         /// Follows, preferences or other records of a person that decide about access.
         case personalChoices = "personal choices"
         /// Invitations and links have ended. The detail is their number.
@@ -43,7 +45,7 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
             switch self {
             case .deletedAccount, .suspension, .role, .password, .signOut, .token, .deletedPosts: true
             case .editedPosts, .lostPosts, .lostAccount, .policy, .topicRights, .personalChoices, .endedLinks,
-                .refusedRecord, .leftOutRecord:
+                .deletedGroup, .refusedRecord, .leftOutRecord:
                 false
             }
         }

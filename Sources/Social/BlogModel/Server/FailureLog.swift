@@ -17,12 +17,16 @@ import TupleSpace
     private let write: @Sendable (String) -> Void
     /// By task and kind of error. Both are fixed in the program, so the table stays small.
     private let entries = Mutex<[String: Entry]>([:])
+    private let isLeaderAwaited = Atomic(false)
     package let leftOut: LeftOutRecords
 
     package init(_ write: @escaping @Sendable (String) -> Void = { _ in }) {
         self.write = write
         leftOut = LeftOutRecords(write)
     }
+
+    /// Until a new or restarted server has reached a leader, all its tasks fail for that reason. The index reports this once for all of them.
+    package func setAwaitsLeader(_ awaits: Bool) { isLeaderAwaited.store(awaits, ordering: .relaxed) }
 
     /// Runs the body, and logs its error instead of throwing it.
     /// - Parameter task: completes "could not …".
@@ -37,10 +41,11 @@ import TupleSpace
         }
     }
 
-    /// Logs an error, unless it only means that the work was cancelled.
+    /// Logs an error, unless it only means that the work was cancelled, or began too early.
     /// - Parameter task: completes "could not …".
     package func record(_ error: any Error, failingTo task: StaticString, at now: ContinuousClock.Instant = .now) {
         if error is CancellationError || Task.isCancelled && error is Failure { return }
+        if (error as? Failure)?.code == .noLeader, isLeaderAwaited.load(ordering: .relaxed) { return }
         let (kind, cause) = Self.describe(error)
         let key = "\(task): \(kind)"
         let suppressed = entries.withLock { entries -> Int? in

@@ -15,7 +15,9 @@ package enum Feature: Sendable {
     case backgroundImports, collectionMarks, events, kindsInLatestState, replacedRules, sentIDs
     case boostApprovals, chargedWrites, droppingHiddenTuples, storedAudiences
     case groups, logIndexInLatestState
-    case eventCorrections
+    case answersDuringEvents, copiedLog, calendarAddresses, pdfAttachments, weeklyEvents
+    case announcedPosts, eventCorrections, eventNews, groupLinks, newsMail, ownersOfPosts, postsToAllMembers,
+        unconfirmedMembers
 
     package var level: UInt32 {
         switch self {
@@ -33,7 +35,10 @@ package enum Feature: Sendable {
         case .backgroundImports, .collectionMarks, .events, .kindsInLatestState, .replacedRules, .sentIDs: 11
         case .boostApprovals, .chargedWrites, .droppingHiddenTuples, .storedAudiences: 11
         case .groups, .logIndexInLatestState: 11
-        case .eventCorrections: 12
+        case .answersDuringEvents, .copiedLog, .calendarAddresses, .pdfAttachments, .weeklyEvents: 12
+        case .announcedPosts, .eventCorrections, .eventNews, .groupLinks, .newsMail, .ownersOfPosts, .postsToAllMembers,
+            .unconfirmedMembers:
+            12
         }
     }
 

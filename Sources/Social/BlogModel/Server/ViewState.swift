@@ -28,7 +28,7 @@ import Localization
         switch self {
         case .serving: nil
         case .starting:
-            BlogError(.notReady, "This server has restarted, and cannot confirm yet that its data is up to date.")
+            BlogError(.notReady, "This server cannot confirm yet that its data is up to date.")
         case .loading, .stopped: BlogError(.notReady, "This server is catching up with the latest changes.")
         case .forbidden:
             BlogError(.notReady, "A policy keeps this server from reading the posts. An admin must change it.")

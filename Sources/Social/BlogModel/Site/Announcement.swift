@@ -1,15 +1,19 @@
 import RecordCoding
 import TupleSpace
 
-/// A message from the admins to all members. Kept as `("announcement", map)` in the settings, with a lease if it ends.
+/// Pins an admin's post to all members, and repeats its text for the apps' list of announcements. It has a lease if it ends.
+///
+/// Announcements from before `Feature.announcedPosts`, or from before the first account, have no post.
 package struct Announcement: Equatable, Sendable {
     package var id = TupleID.zero
+    /// The author of the post with this id; nil if there is none.
+    package var author: AccountName?
     /// Markdown.
     package var text: String
     /// When the text was last written.
     package var updated: WallTime
     package var end: WallTime?
-    /// False if an earlier release published it. An upgrade must notify nobody.
+    /// Whether it notifies in place of a post. An upgrade must notify nobody.
     package var notifies = false
     /// The id of the admin's account, which is not notified; nil for an operator.
     package var publisher: TupleID?
@@ -25,14 +29,32 @@ package struct Announcement: Equatable, Sendable {
         "announcement", in: BlogSpaces.settings,
         limits: .servers(.large, .atMost(BlogLimits.announcements, per: "site")), onAccountDeletion: .unaffected,
         afterRestore: .fromBackup)
-    package static let template = layout.template(last: .map)
+    enum PostColumn: Int, CaseIterable { case post, author, map }
+    static let postLayout = RecordLayout<PostColumn>(
+        "announced post", in: BlogSpaces.settings,
+        limits: .servers(.large, .atMost(BlogLimits.announcements, per: "site")),
+        onAccountDeletion: .remove(whereNamedIn: [.author]), afterRestore: .fromBackup)
+    package static let templates = [layout.template(last: .map), postLayout.template()]
 
-    package var fields: [Value] {
-        Self.layout.fields(
-            map: .map([
-                "text": .string(text), "updated": .time(updated), "end": end.map { .time($0) },
-                "notifies": notifies ? .bool(true) : nil, "publisher": publisher.map { .id($0) },
-            ]))
+    package static func removal(ofPost id: TupleID) -> Transaction.Step {
+        .takeIfAny(space: postLayout.space, .init(postLayout.template([.post: .id(id)])))
+    }
+
+    package var fields: [Value] { tuple(ofPost: .value(.id(id))).knownFields }
+
+    package func tuple(ofPost post: Transaction.Field) -> Transaction.TupleExpression {
+        let map = Value.map([
+            "text": .string(text), "updated": .time(updated), "end": end.map { .time($0) },
+            "notifies": notifies ? .bool(true) : nil, "publisher": publisher.map { .id($0) },
+        ])
+        guard let author else { return .init(Self.layout.fields(map: map)) }
+        return Self.postLayout.expression {
+            switch $0 {
+            case .post: post
+            case .author: .value(.name(author))
+            case .map: .value(map)
+            }
+        }
     }
 
     /// The lease alone is not enough, because it stands still while the site is down.
@@ -41,10 +63,14 @@ package struct Announcement: Equatable, Sendable {
 
 extension Announcement {
     package init?(_ stored: StoredTuple) {
-        guard let row = Self.layout.row(stored.tuple.fields), let entries = row[.map].entries,
+        let row = Self.postLayout.row(stored.tuple.fields)
+        guard let entries = (row?[.map] ?? Self.layout.row(stored.tuple.fields)?[.map])?.entries,
             let text = entries["text"]?.text
         else { return nil }
-        self.init(id: stored.id, text: text, updated: entries["updated"]?.time ?? .epoch, end: entries["end"]?.time)
+        self.init(
+            id: row?[.post].tupleID ?? stored.id, text: text, updated: entries["updated"]?.time ?? .epoch,
+            end: entries["end"]?.time)
+        author = row?[.author].name
         notifies = entries["notifies"] == .bool(true)
         publisher = entries["publisher"]?.tupleID
     }

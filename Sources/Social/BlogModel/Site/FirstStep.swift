@@ -1,6 +1,7 @@
 /// The first steps for the admin of a new site. Skipped steps are kept as `("first step", name)` in the settings.
 package enum FirstStep: String, CaseIterable, Sendable {
-    case name, rules, about, previews, look, access, announcement, security, mail, people, servers, backup
+    case name, rules, about, previews, group, link, event, look, access, announcement, security, mail, people, servers,
+        backup
 
     package static let layout = RecordLayout<ChoiceColumn>(
         "first step", in: BlogSpaces.settings, limits: .servers(.tiny, .onePer("step")), onAccountDeletion: .unaffected,

@@ -200,7 +200,7 @@ extension Status {
         let (id, _, post) = original
         let topic = post.chosenTopic.map { "#\($0)" } ?? ""
         let further =
-            (post.details.question?.authorsWords ?? [])
+            post.details.wordsInQuestionLines
             + post.details.furtherWords(of: post.ownText)
         let text = FilterText(
             [post.details.warning, post.ownText, topic] + further + post.details.attachments.map(\.description))

@@ -22,6 +22,8 @@ package final class BackupService: BlogService {
     private let state = Mutex(State())
     let claim: Claim
     private let watch: BackupWatch?
+    /// The time of the restore with which this server began.
+    private let restored: WallTime?
 
     private struct State {
         /// When the backup in progress began.
@@ -54,11 +56,13 @@ package final class BackupService: BlogService {
     private static let restartDelay = Duration.seconds(4)
 
     package init(
-        database: BlogDatabase, site: SiteService, store: (any SiteBackups)?, timeout: Duration = .seconds(15)
+        database: BlogDatabase, site: SiteService, store: (any SiteBackups)?, restored: WallTime? = nil,
+        timeout: Duration = .seconds(15)
     ) {
         self.database = database
         self.site = site
         self.store = store
+        self.restored = restored
         self.timeout = timeout
         claim = Claim(.backup, of: database)
         watch = store.map { BackupWatch(site: site, store: $0) }
@@ -94,13 +98,24 @@ package final class BackupService: BlogService {
     /// - Throws: also if the place does not answer.
     package func saved() async throws -> [SavedBackup] {
         guard let store else { return [] }
-        let listing = Task { try await store.backups() }
-        let found: [SavedBackup]?
-        do { found = try await listing.value(within: timeout) } catch {
+        return try await read(from: store) { try await store.backups() }
+    }
+
+    private func read<Found: Sendable>(
+        from store: any SiteBackups, _ body: @escaping @Sendable () async throws -> Found
+    ) async throws -> Found {
+        let found: Found?
+        do { found = try await Task(operation: body).value(within: timeout) } catch {
             throw BlogError(.outOfOrder, "The backups in \(store.place) cannot be read: \("\(error)")")
         }
-        guard let backups = found else { throw BlogError(.outOfOrder, "\(store.place) does not answer") }
-        return backups
+        guard let found else { throw BlogError(.outOfOrder, "\(store.place) does not answer") }
+        return found
+    }
+
+    /// Whether the restore with which this server began has yet to record its history.
+    func isRestoring() async throws -> Bool {
+        guard let restored else { return false }
+        return try await database.siteOrigin(.local)?.restored != restored
     }
 
     // MARK: - The plan
@@ -157,15 +172,19 @@ package final class BackupService: BlogService {
     }
 
     /// - Parameter last: the last backup, if nobody asked for this one.
-    private func make(in store: any SiteBackups, after last: Backup? = nil) async throws -> BackupReport {
+    private func make(in store: any SiteBackups, after last: Backup? = nil, isExtra: Bool = false) async throws
+        -> BackupReport
+    {
         defer { state.withLock { $0.workingSince = nil } }
         do {
             if let last { try await store.confirm(last) }
-            let report = try await store.make(at: clock.now, kept: try await plan().kept)
+            let report = try await store.make(
+                at: clock.now, kept: isExtra ? nil : try await plan().kept,
+                in: try await database.history(in: store.cluster))
             let backup = Backup(file: report.file, machine: report.machine, keeper: report.keeper)
             // Without the record, the next server would make another backup.
             try await BackOff.whileBusy { try await site.remember(backup) }
-            state.withLock { $0.damaged = report.damaged }
+            if !isExtra { state.withLock { $0.damaged = report.damaged } }
             if report.missingPictures > 0 {
                 store.warn("the backup \(report.file) lacks \(report.missingPictures, "picture") that cannot be read")
             }
@@ -237,17 +256,26 @@ package final class BackupService: BlogService {
         }
     }
 
+    /// Makes a backup from which the copy of the log can go on.
+    func makeExtra() async {
+        guard let now = clock.certainNow else { return }
+        await log.attempt(to: "make a backup for the copy of the log") {
+            try await makeForCluster(after: site.lastBackup(), at: now, isExtra: true)
+        }
+    }
+
     /// Makes a backup, unless another server is making one, or this one has just failed to.
     /// - Returns: whether this server has made one.
-    private func makeForCluster(after last: Backup?, at now: WallTime) async throws -> Bool {
+    private func makeForCluster(after last: Backup?, at now: WallTime, isExtra: Bool = false) async throws -> Bool {
         // A new server waits for its first account, or for a restore. Its empty backup would take the place of one that is to be restored.
-        guard now >= state.withLock({ $0.retriesAt }), !isWorking, try await site.accounts.hasAccounts(),
+        let isInUse = try await site.accounts.hasAccounts() || isExtra
+        guard isInUse, isExtra || now >= state.withLock({ $0.retriesAt }), !isWorking, try await !isRestoring(),
             try await claim.state() == .free, try await claim.take(for: Self.lease)
         else { return false }
         let renewal = Task { await everyMinute(after: .seconds(60)) { await self.renewClaim($0) } }
         defer { renewal.cancel() }
         var pause: TimeSpan?
-        do { _ = try await make(in: try enter(), after: last) } catch {
+        do { _ = try await make(in: try enter(), after: last, isExtra: isExtra) } catch {
             // `make` has logged the error. A cluster that is busy or has no leader recovers sooner than a disk.
             pause = error is Failure ? Self.clusterRetryDelay : Self.retryDelay
         }
@@ -304,11 +332,17 @@ package final class BackupService: BlogService {
         case failed(String)
     }
 
+    /// The newest state of each history in this server's place, the newest first.
+    package func histories() async throws -> [HistoryEnd] {
+        guard let store else { return [] }
+        return try await read(from: store) { try await store.histories() }
+    }
+
     package var restoreState: RestoreState { state.withLock { $0.restore } }
 
     /// Begins to replace the data of this new server by a backup. Then the server starts again. `restoreState` tells the progress.
     /// - Throws: `conflict` if there are accounts, because their data would be lost.
-    package func beginRestore(of name: String) async throws {
+    package func beginRestore(of name: String, to goal: RestoreGoal = .backup) async throws {
         guard let store else { throw BlogError(.notReady, "This server has no place for backups.") }
         guard try await site.accounts.confirmNoAccounts() else {
             throw BlogError(.conflict, "There are accounts here already.")
@@ -324,7 +358,7 @@ package final class BackupService: BlogService {
         guard isFirst else { return }
         Task {
             do {
-                try await store.restore(name)
+                try await store.restore(name, to: goal)
                 state.withLock { $0.restore = .restarting }
                 // Until then, the page can still tell people to wait.
                 await Task.pause(for: Self.restartDelay)

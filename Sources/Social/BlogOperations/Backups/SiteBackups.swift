@@ -17,20 +17,25 @@ package struct SavedBackup: Equatable, Sendable {
     }
 
     private static let (prefix, suffix, format) = ("starling-", ".snapshot", "%Y-%m-%d-%H%M%S")
+    private static let extraSuffix = "-extra.snapshot"
+
+    /// Whether a server made it because the copy of the log needed one. Such backups never take the place of the others.
+    package var isExtra: Bool { name.hasSuffix(Self.extraSuffix) }
 
     /// The name of a backup that a server makes at this time, in UTC.
-    package static func name(at time: WallTime) -> String {
+    package static func name(at time: WallTime, isExtra: Bool = false) -> String {
         var (seconds, parts) = (time_t(time.seconds), tm())
         gmtime_r(&seconds, &parts)
         var text = [CChar](repeating: 0, count: 32)
         let count = strftime(&text, text.count, format, &parts)
-        return prefix + String(decoding: text.prefix(count).map { UInt8(bitPattern: $0) }, as: UTF8.self) + suffix
+        let digits = String(decoding: text.prefix(count).map { UInt8(bitPattern: $0) }, as: UTF8.self)
+        return prefix + digits + (isExtra ? extraSuffix : suffix)
     }
 
     /// The time in such a name; nil for a file that people named themselves. Servers delete only their own backups.
     package static func time(ofName name: String) -> WallTime? {
         guard name.hasPrefix(prefix), name.hasSuffix(suffix) else { return nil }
-        let text = name.dropFirst(prefix.count).dropLast(suffix.count)
+        let text = name.dropFirst(prefix.count).dropLast((name.hasSuffix(extraSuffix) ? extraSuffix : suffix).count)
         let numbers = text.split(separator: "-").compactMap { Int32($0) }
         guard numbers.count == 4, text.utf8.count == "2026-12-21-030000".utf8.count else { return nil }
         var parts = tm()
@@ -84,6 +89,8 @@ package protocol SiteBackups: Sendable {
     var turn: Int { get }
     /// The time between two searches for the last backup.
     var searchPause: Duration { get }
+    /// The time between two copies of the log.
+    var copyPause: Duration { get }
 
     /// The oldest first.
     func backups() async throws -> [SavedBackup]
@@ -93,17 +100,26 @@ package protocol SiteBackups: Sendable {
     /// - Throws: if that disk is not mounted, so that the backup would go to the disk below.
     func confirm(_ last: Backup) async throws
     /// Makes a backup, and reads it and all earlier ones. Deletes the oldest, and the pictures that no backup needs.
-    /// - Parameter kept: the number of backups of servers that stay.
-    func make(at time: WallTime, kept: Int) async throws -> BackupReport
-    /// Copies the latest state of the site beside the backups, if it has changed: see `RestoreService`.
+    /// - Parameter kept: the number of backups of servers that stay; nil for an extra backup, which replaces only the last extra one.
+    func make(at time: WallTime, kept: Int?, in history: SiteHistory) async throws -> BackupReport
+    /// Copies the new entries of the log beside the backups, with their pictures.
+    /// - Parameters:
+    ///   - last: the last backup. Somebody may have made it by hand, in another folder of this machine.
+    ///   - isFinal: whether this server stops, and so must not leave the work to another one.
+    func copyLog(of history: SiteHistory, beside last: Backup, isFinal: Bool) async throws -> LogCopyState
+    /// Copies the latest state of the site beside the backups, if it has changed. Only a cluster with servers of earlier releases has one.
     /// - Parameter last: the last backup. Somebody may have made it by hand, in another folder of this machine.
     func copyLatestState(beside last: Backup?) async throws
     /// Prepares the data of a backup, which replaces this server's own data at its next start.
-    func restore(_ name: String) async throws
+    func restore(_ name: String, to goal: RestoreGoal) async throws
+    /// The end of each history that has backups here, the newest first.
+    func histories() async throws -> [HistoryEnd]
     /// Ends this server, and starts it again.
     func restart()
     /// This server's name in its cluster.
     var serverName: String { get }
+    /// The id of its cluster.
+    var cluster: String { get }
     /// Makes this server refuse native clients while the site waits for a restore, or serve them again.
     func setAwaitsRestore(_ awaits: Bool)
     /// Logs a warning for operators.
@@ -121,4 +137,9 @@ extension SiteBackups {
     package var searchPause: Duration { .seconds(60) }
     package func find(_ last: Backup) async throws -> BackupFinding { .unchanged }
     package func confirm(_ last: Backup) async throws {}
+    package var copyPause: Duration { .seconds(60) }
+    package func copyLog(of history: SiteHistory, beside last: Backup, isFinal: Bool) async throws -> LogCopyState {
+        .current
+    }
+    package func histories() async throws -> [HistoryEnd] { [] }
 }

@@ -1,3 +1,4 @@
+import RecordCoding
 import BlogActions
 import BlogIndexing
 import BlogModel
@@ -21,24 +22,28 @@ package struct MailService: BlogService {
 
     package let database: BlogDatabase
     let sessions: SessionService
-    let unread: UnreadNotifications
+    let notifications: NotificationService
+    let posts: PostService
     let transport: MailTransport
     /// The time of the restore with which this server began, if any.
     let restored: WallTime?
 
     package init(
-        database: BlogDatabase, sessions: SessionService, unread: UnreadNotifications, transport: MailTransport,
+        database: BlogDatabase, sessions: SessionService, notifications: NotificationService, posts: PostService,
+        transport: MailTransport,
         restored: WallTime?
     ) {
         self.database = database
         self.sessions = sessions
-        self.unread = unread
+        self.notifications = notifications
+        self.posts = posts
         self.transport = transport
         self.restored = restored
     }
 
     package var addresses: MailboxService { MailboxService(database: database, sessions: sessions) }
-    package var missed: MissedMails { MissedMails(database: database, unread: unread) }
+    package var missed: MissedMails { MissedMails(database: database, unread: notifications.unread, links: links) }
+    package var links: MailLinks { MailLinks(database: database, posts: posts) }
     package var resets: PasswordResets { PasswordResets(database: database) }
     private var queue: MailQueue { MailQueue(database: database) }
 
@@ -49,7 +54,7 @@ package struct MailService: BlogService {
         settings?.server.password = ""
         return Overview(
             settings: settings,
-            waiting: try await queue.read(QueuedMail.waiting(), consistency).compactMap { QueuedMail($0) },
+            waiting: try await queue.waiting(consistency),
             failed: try await queue.read(QueuedMail.failed(), consistency).reversed().compactMap { QueuedMail($0) })
     }
 
@@ -65,12 +70,40 @@ package struct MailService: BlogService {
         var new = entered
         new.sender = new.sender.trimmed
         new.server.authority = new.server.authority.split(whereSeparator: \.isNewline).joined(separator: "\n").trimmed
-        new.keepPassword(of: try await settings(.linearizable))
+        let former = try await settings(.linearizable)
+        new.keepPassword(of: former)
         try new.check()
         _ = try await queue.siteAddress()
         let written = Transaction.Step.write(new.fields(try await database.mailSeal()), to: BlogSpaces.credentials)
         let marker = Transaction.Step.write(MailSettings.marker, to: BlogSpaces.settings)
-        try await replaceSettings(by: who, [written, marker, .auditEntry("mail", who.name, "", "on")])
+        var steps = [written, marker, .auditEntry("mail", who.name, "", "on")]
+        if former == nil, database.offers(.newsMail) {
+            steps += [.remove(credential: NewsMailStart.layout.template()), NewsMailStart.written]
+        }
+        try await replaceSettings(by: who, steps)
+    }
+
+    package func texts(_ consistency: Consistency = .local) async throws -> MailTexts {
+        try await queue.texts(consistency)
+    }
+
+    /// The choice also holds for mails that wait.
+    package func setTexts(_ texts: MailTexts, by who: Administrator) async throws {
+        let former = Transaction.Step.takeIfAny(space: BlogSpaces.settings, .init(MailTexts.layout.template()))
+        try await database.commit(
+            [former, texts.written, .auditEntry("mail texts", who.name, "", texts.rawValue)], byAdmin: who)
+    }
+
+    /// The people whom a cancellation reaches neither by mail nor by push.
+    package func unreachable(among names: [AccountName]) async throws -> Set<AccountName> {
+        let mailboxes = isOn ? try await queue.mailboxes() : [:]
+        return Set(names).filter { name in
+            mailboxes[name]?.getsMissedMail != true
+                && !notifications.pushSubscriptions(of: name).contains {
+                    $0.subscription.policy != .none
+                        && AppTypes.pushed(.eventChange, alerts: $0.subscription.alerts) != nil
+                }
+        }
     }
 
     /// Deletes the settings, and gives up the mails that wait. People keep their addresses.
@@ -122,16 +155,43 @@ package struct MailService: BlogService {
 
     /// Queues and sends mails until the task is cancelled. While mail is off, it reads only the index.
     package func run() async {
-        let delivery = MailDelivery(database: database, transport: transport)
+        let letters = NewsLetters(
+            database: database, notifications: notifications, timelines: posts.timelines, links: links)
+        let delivery = MailDelivery(database: database, transport: transport, letters: letters)
+        let collector = NewsCollector(database: database)
+        while !isReady { guard await Task.pause(for: transport.interval) else { return } }
+        await withDiscardingTaskGroup { group in
+            group.addTask {
+                repeat {
+                    if index.isServing { await collector.watch() }
+                } while await Task.pause(for: transport.interval)
+            }
+            group.addTask { await sendNews(NewsSender(collector: collector, delivery: delivery)) }
+            await sendOtherMail(delivery)
+        }
+    }
+
+    /// Until a restore is finished, the cluster may have addresses that were removed and mails that were sent.
+    private var isReady: Bool {
+        isOn && index.read { $0.settings.origin.value?.restored ?? .epoch } >= restored ?? .epoch
+    }
+
+    private func sendNews(_ sender: NewsSender) async {
+        var (sender, isBusy) = (sender, false)
+        while await Task.pause(for: isBusy ? .zero : transport.interval), !Task.isCancelled {
+            isBusy = false
+            guard isReady, index.isServing, database.offers(.newsMail) else { continue }
+            isBusy = await log.attempt(to: "mail news") { try await sender.work() } ?? false
+        }
+    }
+
+    private func sendOtherMail(_ delivery: MailDelivery) async {
         var reports = ReportMails(database: database)
         var hasSent = false
         var lastLook = ContinuousClock.now
         while await Task.pause(for: hasSent ? .zero : transport.interval), !Task.isCancelled {
             hasSent = false
-            // Until a restore is finished, the cluster may have addresses that were removed and mails that were sent.
-            guard isOn, index.read({ $0.settings.origin.value?.restored ?? .epoch }) >= restored ?? .epoch else {
-                continue
-            }
+            guard isReady else { continue }
             await log.attempt(to: "mail password links") { try await resets.answerRequests() }
             await log.attempt(to: "mail moderators") { try await reports.announce() }
             if .now - lastLook > .seconds(300) {

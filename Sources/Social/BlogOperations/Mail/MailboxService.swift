@@ -1,3 +1,4 @@
+import BlogIndexing
 import BlogModel
 import BlogSignIn
 import BlogStore
@@ -11,16 +12,20 @@ package struct MailboxService: BlogService {
     package let database: BlogDatabase
     let sessions: SessionService
 
-    static let linkLifetime = TimeSpan.days(1)
-
     private var queue: MailQueue { MailQueue(database: database) }
+    private var confirmations: AddressConfirmations { AddressConfirmations(database: database) }
 
     package func confirmed(of name: AccountName) async throws -> Mailbox? {
         try await queue.mailbox(Mailbox.template(of: name), .local)
     }
 
     package func unconfirmed(of name: AccountName) async throws -> Mailbox? {
-        try await queue.mailbox(Mailbox.unconfirmed(of: name), .local)
+        try await unconfirmed(Mailbox.unconfirmed(of: name), .local)
+    }
+
+    private func unconfirmed(_ template: Template, _ consistency: Consistency) async throws -> Mailbox? {
+        try await database.read(template, from: BlogSpaces.credentials, lasting: BlogLimits.linkLifetime, consistency)
+            .flatMap { Mailbox($0.tuple.fields) }
     }
 
     /// The person who has confirmed an address; nil if nobody has, or several have.
@@ -39,31 +44,31 @@ package struct MailboxService: BlogService {
             mailbox.getsMissedMail = former.getsMissedMail
         }
         let proof = try await sessions.checkPassword(password, of: user.name)
-        guard var steps = try await queue.steps(toUse: .daily("confirmation"), of: user.name) else {
-            throw BlogError(
-                .tooMany, "You can ask for \(BlogLimits.mailedLinksPerDay) such mails a day. Try again tomorrow.")
-        }
-        let code = Secret(prefix: "")
-        let letter = Letter(
-            subject: Phrase("Confirm your e-mail address"),
-            paragraphs: [
-                Phrase(
-                    "Open this link within a day to confirm your address. If this is not your account, ignore this mail."
-                )
-            ],
-            path: "\(Mailbox.settingsPath)/confirm?code=\(code.text)")
-        steps += [
-            proof.step, .remove(credential: Mailbox.unconfirmed(of: user.name)),
-            .write(
-                mailbox.fields(confirmedBy: code), to: BlogSpaces.credentials,
-                lease: .lasting(Self.linkLifetime)),
-        ]
-        try await commit(steps + queue.steps(toSend: letter, to: mailbox), by: .user(user))
+        try await commit([proof.step] + confirmations.steps(toConfirm: mailbox), by: .user(user))
+    }
+
+    /// A server of an earlier release would approve an applicant without the address.
+    package var areOfferedAtSignUp: Bool { index.read { $0.settings.sendsMail } && database.offers(.newsMail) }
+
+    /// Checks the address in a sign-up form, before the account is made.
+    /// - Returns: nil if there is none.
+    package func entered(_ address: String?, by name: AccountName, in language: Language) async throws -> Mailbox? {
+        guard let address, !address.trimmed.isEmpty, areOfferedAtSignUp else { return nil }
+        let mailbox = Mailbox(of: name.plain, address: try MailAddress(entered: address).text, language: language.code)
+        _ = try await confirmations.steps(toCount: mailbox.address)
+        return mailbox
+    }
+
+    /// Mails a link to somebody who has just signed up.
+    package func add(_ mailbox: Mailbox, forNew user: SignedInUser) async throws {
+        // A form that is sent again must not end the first link.
+        guard try await unconfirmed(of: user.name) != mailbox else { return }
+        try await commit(confirmations.steps(toConfirm: mailbox), by: .user(user))
     }
 
     /// The address that a link confirms. Only its own user can use it, so a mistyped address gives the account to nobody.
     package func mailbox(confirmedBy code: String, for user: SignedInUser) async throws -> Mailbox {
-        guard let mailbox = try await queue.mailbox(Mailbox.unconfirmed(of: user.name, code: code)) else {
+        guard let mailbox = try await unconfirmed(Mailbox.unconfirmed(of: user.name, code: code), .linearizable) else {
             throw BlogError(
                 .invalid,
                 "This link is used, too old, or for another account. Ask for a new one in your e-mail settings.")
@@ -99,8 +104,14 @@ package struct MailboxService: BlogService {
             throw BlogError.justChanged
         }
         (mailbox.language, mailbox.getsStaffMail) = (language.code, getsStaffMail ?? mailbox.getsStaffMail)
-        mailbox.getsMissedMail = getsMissedMail ?? mailbox.getsMissedMail
-        try await commit(mailbox.stepsToStore, by: .user(user))
+        let hadNews = mailbox.getsMissedMail
+        mailbox.getsMissedMail = getsMissedMail ?? hadNews
+        guard hadNews else { return try await commit(mailbox.stepsToStore, by: .user(user)) }
+        // The tuple keeps its id, so that news which is not queued yet is still mailed.
+        var transaction = try BlogTransaction(for: user, atLeast: .user)
+        transaction.replace(
+            Mailbox.template(of: user.name, address: mailbox.address), in: BlogSpaces.credentials, with: mailbox.fields)
+        try await commit(transaction)
     }
 
     /// The steps that remove an address, end the links that were mailed to it, and send it a notice.
@@ -125,8 +136,12 @@ package struct MailboxService: BlogService {
     }
 
     private func commit(_ steps: [Transaction.Step], by who: Administrator) async throws {
+        try await commit(BlogTransaction(by: who, atLeast: .user, steps))
+    }
+
+    private func commit(_ transaction: BlogTransaction) async throws {
         do {
-            try await database.commit(BlogTransaction(by: who, atLeast: .user, steps).essential)
+            try await database.commit(transaction.essential)
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
     }
 }

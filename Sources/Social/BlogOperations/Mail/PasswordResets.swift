@@ -82,7 +82,7 @@ package struct PasswordResets: BlogService {
             .write(
                 PasswordLink.fields(digest: .string(code.digest.text), user: .name(name), maker: .name(name)),
                 to: BlogSpaces.credentials,
-                lease: .lasting(MailboxService.linkLifetime)),
+                lease: .lasting(BlogLimits.linkLifetime)),
         ]
         return try await quota + link + queue.steps(toSend: letter, to: mailbox)
     }

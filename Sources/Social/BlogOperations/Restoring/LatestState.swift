@@ -6,8 +6,8 @@ import RecordCoding
 import Sodium
 import TupleSpace
 
-/// The accounts, sessions, tokens and posts that a site has now. This is much smaller than a backup, so servers write it every few seconds. After a
-/// restore from an older backup, it tells who had signed in, and what had been ended or deleted since.
+/// The accounts, sessions, tokens and posts that a site has now. After a restore that goes back, it tells who had signed in, and what had been
+/// ended or deleted since. A restore makes it from the end of the copied log. Servers write it to a file only for servers before release 0.5.0.
 struct LatestState: Equatable, Sendable {
     struct Standing: Equatable, Sendable {
         var role: Account.Role
@@ -54,6 +54,10 @@ struct LatestState: Equatable, Sendable {
     var rights: CarriedRights?
     /// Nil in a state of release 0.2.0, and if the site has never federated.
     var follows: CarriedFollows?
+    /// See `CarriedGroups`. Nil in a state that a server wrote.
+    var groups: [[Value]]?
+    /// Empty in a state that a server wrote.
+    var events: [CarriedEvents.Event] = []
 
     /// Finds the tuples for `passwords`.
     static let passwordTemplate = PasswordRecord.layout.template()
@@ -69,6 +73,8 @@ struct LatestState: Equatable, Sendable {
     // MARK: - As bytes
 
     static let kind = "latest state 1"
+    /// Signs a state that a restore makes. That restore has compared the histories, and a site of release 0.1a has no secret.
+    static let keyOfRestores: [UInt8] = [0]
 
     /// Encodes the state as tuples, each with its length before it. The last one is a signature.
     /// - Parameter secret: the cluster's secret, which a restored site has, too.
@@ -105,6 +111,12 @@ struct LatestState: Equatable, Sendable {
         for fields in older?.tuples ?? [] { add(fields) }
         for fields in rights?.tuples ?? [] { add(fields) }
         for fields in follows?.tuples ?? [] { add(fields) }
+        if groups != nil { add([.string("groups")]) }
+        for fields in groups ?? [] { add([.string("of a group")] + fields) }
+        for event in events {
+            add([.string("event"), .id(event.stored.id)] + event.stored.tuple.fields)
+            for fields in event.answers { add([.string("answer")] + fields) }
+        }
         let signature = SHA256.authenticationCode(of: writer.bytes, key: secret)
         add([.string("signature"), .bytes(signature)])
         return writer.take()
@@ -195,6 +207,11 @@ struct LatestState: Equatable, Sendable {
             guard var known = older.take(), PackedIDs.unpack(fields[1], into: &known.removed) else { return false }
             older = known
         case ("rights", 1): rights = CarriedRights()
+        case ("groups", 1): groups = []
+        case ("of a group", 2...): groups?.append(Array(fields[1...]))
+        case ("event", 3...):
+            events.append(.init(stored: StoredTuple(id: fields[1].tupleID ?? .zero, tuple: Tuple(Array(fields[2...])))))
+        case ("answer", 2...) where !events.isEmpty: events[events.count - 1].answers.append(Array(fields[1...]))
         case ("follows", 1): follows = CarriedFollows()
         default: return rights?.read(fields) == true || follows?.read(fields) == true
         }

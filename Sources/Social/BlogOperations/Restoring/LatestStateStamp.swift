@@ -16,6 +16,9 @@ package struct LatestStateStamp: Comparable, Sendable {
         [.string("log index"), .unsigned(logIndex), .unsigned(logIndex)]
     }
 
+    /// Whether a restore after this time began the state's history. Releases before 0.5.0 kept the file's name if the restore kept the plan.
+    package func isOfHistory(after time: WallTime) -> Bool { logIndex >> 8 > time.milliseconds }
+
     /// Damaged bytes are older than any state.
     package init(_ bytes: [UInt8]) {
         let tuples = bytes.withUnsafeBytes { raw -> [[Value]] in

@@ -42,7 +42,7 @@ package final class RestoreChoice: BlogService {
         repeat {
             // A server that is busy or stopping keeps its last decision.
             let isClosed = (try? await isClosedByRestore()) ?? told ?? isRestored
-            let refuses = await decide() || isClosed
+            let refuses = await decide() || isClosed || site.accounts.mayAwaitAdmin
             if refuses != told { store.setAwaitsRestore(refuses) }
             told = refuses
             if !refuses, site.accounts.isKnownToHaveAccounts, restoring.isKnownToBeOver { return }

@@ -4,13 +4,14 @@ import BlogJobs
 import BlogModel
 import BlogSignIn
 import BlogStore
+import Glibc
 import InputFiles
 import RecordCoding
 import Synchronization
 import Timeouts
 import TupleSpace
 
-/// Keeps the `LatestState` in the data directory and beside the backups.
+/// Makes the `LatestState`. While a server can still go back to an earlier release, it is kept in the data directory and beside the backups.
 extension RestoreService {
     /// The state that this server wrote last.
     final class SavedState: Sendable {
@@ -22,12 +23,19 @@ extension RestoreService {
     /// The path of the latest state of a server with this data directory.
     package static func latestStateFile(inData data: String) -> String { "\(data)/latest-state" }
 
-    /// Saves the latest state whenever it has changed, until the task is cancelled.
+    /// A cluster that this release has restored has no old servers, and the file of its cluster id may belong to another history.
+    private var needsFile: Bool { !database.offers(.copiedLog) && note?.reach == nil }
+
+    /// Saves the latest state whenever it has changed, until the task is cancelled or all servers are upgraded.
     package func keepLatestState(_ runner: JobRunner) async {
-        guard data != nil else { return }
+        guard let data else { return }
         var known: (revision: UInt64?, position: Position?) = (nil, nil)
         var (pause, lastTaken) = (Duration.seconds(2), Duration.zero)
         while await Task.pause(for: pause) {
+            guard needsFile else {
+                unlink(Self.latestStateFile(inData: data))
+                return
+            }
             // The index has neither passwords nor tokens, so their changes move only the position.
             // If the position cannot be read, `latestState` fails, too, and that is logged.
             let now = (index.revision as UInt64?, try? await index.position(of: server, .local))
@@ -58,7 +66,7 @@ extension RestoreService {
     static func pause(afterWork work: Duration) -> Duration { min(max(.seconds(2), work * 100), .seconds(15)) }
 
     package func saveBeforeStop(_ runner: JobRunner) async {
-        guard data != nil else { return }
+        guard data != nil, needsFile else { return }
         // The caller's task is cancelled already, and new tasks are not.
         await Task {
             // The other servers may have stopped already.
@@ -69,9 +77,12 @@ extension RestoreService {
             if await probe.result(within: .seconds(1)) != nil {
                 isSaved = await Task { await saveLatestState(permit) }.value(within: .seconds(5))
             }
-            if isSaved == nil {
-                let delay = Failure(.busy, "it took over 5 s, so a restore from it may lack the last changes")
-                log.record(delay, failingTo: "save the latest state before the stop")
+            // A server that has never had a permit, such as one that waits to be added, has no state to save.
+            let hasState = saved.permit.withLock { $0 != nil } && database.knownSecret != nil
+            if isSaved == nil || isSaved == false && hasState {
+                let cause = isSaved == nil ? "it took over 5 s" : "it cannot be read or written now"
+                let failure = Failure(.busy, "\(cause), so a restore from it may lack the last changes")
+                log.record(failure, failingTo: "save the latest state before the stop")
             }
             // The process does not wait for `keepLatestState`.
             if isSaved != true { _ = await Task { await saveFromIndex() }.value(within: .seconds(2)) }
@@ -117,6 +128,14 @@ extension RestoreService {
         }
         if isNew == true { await backups.copyLatestState() }
         return isNew != nil
+    }
+
+    /// The encoded state for a restore that goes back to a time.
+    package func endState(forRestoreTo time: WallTime) async throws -> [UInt8] {
+        var state = try await latestState(limit: nil)
+        state.groups = try await CarriedGroups(database: database).current().map(\.tuple.fields)
+        state.events = try await CarriedEvents(database: database).current(endingAfter: time)
+        return state.encoded(LatestState.keyOfRestores)
     }
 
     /// The latest state as it is now.

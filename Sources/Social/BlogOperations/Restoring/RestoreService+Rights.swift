@@ -15,22 +15,18 @@ extension RestoreService {
         /// Nil for a space whose policy was removed. The default policy may be stricter.
         var policies: [String: Policy?] = [:]
 
-        /// The lines for the admins' page: one for each policy, topic and person.
+        /// The lines for the admins' page: one for each policy and person.
         var actions: [UndoneAction] {
-            var topics: Set<String> = []
             var people: Set<AccountName> = []
             for record in (removed + updated).map(\.record) + added {
                 let stored = StoredTuple(id: .zero, tuple: Tuple(record.fields))
-                if record.space == BlogSpaces.topics, let topic = TopicRight.topic(of: stored) {
-                    topics.insert(TopicTable.key(topic))
-                } else if [BlogSpaces.own, BlogSpaces.relations].contains(record.space),
+                if [BlogSpaces.own, BlogSpaces.relations].contains(record.space),
                     let owner = OwnedLayout.owner(of: stored)
                 {
                     people.insert(owner)
                 }
             }
-            var actions = policies.keys.sorted().map { UndoneAction(.policy, "", detail: $0) }
-            actions += topics.sorted().map { UndoneAction(.topicRights, "", detail: $0) }
+            let actions = policies.keys.sorted().map { UndoneAction(.policy, "", detail: $0) }
             return actions + people.sorted().map { UndoneAction(.personalChoices, $0) }
         }
     }
@@ -89,6 +85,9 @@ extension RestoreService {
         changes.added = later.records.all.filter {
             present[$0.subject] != $0 && spaces.contains($0.space) && !quotePolicies.ignores($0, toReach: later)
         }
+        // `CarriedGroups` decides about these.
+        changes.removed.removeAll { $0.record.space == BlogSpaces.topics }
+        changes.added.removeAll { $0.space == BlogSpaces.topics }
         try await addUpdates(toReach: later, to: &changes)
         let current = try await policies()
         let changed = later.policies.filter { space, policy in

@@ -51,6 +51,17 @@ extension RestoreService {
         }
     }
 
+    /// Federation pauses in a cluster with another id. But a restore with the former plan keeps the id.
+    func pauseFederation(of restored: RestoredData) async throws {
+        guard var setting = try await database.federationSetting(.linearizable)?.setting,
+            setting.cluster == restored.cluster
+        else { return }
+        setting.cluster = "\(restored.cluster) before \(restored.time)"
+        var transaction = BlogTransaction()
+        transaction.replace(FederationSetting.template, in: BlogSpaces.settings, with: setting.fields)
+        try await database.commit(transaction)
+    }
+
     /// Nil if the site has never federated. Until then, any member can write to the space.
     private func subscriptions() async throws -> BlocklistSubscriptions? {
         guard index.read({ $0.federation.setting != nil }) else { return nil }

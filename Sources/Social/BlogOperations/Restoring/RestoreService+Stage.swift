@@ -14,16 +14,15 @@ extension RestoreService {
         // Read this first. Only a complete index shows that the reads below see the whole cluster's state.
         let isCurrent = index.view.isSettled
         if let restored, try await storedOrigin(.local)?.restored != restored.time { return .running }
-        let stage = try await storedStage(.local)
+        let stage = try await database.restoreStage(.local)
         if stage == nil, isCurrent { isOver.set() }
         return stage
     }
 
-    private func storedStage(_ consistency: Consistency) async throws -> RestoreStage? {
-        let found = try await server.read(
-            RestoreStage.layout.template(), from: BlogSpaces.settings, timeout: .none, consistency: consistency)
-        // A stage of a later release must not open the site.
-        return RestoreStage.layout.row(found.tuple).map { RestoreStage(rawValue: $0[.choice].text ?? "") ?? .running }
+    /// How far the last restore came; nil if there was none, or if it did not record that.
+    package func lastRestore() async throws -> (time: WallTime, reach: RestoreReach)? {
+        guard let origin = try await storedOrigin(.local), let reach = origin.reach else { return nil }
+        return (origin.restored, reach)
     }
 
     /// Opens a site that awaits its admin.
@@ -32,7 +31,7 @@ extension RestoreService {
     package func reopen(by administrator: Administrator) async throws -> Bool {
         let steps = RestoreStage.steps(to: nil) + [.auditEntry("reopen the site", administrator.name, "")]
         let transaction = try BlogTransaction(by: administrator, atLeast: .admin, steps)
-        guard let stage = try await storedStage(.linearizable) else { return false }
+        guard let stage = try await database.restoreStage(.linearizable) else { return false }
         guard stage == .awaitsAdmin else { throw BlogError.restoring }
         try await database.commit(transaction)
         return true
@@ -52,8 +51,21 @@ extension RestoreService {
     }
 
     func storedOrigin(_ consistency: Consistency) async throws -> SiteOrigin? {
+        try await database.siteOrigin(consistency)
+    }
+}
+
+extension BlogDatabase {
+    func siteOrigin(_ consistency: Consistency) async throws -> SiteOrigin? {
         let found = try await server.read(
             SiteOrigin.template, from: BlogSpaces.settings, timeout: .none, consistency: consistency)
         return found.tuple.flatMap { SiteOrigin($0.tuple.fields) }
+    }
+
+    func restoreStage(_ consistency: Consistency) async throws -> RestoreStage? {
+        let found = try await server.read(
+            RestoreStage.layout.template(), from: BlogSpaces.settings, timeout: .none, consistency: consistency)
+        // A stage of a later release must not open the site.
+        return RestoreStage.layout.row(found.tuple).map { RestoreStage(rawValue: $0[.choice].text ?? "") ?? .running }
     }
 }

@@ -10,13 +10,13 @@ import Localization
 import RecordCoding
 import Timeouts
 import TupleSpace
+import WebBasics
 
-/// Keeps what a later restore must know, and finishes a restore: people stay signed in, and admins learn what the restore undid.
+/// Finishes a restore, and keeps the site closed meanwhile (`RestoreStage`).
 ///
-/// A restored cluster begins with the backup's tuples. This service then applies each record's `RestoreRule`. It first drops the records that
-/// may have been used since. It keeps the site closed meanwhile (`RestoreStage`).
-/// If a `LatestState` from after the backup exists, it compares that with the restored site, repeats the changes that
-/// protect people, and lists the rest as `UndoneAction`s. After a failure it starts again from the top, so each step must be safe to repeat.
+/// A restore that has replayed the copied log to its end needs no merge. One that went back has a `LatestState` from that end. This service then
+/// applies each record's `RestoreRule`: it compares that state with the restored site, repeats the changes that protect people, and lists the rest
+/// as `UndoneAction`s. After a failure it starts again from the top, so each step must be safe to repeat.
 package struct RestoreService: BlogService {
     package let database: BlogDatabase
     let sessions: SessionService
@@ -27,6 +27,7 @@ package struct RestoreService: BlogService {
     let data: String?
     /// Nil if this server did not begin with the data of another cluster.
     let restored: RestoredData?
+    let note: RestoreNote?
     let saved = SavedState()
     /// See `stage()`.
     let isOver = Latch()
@@ -42,6 +43,7 @@ package struct RestoreService: BlogService {
         self.backups = backups
         self.data = data
         self.restored = restored
+        note = restored.map { RestoreNote($0.later) }
     }
 
     // MARK: - After a restore
@@ -64,27 +66,38 @@ package struct RestoreService: BlogService {
         // Do this first, before people add new ones.
         let tokens = try await tokensOfBackup(restored)
         try await MailQueue(database: database).giveUp(before: restored.time, .restored)
-        let links = try await database.dropOneTimeRecords(before: restored.time)
+        let isEndOfLog = note?.isEndOfLog == true
+        // In the time that is lost or unknown, people may have used links, and servers may have sent postponed pushes.
+        let keepsLinks = isEndOfLog && note?.reach?.isRecent(at: clock.now) == true
+        let links = keepsLinks ? 0 : try await database.dropOneTimeRecords(before: restored.time)
+        if !keepsLinks {
+            try await database.takeAll(PostponedPush.template(dueBy: restored.time + .days(366)), BlogSpaces.settings)
+        }
         if links > 0 {
             try await list([UndoneAction(.endedLinks, "", detail: String(links))], restoredAt: restored.time)
         }
-        let (later, writer) = (try await laterState(of: restored), RestoreWriter(database))
+        let (later, writer) = (try await laterState(), RestoreWriter(database))
         try await sessions.secondFactors.beginRestore(restored, later: later)
         if let later { try await repeatAccessEarly(of: later, restoredAt: restored.time) }
         // The index of a large site takes some minutes, and does not tell when it is complete.
         while !index.view.isSettled { try await Task.sleep(for: .milliseconds(200)) }
         // The list of an earlier restore goes, so no admin could decide about its posts.
         try await posts.dropWithheld(before: restored.time)
-        var factors: [String: SecondFactors] = [:]
+        var factors = isEndOfLog ? try await sessions.secondFactors.all(.linearizable) : [:]
         if let later { factors = try await repeatChanges(of: later, tokens, restoredAt: restored.time, writer) }
         try await sessions.secondFactors.finishRestore(restored, later: factors, writer)
         try await list(writer.actions, restoredAt: restored.time, upTo: 2 * BlogLimits.undoneActions)
         // A cluster without accounts is in use for queues or locks, and has no admin to ask.
         let hasAccounts = try await database.isSetUp(.linearizable)
-        let isUnknown = if let later { try await hasGap(later, restoredAt: restored.time) } else { true }
-        let awaitsAdmin = (isUnknown || writer.needsAdmin) && hasAccounts
-        try await tellMembers(restoredAt: restored.time, isUnknown: isUnknown && hasAccounts)
-        let origin = SiteOrigin(cluster: known?.cluster ?? restored.cluster, restored: restored.time)
+        let backup = try await timeOfBackup(restoredAt: restored.time)
+        let reach = note?.reach ?? RestoreReach(stateTime: backup, knownUntil: later?.time ?? backup)
+        // A large site's file has only the removals since some time.
+        let isKnown = isEndOfLog || later.map { $0.older?.since ?? .epoch <= backup } == true
+        let awaitsAdmin = (!isKnown || !reach.isRecent(at: clock.now) || writer.needsAdmin) && hasAccounts
+        await tellMembers(of: reach, restoredAt: restored.time)
+        try await pauseFederation(of: restored)
+        var origin = SiteOrigin(cluster: known?.cluster ?? restored.cluster, restored: restored.time)
+        origin.reach = reach
         let steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(SiteOrigin.template)),
             .write(origin.fields, to: BlogSpaces.settings), .auditEntry("restore the site", "operator", ""),
@@ -92,13 +105,6 @@ package struct RestoreService: BlogService {
             backups.claim.removal,
         ]
         try await database.submit(BlogTransaction(steps + RestoreStage.steps(to: awaitsAdmin ? .awaitsAdmin : nil)))
-    }
-
-    /// Whether the state misses some of the time after the backup: servers had stopped saving it long before, or it has not all removals since then.
-    private func hasGap(_ later: LatestState, restoredAt restored: WallTime) async throws -> Bool {
-        if let older = later.older, try await older.since > timeOfBackup(restoredAt: restored) { return true }
-        let limit = LatestState(time: later.time + BlogLimits.latestStateTolerance)
-        return try await !latestState().isOlder(than: limit, restoredAt: restored, clock)
     }
 
     /// Repeats what protects people, and lists what the restore undid.
@@ -119,24 +125,30 @@ package struct RestoreService: BlogService {
         for entry in latest.leftOut { writer.noteHarmless(entry.kind, of: AccountName(entry.owner)) }
         var later = latest
         later.dropCredentials(exceptOf: keys)
+        let events = try await CarriedEvents(database: database).changes(toReach: later.events, at: restored, for: keys)
+        for post in events.posts { later.rights?.edits[post] = nil }
         let renewed = try await passwordsSince(min(restored, later.time + .milliseconds(1)))
         var actions = index.read { UndoneActions(state: $0).all(since: later, now, tokens, clock) }.filter { action in
             action.kind != .password || !renewed.contains(action.name.key)
         }
         actions += newcomers.map { UndoneAction(.lostAccount, $0) }
         // List everything first. Another attempt would no longer find what this one has repeated.
+        var groups = (changes: RightsChanges(), actions: [UndoneAction]())
         if var rights = later.rights {
             let backup = try await timeOfBackup(restoredAt: restored)
             for name in CarriedQuotePolicies(database: database).closeUnlisted(in: &rights, after: backup) {
                 writer.noteHarmless(FactKind.quotePolicy.rawValue, of: name)
             }
             let changes = try await changes(toReach: rights, at: later.time)
-            try await list(actions + changes.actions, restoredAt: restored)
-            try await apply(changes, rights, writer)
+            groups = try await CarriedGroups(database: database).changes(toReach: later, rights, for: keys)
+            try await list(actions + changes.actions + groups.actions, restoredAt: restored)
+            for part in [changes, events.changes] { try await apply(part, rights, writer) }
         } else {
             try await list(actions, restoredAt: restored)
         }
         if try await database.isSetUp(.local) { try await posts.withhold(now.posts(deletedIn: later, clock), writer) }
+        // A topic that was opened later must not publish its deleted posts.
+        try await apply(groups.changes, CarriedRights(), writer)
         // No backup can know of itself.
         if let last = later.lastBackup, last.time > now.lastBackup?.time ?? .epoch {
             try await backups.site.remember(last)
@@ -173,13 +185,9 @@ package struct RestoreService: BlogService {
         }
     }
 
-    /// Tells all members to which time the site went back, unless nobody has lost anything.
-    /// - Parameter isUnknown: whether nothing tells what happened after the backup.
-    private func tellMembers(restoredAt restored: WallTime, isUnknown: Bool) async throws {
-        let undone = try await actionsOfEarlierAttempt(restored)
-        let losses: [UndoneAction.Kind] = [.deletedPosts, .editedPosts, .lostPosts, .lostAccount]
-        guard isUnknown || undone.contains(where: { losses.contains($0.kind) }) else { return }
-        let time = Decision.text(ofTime: try await timeOfBackup(restoredAt: restored))
+    /// Tells all members to which time the site went back.
+    private func tellMembers(of reach: RestoreReach, restoredAt restored: WallTime) async {
+        let time = Timestamp.readable(milliseconds: reach.stateTime.milliseconds)
         let names = index.read { $0.accounts.all.map(\.name) }
         await withTaskGroup(of: Void.self) { group in
             for (number, name) in names.enumerated() {
@@ -191,8 +199,9 @@ package struct RestoreService: BlogService {
         }
     }
 
-    /// A backup does not know its own time. Its last post or entry of the activity log comes closest.
+    /// Without a note, the last post or entry of the activity log comes closest.
     private func timeOfBackup(restoredAt restored: WallTime) async throws -> WallTime {
+        if let reach = note?.reach { return reach.stateTime }
         let end = clock.firstID(at: restored)
         let entry = try await auditLog.entries(limit: 1, before: end).first?.id
         let post = index.read { $0.posts.newest(1, above: nil, below: end).first?.id }
@@ -204,9 +213,10 @@ package struct RestoreService: BlogService {
     }
 
     /// The state from after the backup; nil if the restore has none that is valid.
-    private func laterState(of restored: RestoredData) async throws -> LatestState? {
-        guard !restored.later.isEmpty else { return nil }
-        if let later = LatestState(restored.later, try await database.clusterSecret()) { return later }
+    private func laterState() async throws -> LatestState? {
+        guard let bytes = note?.later, !bytes.isEmpty else { return nil }
+        let secret = try await database.clusterSecret()
+        if let later = LatestState(bytes, secret) ?? LatestState(bytes, LatestState.keyOfRestores) { return later }
         log.record(InvalidState(), failingTo: "use the latest state for the restore")
         return nil
     }
@@ -295,7 +305,7 @@ package struct RestoreService: BlogService {
             case .signOut, .token: if let digest = action.session { try await sessions.endSession(digest) }
             case .password: try await database.commit(BlogTransaction(Self.passwordSteps(action)))
             case .role, .deletedPosts, .editedPosts, .lostPosts, .lostAccount, .policy, .topicRights, .personalChoices,
-                .endedLinks, .refusedRecord, .leftOutRecord:
+                .deletedGroup, .endedLinks, .refusedRecord, .leftOutRecord:
                 break
             }
         } catch let problem as BlogError {
@@ -366,7 +376,7 @@ package struct RestoreService: BlogService {
                     for: user, atLeast: .admin,
                     Self.passwordSteps(action) + [.auditEntry("password", user.name, action.name)]))
         case .editedPosts, .lostPosts, .lostAccount, .policy, .topicRights, .personalChoices, .endedLinks,
-            .refusedRecord, .leftOutRecord:
+            .deletedGroup, .refusedRecord, .leftOutRecord:
             break
         case .deletedPosts:
             for post in action.posts {

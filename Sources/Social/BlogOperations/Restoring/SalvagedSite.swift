@@ -8,6 +8,7 @@ import TupleSpace
 package struct SalvagedSite {
     package let hasAccounts: Bool
     private let origin: SiteOrigin?
+    private let identity: [[Value]]
 
     package init(_ machine: StateMachine) {
         func setting(_ template: Template) -> [Value]? {
@@ -17,7 +18,10 @@ package struct SalvagedSite {
         }
         hasAccounts = setting(SetupMark.template) != nil
         origin = setting(SiteOrigin.template).flatMap { SiteOrigin($0) }
+        identity = SiteHistory.templates.compactMap(setting)
     }
+
+    package func history(in cluster: String) -> SiteHistory { SiteHistory(of: cluster, settings: identity) }
 
     package func hasFinished(restoreAt time: WallTime) -> Bool { origin?.restored == time }
 

@@ -16,7 +16,7 @@ extension SecondFactorService {
         let space = BlogSpaces.credentials
         guard let password = try await database.readAll(SessionService.credential(of: name), from: space).first
         else { throw BlogError.expiredTicket }
-        let known = try await database.readAll(Self.attempts(of: name), from: space).map(\.tuple.fields)
+        let known = try await database.usedSlots(Self.attempts(of: name), in: space, period: .days(1))
         for number in 0..<BlogLimits.wrongCodesPerDay {
             let fields = CodeAttempt.fields(
                 key: .string(name.key), password: .id(password.id), number: .int(Int64(number)))

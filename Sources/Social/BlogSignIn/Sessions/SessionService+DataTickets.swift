@@ -29,10 +29,10 @@ extension SessionService {
     /// The account whose data a ticket is for, whether or not it is suspended. Nil if the ticket is not valid.
     package func account(byDataTicket ticket: String) async throws -> Account? {
         guard !ticket.isEmpty else { return nil }
-        let found = try await server.read(
-            Self.dataTicket(digest: Secret.digest(ticket).text), from: BlogSpaces.credentials, timeout: .none,
-            consistency: .linearizable)
-        guard let name = DataTicket.layout.row(found.tuple)?[.user].name else { return nil }
+        let found = try await database.read(
+            Self.dataTicket(digest: Secret.digest(ticket).text), from: BlogSpaces.credentials,
+            lasting: Self.dataTicketLifetime)
+        guard let name = DataTicket.layout.row(found)?[.user].name else { return nil }
         return try await database.currentAccount(name)
     }
 }

@@ -6,8 +6,6 @@ import TupleSpace
 
 /// Links for people who forgot their password. By a link they choose a new one: once, within a day. Nobody else ever knows that password.
 extension SessionService {
-    private static let passwordLinkLifetime = TimeSpan.days(1)
-
     static func passwordLink(digest: String? = nil, of name: AccountName? = nil) -> Template {
         PasswordLink.layout.template([.digest: digest.map { .string($0) }, .user: name.map { .name($0) }])
     }
@@ -27,7 +25,7 @@ extension SessionService {
                     .write(
                         PasswordLink.fields(
                             digest: .string(code.digest.text), user: .name(account.name), maker: .name(user.name)),
-                        to: BlogSpaces.credentials, lease: .lasting(Self.passwordLinkLifetime)),
+                        to: BlogSpaces.credentials, lease: .lasting(BlogLimits.linkLifetime)),
                     .auditEntry("password link", user.name, account.name),
                 ]))
         await database.tell(account.name, of: .passwordLink)
@@ -40,10 +38,10 @@ extension SessionService {
     /// The account for which a link was made.
     /// - Throws: `notAllowed` if the link is not valid any more.
     package func account(choosingPasswordBy code: String) async throws -> Account {
-        let found = try await server.read(
-            Self.passwordLink(digest: Secret.digest(code).text), from: BlogSpaces.credentials, timeout: .none,
-            consistency: .linearizable)
-        guard let link = PasswordLink.layout.row(found.tuple), let name = link[.user].name,
+        let found = try await database.read(
+            Self.passwordLink(digest: Secret.digest(code).text), from: BlogSpaces.credentials,
+            lasting: BlogLimits.linkLifetime)
+        guard let link = PasswordLink.layout.row(found), let name = link[.user].name,
             let host = link[.maker].name,
             let account = try await database.currentAccount(name), let admin = try await database.currentAccount(host),
             // A former admin must not get into other accounts by old links. A mailed link names its owner as its maker.

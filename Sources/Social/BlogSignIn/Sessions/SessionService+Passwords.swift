@@ -35,7 +35,8 @@ extension SessionService {
         guard try await passwords.check(password, against: PasswordHash(found)) else {
             throw BlogError.wrongPassword
         }
-        guard let account = try await database.currentAccount(name) else { throw BlogError.wrongPassword }
+        guard let stored = try await database.currentAccount(name) else { throw BlogError.wrongPassword }
+        let account = try await database.endingOverdueSuspension(of: stored)
         guard account.standing == .active || evenIfSuspended else {
             throw try await database.refusal(ofSuspended: account.name)
         }

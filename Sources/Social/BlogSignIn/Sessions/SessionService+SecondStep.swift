@@ -63,7 +63,8 @@ extension SessionService {
         let pending = Template(
             exactly: PendingSignInRecord.fields(
                 digest: .string(Secret.digest(ticket).text), user: .name(account.name), salt: salt))
-        guard try await secondFactors.credential(pending) != nil else { throw BlogError.expiredTicket }
+        guard try await database.read(pending, from: BlogSpaces.credentials, lasting: BlogLimits.ticketLifetime) != nil
+        else { throw BlogError.expiredTicket }
         let steps = [Transaction.Step.take(space: BlogSpaces.credentials, .init(pending))]
         return PendingSignIn(
             ticket: ticket, factors: try await secondFactors.factors(of: name), account: account,
@@ -99,9 +100,10 @@ extension SessionService {
         let found = try await server.readAll(
             Account.layout.template(), from: BlogSpaces.accounts, page: Page(only: id),
             consistency: .linearizable)
-        guard let account = found.tuples.first.flatMap(Account.init), account.standing != .deleted else {
+        guard let stored = found.tuples.first.flatMap(Account.init), stored.standing != .deleted else {
             throw BlogError.wrongPasskey
         }
+        let account = try await database.endingOverdueSuspension(of: stored)
         let factors = try await secondFactors.factors(of: account.name)
         let steps = try await secondFactors.use(.passkey(response), of: factors, by: account.name)
         guard account.standing == .active else {

@@ -248,9 +248,8 @@ extension SessionService {
     ) async throws -> NewSession {
         let digest = Secret.digest(code).text
         let template = AuthorizationCode.layout.template([.digest: .string(digest)])
-        let found = try await server.read(
-            template, from: BlogSpaces.sessions, timeout: .none, consistency: .linearizable)
-        guard let issued = AuthorizationCode(found.tuple) else {
+        let found = try await database.read(template, from: BlogSpaces.sessions, lasting: BlogLimits.codeLifetime)
+        guard let issued = AuthorizationCode(found) else {
             try await takeBack(whatWasGivenFor: digest)
             throw Self.usedCode
         }

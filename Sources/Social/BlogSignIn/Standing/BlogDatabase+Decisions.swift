@@ -67,6 +67,38 @@ extension BlogDatabase {
         return all.dropFirst().reduce(all[0]) { (text: Phrase, next: Phrase) -> Phrase in "\(text) \(next)" }
     }
 
+    // MARK: - Ends
+
+    /// Adds the steps that let a person sign in again when this decision ends, unless another suspension is in force.
+    package func reactivate(after decision: Decision, in transaction: inout BlogTransaction) async throws {
+        guard decision.kind == .suspension,
+            try await decisionsInForce(.suspension, about: decision.name).map(\.id) == [decision.id],
+            var account = try await currentAccount(decision.name), account.standing == .suspended
+        else { return }
+        transaction.set(.active, of: &account)
+    }
+
+    /// Ends a decision whose time is over, unless another server has just done so.
+    package func expire(_ decision: Decision, at now: WallTime) async throws {
+        var transaction = BlogTransaction([
+            .auditEntry("expiry", AccountName(BlogSpaces.server), decision.name, decision.kind.rawValue)
+        ])
+        transaction.end([decision], at: now)
+        try await reactivate(after: decision, in: &transaction)
+        try await commitUnlessChanged(transaction)
+    }
+
+    /// Call this before refusing a suspended person: after a start, their request may come before the job that ends decisions.
+    /// - Returns: the account as it is afterwards.
+    package func endingOverdueSuspension(of account: Account) async throws -> Account {
+        guard account.standing == .suspended, let now = clock.certainNow else { return account }
+        for decision in try await decisionsInForce(.suspension, about: account.name)
+        where decision.until ?? .distantFuture <= now {
+            try await expire(decision, at: now)
+        }
+        return try await currentAccount(account.name) ?? account
+    }
+
     // MARK: - Deleted posts
 
     /// The steps that tell a local author that a moderator deleted their post.
@@ -120,5 +152,13 @@ extension BlogTransaction {
             decision.ended = time
             save(decision)
         }
+    }
+
+    /// Changes the standing. The transaction fails if the account has changed since it was read.
+    package mutating func set(_ standing: Account.Standing, of account: inout Account) {
+        let known = Template(exactly: account.fields)
+        account.standing = standing
+        let found = replace(known, in: BlogSpaces.accounts, with: account.fields)
+        federate(.changeProfile(of: account.name, found))
     }
 }

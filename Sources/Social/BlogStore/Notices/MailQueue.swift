@@ -43,6 +43,24 @@ package struct MailQueue: BlogService {
             \.tuple.fields)
     }
 
+    package func mails(_ template: Template, _ consistency: Consistency) async throws -> [QueuedMail] {
+        try await read(template, consistency).compactMap { QueuedMail($0) }
+    }
+
+    package func waiting(_ consistency: Consistency) async throws -> [QueuedMail] {
+        try await mails(QueuedMail.waiting(), consistency) + mails(QueuedMail.waitingNews, consistency)
+    }
+
+    package func texts(_ consistency: Consistency) async throws -> MailTexts {
+        let found = try await server.count(
+            Template(exactly: MailTexts.on.fields), in: BlogSpaces.settings, consistency: consistency)
+        return found.count > 0 ? .on : .off
+    }
+
+    package func mailedNews(of name: AccountName) async throws -> MailedNews {
+        MailedNews(of: name, try await read(MailedNews.template(of: name), .local).first)
+    }
+
     package func count(_ template: Template) async throws -> Int {
         Int(try await server.count(template, in: BlogSpaces.credentials, consistency: .local).count)
     }
@@ -73,11 +91,12 @@ package struct MailQueue: BlogService {
     }
 
     package func mail(_ letter: Letter, to mailbox: Mailbox) async throws -> QueuedMail {
-        let (subject, body) = letter.written(for: mailbox, at: try await siteAddress())
+        let (written, seal) = (letter.written(for: mailbox, at: try await siteAddress()), try await database.mailSeal())
         var mail = QueuedMail(
-            name: mailbox.name, address: mailbox.address, subject: subject,
-            body: try await database.mailSeal().close(body), time: clock.now)
+            name: mailbox.name, address: mailbox.address, subject: written.subject,
+            body: seal.close(written.body), time: clock.now)
         mail.placeholder = letter.placeholder
+        mail.stopLink = written.stopLink.map(seal.close)
         return mail
     }
 
@@ -95,7 +114,7 @@ package struct MailQueue: BlogService {
         log.record(problem.error, failingTo: "send a mail, and gave it up (see /admin/mail)")
         var failed = mail
         failed.address = ""
-        failed.body = nil
+        (failed.body, failed.stopLink, failed.news) = (nil, nil, nil)
         failed.problem = problem
         let isFull = try await count(QueuedMail.failed()) >= BlogLimits.failedMails
         return (isFull ? [.remove(credential: QueuedMail.failed())] : []) + [
@@ -105,7 +124,7 @@ package struct MailQueue: BlogService {
 
     /// Gives up the waiting mails that were queued before a time.
     package func giveUp(before time: WallTime = .distantFuture, _ problem: MailProblem) async throws {
-        for mail in try await read(QueuedMail.waiting()).compactMap({ QueuedMail($0) }) where mail.time < time {
+        for mail in try await waiting(.linearizable) where mail.time < time {
             try await replace(mail, by: steps(toGiveUp: mail, problem))
         }
     }
@@ -113,14 +132,15 @@ package struct MailQueue: BlogService {
     /// Takes a mail out of the queue, and runs the steps if it was still there.
     package func replace(_ mail: QueuedMail, by steps: [Transaction.Step]) async throws {
         try await database.submit(
-            BlogTransaction(if: .take(space: BlogSpaces.credentials, .init(QueuedMail.waiting(mail.number))), steps))
+            BlogTransaction(if: .take(space: BlogSpaces.credentials, .init(mail.template)), steps))
     }
 
     /// The steps that count one mail. They fail if another server counts one at the same moment.
     /// - Returns: nil if the quota is used up.
     package func steps(toUse quota: Quota, of name: AccountName) async throws -> [Transaction.Step]? {
         let layout = UsedMailQuota.layout
-        let used = try await read(layout.template([.user: .name(name), .kind: .string(quota.kind)]))
+        let slots = layout.template([.user: .name(name), .kind: .string(quota.kind)])
+        let used = try await database.usedSlots(slots, in: BlogSpaces.credentials, period: quota.period)
             .map { layout.row($0)?[.number].int }
         guard let free = (0..<quota.mails).first(where: { !used.contains($0) }) else { return nil }
         let fields = UsedMailQuota.fields(user: .name(name), kind: .string(quota.kind), number: .int(Int64(free)))

@@ -14,7 +14,7 @@ package indirect enum LocalAction: Equatable, Sendable {
     case pin(TupleID, Bool)
     /// `newVersion` is set if the transaction writes a limited post, whose audience may have changed.
     case edit(TupleID, newVersion: Post?)
-    /// A server has changed the offsets of this author's event. The step finds it; it is nil if its tuple has another id.
+    /// A server or a group's owner has changed this author's event. The step finds it; it is nil if its tuple has another id.
     case correct(TupleID, by: AccountName, Step?)
     /// Moderators delete posts of others, too, so this names the author.
     case delete(TupleID, by: AccountName, canUndo: Bool)

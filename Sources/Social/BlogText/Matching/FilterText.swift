@@ -38,7 +38,7 @@ extension MessagePart {
 extension FilterText {
     /// The folded letters of a text, with all accents and signs.
     static func letters(of text: String) -> [Unicode.Scalar] {
-        let letters = Folding.folded(withEnds(Folding.decomposed(text)))
+        let letters = Folding.folded(withEnds(Folding.decomposed(text, keepsFlags: true)))
         return letters.allSatisfy { $0.value < 0xE00 } ? letters : separated(letters)
     }
 

@@ -34,15 +34,18 @@ enum Folding {
     private static let marksOnLetter = 30
 
     /// Turns wide and joined letters into plain ones, and puts accents behind their letters (NFKD). Removes invisible characters.
-    static func decomposed(_ text: String) -> [Unicode.Scalar] {
+    /// - Parameter keepsFlags: whether the invisible tags stay that make a black flag that of England or Scotland.
+    static func decomposed(_ text: String, keepsFlags: Bool = false) -> [Unicode.Scalar] {
         if text.utf8.allSatisfy({ $0 < 0x80 }) { return text.utf8.map { Unicode.Scalar($0) } }
         var (result, run) = ([Unicode.Scalar](), [Unicode.Scalar]())
         func endRun() {
             result += String(scalars: run).decomposedStringWithCompatibilityMapping.unicodeScalars
             run = []
         }
-        var marks = 0
-        for scalar in text.unicodeScalars where scalar.isASCII || !scalar.properties.isDefaultIgnorableCodePoint {
+        var (marks, isInFlag) = (0, false)
+        for scalar in text.unicodeScalars {
+            isInFlag = keepsFlags && (scalar == "\u{1F3F4}" || isInFlag && (0xE0020...0xE007F).contains(scalar.value))
+            guard scalar.isASCII || isInFlag || !scalar.properties.isDefaultIgnorableCodePoint else { continue }
             marks = scalar.isMark ? marks + 1 : 0
             if scalar.isEmojiWord, scalar.properties.changesWhenNFKCCaseFolded {
                 // ™ would become two letters of the word before it.

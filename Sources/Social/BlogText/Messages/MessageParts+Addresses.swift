@@ -8,7 +8,8 @@ extension MessagePart {
         guard let first = rest.unicodeScalars.first, first.isWord || first == "[" else { return nil }
         var (isBehindHost, brackets) = (scheme == "magnet:?", [0, 0, 0])
         var found = run(rest) { scalar in
-            guard scalar.isASCII else { return !scalar.endsAddress }
+            // Maps have degrees in their paths.
+            guard scalar.isASCII else { return scalar == "°" ? isBehindHost : !scalar.endsAddress }
             if let kind = scalar.position(among: "(", "[", "{") {
                 brackets[kind] += 1
                 return isBehindHost || scalar == "["

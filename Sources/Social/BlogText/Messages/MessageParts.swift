@@ -45,7 +45,10 @@ extension MessagePart {
                 before = "a"
             } else {
                 if scalar != "_", !scalar.isMark { before = scalar }
+                // In `@bob/@cleo` and `@bob&@cleo`, the sign is no part of an address.
+                let joinsNames = (scalar == "/" || scalar == "&") && index == textStart && parts.last?.isMention == true
                 index = scalars.index(after: index)
+                if joinsNames, scalars[index...].first?.isAtSign == true { before = " " }
             }
         }
         if textStart < message.endIndex { parts.append(.text(message[textStart...])) }
@@ -83,7 +86,7 @@ extension MessagePart {
     }
 
     /// The end of the code with which a text begins, or of its first backticks if nothing closes them. Only a fence may span lines.
-    private static func endOfCode(_ text: Substring) -> String.Index {
+    static func endOfCode(_ text: Substring) -> String.Index {
         let signs = text.utf8.prefix { $0 == UInt8(ascii: "`") }
         var (run, offset) = (0, signs.endIndex)
         while offset < text.endIndex, signs.count >= 3 || text.utf8[offset] != UInt8(ascii: "\n") {

@@ -19,14 +19,21 @@ extension TimelineService {
         try await turns.read {
             let status = try await status(id, for: reader)
             guard case .post(let post) = status.content else { return ([], 0) }
-            let (versions, bytes) = versions(of: post, id, by: status.account)
-            guard let quoted = post.quote?.post else { return (versions, bytes) }
-            let withoutLinks = versions.map { version in
+            var (versions, bytes) = versions(of: post, id, by: status.account)
+            // A former member's programs can still write and replace earlier versions, whose text would reach the group.
+            let author = status.account.name
+            if reader.name != author, index.read({ $0.groups.isFormerMember(author, atPost: id) }) {
+                versions = versions.suffix(1)
+            }
+            guard post.quote != nil || post.group != nil else { return (versions, bytes) }
+            let shown = versions.map { version in
                 var version = version
-                version.message = version.details.message(version.details.ownText(of: version.message, quoting: quoted))
+                let words = version.details.ownText(of: version.message, quoting: post.quote?.post)
+                version.message = version.details.message(post.shown(words))
+                version.details.warning = post.shown(warning: version.details.warning)
                 return version
             }
-            return (withoutLinks, bytes)
+            return (shown, bytes)
         }
     }
 

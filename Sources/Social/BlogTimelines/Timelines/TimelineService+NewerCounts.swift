@@ -21,5 +21,15 @@ extension TimelineService {
         return ids.isEmpty || !hasFilters(reader.name) ? ids.count : try await inThread(ids, for: reader).count
     }
 
+    /// Whether a list has a post or boost, apart from the reader's filters.
+    package func contains(_ id: TupleID, in selection: PostSelection, for reader: Reader?) -> Bool {
+        (try? ids(of: selection, StatusPage(only: id), for: reader))?.ids.isEmpty == false
+    }
+
+    /// Whether `countAnswers` counts a new post, apart from the reader's filters.
+    package func isNewAnswer(_ id: TupleID, to post: TupleID, for reader: Reader?) -> Bool {
+        id > post && index.read { $0.threads.newReplies(below: post, after: id.previous, for: reader).contains(id) }
+    }
+
     private func hasFilters(_ reader: AccountName?) -> Bool { reader.map { !filters(of: $0).isEmpty } ?? false }
 }

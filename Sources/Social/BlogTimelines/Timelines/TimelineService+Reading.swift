@@ -151,7 +151,7 @@ extension TimelineService {
             in: { state -> [(key: AccountName, value: TupleID)]? in
                 state.marks.all(kind, on: id).map { (key: state.people.name(of: $0.person), value: $0.id) }
                     .filter {
-                        !state.isSuspended($0.key)
+                        !state.isSuspended($0.key) && !state.groups.isOutsider($0.key, toPost: id)
                             && (kind != .boost || !state.audiences.isClosedBoost(of: id, by: $0.key))
                     }
                     .filter {

@@ -3,6 +3,8 @@
     case image, video, audio
     /// A video without sound, which is played like a GIF.
     case gifv
+    /// A local file that is only downloaded. The Mastodon API has no such kind, so apps get a link.
+    case pdf
     /// A file that browsers cannot show safely, or whose kind is from a later release.
     case unknown
 
@@ -23,7 +25,7 @@
         case .video: Traits(presentation: .videoPlayer, loops: false, standsAlone: true)
         case .gifv: Traits(presentation: .videoPlayer, loops: true, standsAlone: false)
         case .audio: Traits(presentation: .audioPlayer, loops: false, standsAlone: true)
-        case .unknown: Traits(presentation: .link, loops: false, standsAlone: false)
+        case .pdf, .unknown: Traits(presentation: .link, loops: false, standsAlone: false)
         }
     }
 

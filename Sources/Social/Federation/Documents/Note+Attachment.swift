@@ -58,6 +58,7 @@ extension Note.Attachment {
         kind =
             Self.kind(ofType: mediaType) ?? object.types.first.flatMap { MediaKind(rawValue: $0.lowercased()) }
             ?? ending.map(Self.kind(ofEnding:)) ?? .image
+        if kind == .pdf { kind = .unknown }
         if kind == .video, object["loop"]?.isTrue == true { kind = .gifv }
         let sides = ["width", "height"].compactMap { (link[$0] ?? object[$0])?.count }.filter {
             (1...100_000).contains($0)

@@ -5,8 +5,9 @@ import WebBasics
 /// The words of a note. Articles, link posts, videos and events also have a title, a summary and a page.
 package struct NoteContent: Sendable {
     private var title = ""
-    /// The time and place of an event.
-    private var occasion = ""
+    package private(set) var event: NoteEvent?
+    /// The location of something that has no time.
+    private var place = ""
     private var summary = ""
     let source: String
     private let isMarkdown: Bool
@@ -29,11 +30,8 @@ package struct NoteContent: Sendable {
         guard !isShort else { return }
         self.page = page
         if object["sensitive"]?.isTrue != true { summary = object.words("summary") }
-        let facts = [
-            object["startTime"]?.time.map { Timestamp.readable(milliseconds: $0).replacing(":00 UTC", with: " UTC") },
-            object["location"]?.values.first?["name"]?.string,
-        ]
-        occasion = ReadableText.filter(facts.compactMap { $0 }.joined(separator: " · ")).shortened(to: 500)
+        event = NoteEvent(object)
+        if event == nil { place = NoteEvent.place(of: object) }
     }
 
     /// Whether `content` has no words. A vote from snac has a line break there.
@@ -46,7 +44,7 @@ package struct NoteContent: Sendable {
             ? FormattedText(markdown: source.replacing("\r\n", with: "\n"))
             : FormattedText(html: source, mentions: tags.mentions, hashtags: tags.hashtags)
         var text = FormattedText(page == nil && words.text.hasPrefix(title) ? "" : title, as: .heading)
-        text.append(paragraph: FormattedText(occasion))
+        text.append(paragraph: FormattedText(place))
         let lead = FormattedText(html: summary)
         let known = words.links
         let links = [link, page == link ? nil : page].compactMap { $0 }.filter { !known.contains($0) }.map {

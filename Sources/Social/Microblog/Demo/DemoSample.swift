@@ -18,6 +18,8 @@ struct DemoSample: Sendable {
         /// The language of the message as a short code, or nil for English.
         var language: String?
         var picture: Picture?
+        /// The name of an attached file.
+        var pdf: String?
         var poll: [PollOption]?
         var event: Event?
         /// The users who like the post.
@@ -40,6 +42,7 @@ struct DemoSample: Sendable {
         var inDays: UInt64
         /// The hour of the start, in UTC.
         var hour: UInt64
+        var isWeekly: Bool
         var place: String
         var coming, maybe, notComing: [String]
     }

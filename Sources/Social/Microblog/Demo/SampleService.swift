@@ -110,6 +110,12 @@ private struct SampleWriter {
                 try await service.pictures.upload(file, description: picture.description, as: author)
             ]
         }
+        if let name = post.pdf {
+            let file = try service.pictures.uploads.file(of: DemoSample.file(name))
+            draft.details.attachments = [
+                try await service.pictures.upload(file, named: name, description: "", as: author)
+            ]
+        }
         if let poll = post.poll {
             draft.details.question = .poll(
                 try Poll(
@@ -118,7 +124,8 @@ private struct SampleWriter {
         if let event = post.event {
             let start = WallTime.epoch + .days(service.clock.now.dayNumber + event.inDays) + .hours(event.hour)
             let occasion = Occasion(
-                start: EventTime(start, offsetMinutes: 0), end: nil, zone: "UTC", place: event.place)
+                start: EventTime(start, offsetMinutes: 0), end: nil, zone: "UTC", place: event.place,
+                isWeekly: event.isWeekly)
             draft.details.question = .event(EventPlan(occasion))
         }
         return draft

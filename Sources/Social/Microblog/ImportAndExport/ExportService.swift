@@ -189,7 +189,9 @@ extension AccountExport.Post {
         details.question = nil
         // The message of an event has its time and place.
         poll = content.details.poll == nil ? nil : content.results
-        pictures = content.details.attachments.map { .init(description: $0.description, id: $0.id) }
+        pictures = content.details.attachments.map {
+            .init(description: $0.description, id: $0.id, name: $0.label?.name)
+        }
         answers = content.parent.map { .init(id: $0.post.description, user: $0.account.name) }
         quotes = content.quote.flatMap { $0.isReadable ? .init(id: $0.post.description, user: $0.author) : nil }
     }
@@ -205,7 +207,7 @@ extension AccountExport.Post {
         details = draft.details
         details.attachments = []
         details.question = nil
-        pictures = draft.details.attachments.map { .init(description: $0.description, id: $0.id) }
+        pictures = draft.details.attachments.map { .init(description: $0.description, id: $0.id, name: $0.label?.name) }
     }
 }
 

@@ -12,7 +12,8 @@ extension ImportService {
         draft.details = post.details
         draft.visibility = post.visibility
         draft.isTopicFinal = true
-        if !post.audience.isEmpty { draft.originals = [Audience(post.visibility, people: post.audience)] }
+        draft.isStored = true
+        if !post.audience.isEmpty { draft.decided = Audience(post.visibility, people: post.audience) }
         draft.quotePolicy = post.quotePolicy
         // A post with a time notifies nobody, so set one even if the file has none.
         draft.written = post.time ?? clock.now

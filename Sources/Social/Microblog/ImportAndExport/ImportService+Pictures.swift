@@ -23,7 +23,10 @@ extension ImportService {
         for picture in pictures {
             guard let path = picture.path else { continue }
             do {
-                let image = try await bring(path, of: archive, for: .post, description: picture.description, as: user)
+                // Mastodon's format has no names of files.
+                let name = picture.name ?? (path.hasSuffix(".pdf") ? path : nil)
+                let image = try await bring(
+                    path, named: name, of: archive, for: .post, description: picture.description, as: user)
                 _ = await self.pictures.processed(image.id, within: .seconds(12 * 3_600))
                 try Task.checkCancellation()
                 try await self.pictures.checkProcessed([image.id])
@@ -39,13 +42,15 @@ extension ImportService {
 
     /// Uploads a picture. If too many pictures are being uploaded, it waits and tries again, so that no post lacks its pictures.
     private func bring(
-        _ path: String, of archive: any ImportedPictures, for use: PictureRequest.Use, description: String,
+        _ path: String, named name: String? = nil, of archive: any ImportedPictures, for use: PictureRequest.Use,
+        description: String,
         as user: SignedInUser
     ) async throws -> AttachedPicture {
         let description = String(description.prefix(BlogLimits.pictureDescriptionLength))
         func upload() async throws -> AttachedPicture {
             try await pictureTurns.run {
-                try await self.pictures.upload(archive.picture(path), for: use, description: description, as: user)
+                try await self.pictures.upload(
+                    archive.picture(path), named: name, for: use, description: description, as: user)
             }
         }
         for seconds in [1, 5, 20] {

@@ -4,7 +4,7 @@ extension Lesson {
         name: "election", summary: "two candidates ask the same server for its vote",
         rule: "A server votes at most once in a term.",
         questions: [
-            "Why must a server write its vote to its disk before it responds?",
+            "Servers a and c cannot reach each other. Why can only one of them win?",
             "With four servers, how many votes does a leader need, and how many servers may fail?",
             "What happens if all three servers stand in the same term? Why is that rare?",
         ],
@@ -40,6 +40,51 @@ extension Lesson {
             write right at a by 2
             read at a by 2
             say Server b refused the second vote. So each term had one leader, and both tuples are there.
+            """)
+
+    static let splitVote = Lesson(
+        name: "split-vote", summary: "two candidates get two votes each, and need three",
+        rule: "A server keeps its vote on its disk, even if the election fails.",
+        questions: [
+            "What ends a split vote? What would happen if all election timers ran equally long?",
+            "No majority is possible after the split. Why may d still not change its vote?",
+            "Servers b and c have both won the pre-vote. Why can a server grant any number of pre-votes?",
+        ],
+        script: """
+            servers 5
+            without voteNotSaved
+            say The leader crashes, and the election timers of b and c run out at almost the same time.
+            crash a
+            stand b c
+            say Server d hears b first, and e hears c first. The other two requests are slow, and so are the \
+            candidates’ clocks.
+            delay from b to e 200 ms
+            delay from c to d 200 ms
+            drop appends from b
+            drop appends from c
+            clock b c 1%
+            wait 20 ms
+            say Servers d and e restart. Then each gets the slow request of the other candidate.
+            crash d e
+            start d e
+            wait 200 ms
+            say Server c is cut off. If there is no leader, the first timer that runs out begins a new term. Then \
+            client 1 writes “left”.
+            heal
+            cut c
+            clock b 100%
+            wait 400 ms
+            write left at b
+            say Servers d and e restart again, and now b is cut off. Client 2 writes “right” at c, and reads.
+            crash d e
+            heal
+            cut b
+            clock c 100%
+            start d e
+            wait 600 ms
+            write right at c by 2
+            read at c by 2
+            say Servers d and e kept their votes. So the split vote cost only a term, and both tuples are there.
             """)
 
     static let partition = Lesson(

@@ -12,7 +12,7 @@ package struct Lesson: Sendable {
     /// Another course of the story, which is played with the rule.
     var alternative: (label: String, script: String)?
 
-    package static let all = [election, partition, figureEight, members, snapshot, take]
+    package static let all = [election, splitVote, partition, figureEight, members, snapshot, take]
 
     package static func named(_ name: String) -> Lesson? { all.first { $0.name == name } }
 

@@ -6,15 +6,18 @@ import Simulation
 final class Classroom {
     /// How long a line waits for its result, in milliseconds.
     private static let patience: UInt64 = 2_000
+    /// Within so many milliseconds after a jump of its clock, a server asks for pre-votes. It first waits for messages, as after a pause.
+    private static let turn: UInt64 = 50
 
     private let script: RunScript
     private let cluster: SimulatedCluster
     private let clients: ScriptClients
     private var losses: [RunScript.Loss] = []
-    /// If set, only this server's requests for pre-votes arrive.
-    private var candidate: Int?
+    /// If set, only these servers' requests for pre-votes arrive.
+    private var candidates: [Int]?
     /// The last term in which each server was seen to lead.
     private var ledTerms: [Int: Term] = [:]
+    private var votes = VoteCount()
     /// The virtual time in nanoseconds at which the run ends at the latest.
     private var deadline = UInt64.max
 
@@ -37,13 +40,14 @@ final class Classroom {
         cluster.mayRepeatTuples = true
         cluster.playOn(forEvents: RunScript.maximumEvents)
         cluster.drops = { [unowned self] message, from, to in
-            if let candidate, from != candidate, case .preVoteRequest? = message.raft?.body { return true }
+            if candidates?.contains(from) == false, case .preVoteRequest? = message.raft?.body { return true }
             return losses.contains { $0.applies(to: message, from: from, to: to) }
         }
     }
 
     func play(quotesLines: Bool) -> RunRecording {
-        prepare()
+        // Some rules matter in every election or write, but only the script should show what happens without them.
+        cluster.withoutChecks(prepare)
         var place = "before its first line"
         for line in script.lines where !hasEnded {
             if quotesLines, !line.isNarration { cluster.tell("Line \(line.number): \(line.text)", as: .story) }
@@ -68,11 +72,11 @@ final class Classroom {
         // All followers store each entry before the leader counts any copy. So a wrong count breaks nothing yet.
         cluster.setWriteDelay(0, milliseconds: 10...10)
         for server in servers { cluster.setDistance(from: server, to: 0, milliseconds: 2) }
-        candidate = 0
+        candidates = [0]
         cluster.run(upTo: Self.patience) { $0.appliedIndex(0) > .zero }
         clients.openSessions(script.clients)
         cluster.run(milliseconds: 100)
-        candidate = nil
+        candidates = nil
         restoreSpeeds()
         deadline = cluster.now + UInt64(RunScript.maximumSeconds) * 1_000_000_000
         tellNewLeaders()
@@ -106,7 +110,8 @@ final class Classroom {
             losses = []
             restoreSpeeds()
             cluster.healNetwork()
-        case .stand(let server): nominate(server, toBecome: .candidate)
+        case .stand(let some) where some.count > 1: nominateTogether(some)
+        case .stand(let some): nominate(some[0], toBecome: .candidate)
         case .elect(let server): nominate(server, toBecome: .leader)
         case .add(let new): change(new.map { .add(cluster.startJoiner($0, promoteWhenCaughtUp: false)) })
         case .promote(let some): change(some.map { .setRole(cluster.id($0), .voter) })
@@ -134,6 +139,7 @@ final class Classroom {
         let end = cluster.now + milliseconds * 1_000_000
         let isEarly = cluster.run(upTo: milliseconds) { _ in
             tellNewLeaders()
+            if let split = votes.newSplit(in: cluster) { tell(split) }
             clients.collectResults()
             return hasEnded || isDone()
         }
@@ -170,15 +176,47 @@ final class Classroom {
             // A deposed leader may not know it yet.
             return status.role == .leader ? status.term == ledTerms.values.max() : status.role == role
         }
-        candidate = server
-        defer { candidate = nil }
+        let rival = servers.first { $0 != server && cluster.status($0)?.role == .candidate }
+        candidates = [server]
+        defer { candidates = nil }
         // No timer runs out while a leader is heard, so that leader must hand over.
         if let leader = cluster.leader, cluster.areConnected(leader, server) {
             tell("The operator asks \(RunScript.name(leader)) to hand over to \(name).")
             _ = cluster.ask(.transfer(to: cluster.id(server)), at: leader)
         }
         run(upTo: Self.patience, until: hasSucceeded)
-        if !hasSucceeded() { tell("Server \(name) has not become a \(role.rawValue).") }
+        guard !hasSucceeded() else { return }
+        tell("Server \(name) has not become a \(role.rawValue).")
+        guard role == .candidate, let rival else { return }
+        tell("Two servers stand in the same term if one line names both: stand \(RunScript.name(rival)) \(name)")
+    }
+
+    /// Lets the timers of these servers run out shortly after each other, and makes all their pre-votes arrive at the same time.
+    private func nominateTogether(_ some: [Int]) {
+        guard some.allSatisfy({ require($0, isUp: true) }) else { return }
+        if let leader = cluster.leader, some.contains(where: { $0 == leader || cluster.areConnected(leader, $0) }) {
+            return tell("Nothing happens, because \(RunScript.name(leader)) still leads. Crash it, or cut it off.")
+        }
+        candidates = []
+        defer { (candidates, cluster.lateness) = (nil, nil) }
+        // Servers grant no pre-vote for 150 ms after the last message from a leader.
+        run(upTo: 160)
+        let arrival = cluster.now + UInt64(some.count) * Self.turn * 1_000_000
+        cluster.lateness = { [unowned cluster] message in
+            if case .preVoteResponse? = message.raft?.body { arrival - min(arrival, cluster.now) } else { 0 }
+        }
+        // In this order, no pre-candidate gets a request to which it would give way.
+        for server in some.sorted(by: { cluster.givesWay($1, to: $0) }) {
+            candidates = [server]
+            cluster.endElectionTimeout(of: server)
+            run(upTo: Self.turn)
+        }
+        func isCandidate(_ server: Int) -> Bool { cluster.status(server)?.role == .candidate }
+        candidates = []
+        run(upTo: 100) { some.allSatisfy(isCandidate) }
+        for server in some where !isCandidate(server) && !cluster.isLeader(server) {
+            tell("Server \(RunScript.name(server)) has not become a candidate.")
+        }
     }
 
     private func change(_ changes: [MemberChange]) {

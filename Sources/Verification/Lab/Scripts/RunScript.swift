@@ -24,7 +24,7 @@ package struct RunScript: Sendable {
         case drop(Loss)
         case delay(Links, UInt64)
         case heal
-        case stand(Int)
+        case stand([Int])
         case elect(Int)
         case add([Int])
         case promote([Int])

@@ -1,3 +1,4 @@
+import Raft
 import Simulation
 import TupleSpace
 
@@ -11,6 +12,10 @@ final class ScriptClients {
     /// The calls without a response, each with the simulator's number for it.
     private var open: [(call: Int, operation: UInt64)] = []
     private var spellings = Set<String>()
+    /// An entry that is at least as late as the last change that a client was told of.
+    private var acknowledged: SimulatedCluster.LogPlace?
+    /// For each read that was sent to a server that had not applied `acknowledged`, that entry.
+    private var missedEntries: [Int: SimulatedCluster.LogPlace] = [:]
     private(set) var areHarmed = false
 
     init(_ cluster: SimulatedCluster) { self.cluster = cluster }
@@ -24,6 +29,7 @@ final class ScriptClients {
     func send(_ request: RunScript.Request, by client: Int, to server: Int) -> Int {
         open.append((calls.count, begin(request, by: clients[client], at: server)))
         calls.append(ClientCall(request: request, client: client, server: server, began: cluster.now))
+        noteMissedEntry(of: calls.count - 1)
         return calls.count - 1
     }
 
@@ -33,6 +39,7 @@ final class ScriptClients {
     func retry(at server: Int?) {
         guard let (call, operation) = open.last else { return cluster.tell("No request waits for its result.") }
         if let server { calls[call].server = server }
+        noteMissedEntry(of: call)
         cluster.resend(operation, by: clients[calls[call].client], to: calls[call].server)
     }
 
@@ -47,6 +54,11 @@ final class ScriptClients {
             open.removeAll { $0.call == number }
             finish(number, with: reply)
         }
+    }
+
+    private func noteMissedEntry(of call: Int) {
+        guard calls[call].isRead else { return }
+        missedEntries[call] = acknowledged.flatMap { cluster.appliedIndex(calls[call].server) < $0.index ? $0 : nil }
     }
 
     private func begin(_ request: RunScript.Request, by client: SimulatedClient, at server: Int) -> UInt64 {
@@ -84,12 +96,23 @@ final class ScriptClients {
         let call = calls[number]
         let found = call.found.isEmpty ? "nothing" : call.found.map { "“\($0)”" }.joined(separator: ", ")
         if case .write = call.request { tell(call, "is acknowledged") } else { tell(call, "returns \(found)") }
+        if !call.isRead { acknowledged = cluster.lastApplied(at: call.server) ?? acknowledged }
         guard let harm = ClientPromises(calls: calls).harm(in: call) else { return }
         areHarmed = true
+        cluster.end(withHarm: explanation(of: harm, in: number))
+    }
+
+    /// Clients cannot tell a stale read from a lost change, and know nothing of leaders. So this asks the servers.
+    private func explanation(of harm: ClientPromises.Harm, in number: Int) -> String {
+        let call = calls[number]
+        if let missed = missedEntries[number], cluster.majorityHas(missed) {
+            return "A read is stale: \(harm.evidence). A majority has the change, but \(RunScript.name(call.server)) "
+                + "has answered from an earlier state."
+        }
         let rival = calls.last { $0.ended != nil && $0.server != call.server && cluster.isLeader($0.server) }
-        guard let rival, cluster.isLeader(call.server) else { return cluster.end(withHarm: harm) }
+        guard let rival, cluster.isLeader(call.server) else { return harm.sentence }
         let leaders = [rival.server, call.server].sorted().map(RunScript.name).joined(separator: " and ")
-        cluster.end(withHarm: "Two leaders disagree, \(leaders). \(harm)")
+        return "Two leaders disagree, \(leaders). \(harm.sentence)"
     }
 
     private func tell(_ call: ClientCall, _ outcome: String) {

@@ -116,7 +116,7 @@ package struct ScriptParser {
             return .drop(.init(kind: kind, links: try links()))
         case .delay: return .delay(try links(), try words.milliseconds())
         case .heal: return .heal
-        case .stand: return .stand(try words.server(of: count))
+        case .stand: return .stand(try servers())
         case .elect: return .elect(try words.server(of: count))
         case .add: return .add(try newServers())
         case .promote: return .promote(try servers())

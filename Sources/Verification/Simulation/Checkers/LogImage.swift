@@ -101,7 +101,7 @@ struct LogImage {
 
     /// How a recovered log differs from this one, or nil if there is no difference that matters. Entries before the snapshot may be missing.
     func difference(from recovered: LogImage) -> String? {
-        if hardState != recovered.hardState { return "hard state \(recovered.hardState) instead of \(hardState)" }
+        if hardState != recovered.hardState { return "\(recovered.hardState.words) instead of \(hardState.words)" }
         if snapshot.index != recovered.snapshot.index || snapshot.term != recovered.snapshot.term {
             return "snapshot \(recovered.snapshot) instead of \(snapshot)"
         }
@@ -111,7 +111,7 @@ struct LogImage {
     /// How the log from a disk with rotten bits differs from this one, although the server reports no loss.
     /// Another snapshot may replace the damaged one.
     func differenceAfterRot(from recovered: LogImage) -> String? {
-        if hardState != recovered.hardState { return "hard state \(recovered.hardState) instead of \(hardState)" }
+        if hardState != recovered.hardState { return "\(recovered.hardState.words) instead of \(hardState.words)" }
         // The snapshot may be newer than the log. While this disk hangs, entries are applied and included in a
         // snapshot as soon as a majority has them.
         if recovered.snapshot.index > last, recovered.last == recovered.snapshot.index { return nil }
@@ -177,4 +177,8 @@ extension Configuration {
 
     /// Whether every set of voters still has a majority without the lost servers.
     func isMinority(_ lost: (NodeID) -> Bool) -> Bool { isMajority { !lost($0) } }
+}
+
+extension HardState {
+    var words: String { "term \(term) and \(vote.map { "a vote for \($0)" } ?? "no vote")" }
 }

@@ -19,6 +19,8 @@ struct SafetyChecker {
 
     /// The first violation.
     private(set) var violation: Violation?
+    /// If false, the checker only follows the servers, and finds no violation.
+    var reports = true
     /// Every entry that any server has committed, from index 1.
     private(set) var committed: [StampedEntry] = []
     /// For each committed entry, the term of the first server that committed it.
@@ -46,7 +48,7 @@ struct SafetyChecker {
     var configuration: Configuration { configurations[configurations.count - 1].configuration }
 
     mutating func report(_ invariant: String, _ details: String) {
-        if violation == nil { violation = Violation(invariant: invariant, details: details) }
+        if reports, violation == nil { violation = Violation(invariant: invariant, details: details) }
     }
 
     // MARK: - Writes
@@ -245,7 +247,7 @@ struct SafetyChecker {
     ) {
         if isDamaged { checkDamaged(message, id) }
         let told = durable.hardState
-        func complain(_ what: String) -> String { "\(id) tells \(message.to) \(what); its disk has \(told)" }
+        func complain(_ what: String) -> String { "\(id) tells \(message.to) \(what); its disk has \(told.words)" }
         switch message.body {
         case .preVoteRequest, .preVoteResponse:
             if message.term.rawValue > told.term.rawValue + 1 {
@@ -288,15 +290,15 @@ struct SafetyChecker {
 
     /// A damaged server must neither vote nor lead: entries that it once acknowledged may be lost, and so may a vote.
     private mutating func checkDamaged(_ message: Message, _ id: NodeID) {
-        let votesOrLeads =
+        let forbidden: String? =
             switch message.body {
-            case .voteRequest, .appendRequest: true
-            case .voteResponse(let response): response.granted
-            default: false
+            case .voteRequest: "a request for a vote"
+            case .appendRequest: "an append request"
+            case .voteResponse(let response) where response.granted: "its vote"
+            default: nil
             }
-        if votesOrLeads {
-            report("a damaged server neither votes nor leads", "\(id) sends \(message.body) in term \(message.term)")
-        }
+        guard let forbidden else { return }
+        report("a damaged server neither votes nor leads", "\(id) sends \(forbidden) in term \(message.term)")
     }
 
     private mutating func checkAcknowledged(

@@ -250,6 +250,9 @@ extension SimulatedCluster {
         }
         if trace.isReadable { noteMessage(message, from: server) }
         var delays = network.delays(from: server.number, to: to, haste: message.haste, bytes: message.bytes.count)
+        if let lateness, let decoded = try? message.bytes.withUnsafeBytes({ try PeerMessage(decoding: $0) }) {
+            delays = delays.map { $0 + lateness(decoded) }
+        }
         record(message, from: server, to: to, delay: delays.min())
         guard !delays.isEmpty else { return statistics.messagesLost += 1 }
         guard connections.isEmpty else { return carry(message, from: server, to: to) }

@@ -56,6 +56,8 @@ package final class SimulatedCluster {
     var calm: UInt64 = 800_000_000
     /// Returns true for messages that a script wants to be lost.
     package var drops: ((_ message: PeerMessage, _ from: Int, _ to: Int) -> Bool)?
+    /// Returns the nanoseconds by which a script delays a message, in addition to its link.
+    package var lateness: ((PeerMessage) -> UInt64)?
     /// Whether clients write equal tuples on purpose. Otherwise, an equal tuple means that a command was done twice.
     package var mayRepeatTuples = false
     /// If set, a violation does not end the run, but this number of events does. See `playOn`.

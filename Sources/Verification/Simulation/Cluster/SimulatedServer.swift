@@ -138,6 +138,8 @@ final class SimulatedServer {
         clockRate = rate
     }
 
+    func advanceClock(milliseconds: UInt64) { clockBase += milliseconds * 1_000_000 }
+
     /// The server's wall clock, in milliseconds since 1970.
     func wall(_ time: UInt64) -> UInt64 {
         UInt64(max(0, Int64(Self.rightTime(time)) + wallOffset))

@@ -2,6 +2,7 @@ import HTMLTemplates
 import RichText
 import Federation
 import HTTPServer
+import Localization
 import Microblog
 import MicroblogHTTP
 import TupleSpace
@@ -76,7 +77,8 @@ struct SiteDocuments: Sendable {
         let url = origin + PagePath.post(id, by: author.name)
         let quotedPage = try await microblog.outbox.remotePage(ofQuoted: post.quote)
         let body = post.body
-        let html = TextHTML.content(of: post, body, isReply: post.parent != nil, quotedPage: quotedPage, origin: origin)
+        var html = TextHTML.content(of: post, body, isReply: post.parent != nil, quotedPage: quotedPage, origin: origin)
+        html += fileLinks(of: post)
         var note = OutgoingNote(
             id: id, author: author.name.text, url: url, published: microblog.clock.time(of: id).milliseconds,
             audience: Note.Audience(rawValue: post.visibility.rawValue) ?? .direct, content: html.markup)
@@ -105,7 +107,9 @@ struct SiteDocuments: Sendable {
         note.hashtags = post.hashtags(in: body).map { word in
             .init(word, url: origin + (PagePath.topic(word) ?? PagePath.id(ofTopic: word)))
         }
-        for image in post.details.attachments { note.pictures.append(try await picture(image, of: author.name)) }
+        for image in post.details.attachmentsWithoutPDFs {
+            note.pictures.append(try await picture(image, of: author.name))
+        }
         (note.emoji, note.poll, note.counts) = (
             absolute(post.emoji), post.details.poll == nil ? nil : post.results.map(poll),
             (post.favourites, post.boosts)
@@ -117,6 +121,14 @@ struct SiteDocuments: Sendable {
         }
         try await microblog.outbox.addApprovals(to: &note, at: site)
         return note
+    }
+
+    /// PDFs are links, so that other instances keep no copy.
+    private func fileLinks(of post: PostContent) -> HTML {
+        let links = FileLink.all(in: post.details, origin: origin).map(\.html)
+        guard !links.isEmpty, post.visibility.isClosed else { return links.joined() }
+        let notice = FileLink.noticeForRemoteReaders(EventText.language(of: post.details))
+        return "\(links.joined())<p>\(notice)</p>"
     }
 
     private func picture(_ image: AttachedPicture, of author: AccountName) async throws -> OutgoingNote.Picture {

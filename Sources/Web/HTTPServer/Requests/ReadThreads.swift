@@ -3,10 +3,11 @@ import HTTPMessages
 import StarlingCollections
 import Synchronization
 
-/// Threads that make the responses for readers: pages, feeds, searches, drawn pictures. Writes, health checks and
-/// streams have other threads, so that they never wait for readers.
+/// Threads that make the responses for readers: pages, feeds, searches, drawn pictures. Writes and health checks
+/// have other threads, so that they never wait for readers.
 ///
-/// The client addresses take turns, step by step. So an address that sends very many requests delays only itself.
+/// The client addresses take turns, step by step. So an address that sends very many requests delays only itself. All open streams
+/// together have one turn, so a change that wakes every stream delays a request by one step.
 package final class ReadThreads: Sendable {
     /// The steps of one address's requests that are ready to run. This is an executor, so that each step of a task arrives here.
     private final class Line: TaskExecutor {
@@ -17,9 +18,13 @@ package final class ReadThreads: Sendable {
         }
 
         let queue: Queue
+        let isOfStreams: Bool
         let state = Mutex(State())
 
-        init(_ queue: Queue) { self.queue = queue }
+        init(_ queue: Queue, isOfStreams: Bool = false) {
+            self.queue = queue
+            self.isOfStreams = isOfStreams
+        }
 
         func enqueue(_ job: consuming ExecutorJob) {
             let step = UnownedJob(job)
@@ -46,18 +51,43 @@ package final class ReadThreads: Sendable {
 
     /// The lines that have steps, each once. The next one is at the front.
     private final class Queue: Sendable {
-        private let lines = Mutex(Deque<Line>())
+        private enum Turn {
+            case line(Line)
+            /// The turn of the first line of `streams`. It is in the queue while there is one.
+            case streams
+        }
+
+        private struct State {
+            var turns = Deque<Turn>()
+            var streams = Deque<Line>()
+        }
+
+        private let state = Mutex(State())
         private let available = DispatchSemaphore(value: 0)
 
         func add(_ line: Line) {
-            lines.withLock { $0.append(line) }
+            state.withLock { state in
+                guard line.isOfStreams else { return state.turns.append(.line(line)) }
+                if state.streams.isEmpty { state.turns.append(.streams) }
+                state.streams.append(line)
+            }
             available.signal()
         }
+
+        var streamCount: Int { state.withLock { $0.streams.count } }
 
         /// Waits for a line. Returns nil if the thread must end.
         func next() -> Line? {
             available.wait()
-            return lines.withLock { $0.popFirst() }
+            return state.withLock { state in
+                switch state.turns.popFirst() {
+                case nil: return nil
+                case .line(let line): return line
+                case .streams:
+                    defer { if !state.streams.isEmpty { state.turns.append(.streams) } }
+                    return state.streams.popFirst()
+                }
+            }
         }
 
         /// A signal without a line ends one thread.
@@ -112,6 +142,9 @@ package final class ReadThreads: Sendable {
     /// Requests that have not begun.
     var waiting: Int { callers.withLock { $0.waiting } }
 
+    /// The callers whose streams wait for a thread.
+    var waitingStreams: Int { queue.streamCount }
+
     /// - Parameter address: the client's.
     /// - Throws: 429 if too many requests wait already; otherwise the closure's error.
     package func run<Answer>(for address: String, _ body: () async throws -> Answer) async throws -> Answer {
@@ -125,8 +158,19 @@ package final class ReadThreads: Sendable {
 
     /// Runs work of a request that another limit has admitted, and that must not be refused any more.
     func runAdmitted<Answer>(for address: String, _ body: () async throws -> Answer) async rethrows -> Answer {
+        try await runAdmitted(for: address, isStream: false, body)
+    }
+
+    /// Runs the work of an open stream.
+    func runStream<Answer>(for address: String, _ body: () async throws -> Answer) async rethrows -> Answer {
+        try await runAdmitted(for: "streams of \(address)", isStream: true, body)
+    }
+
+    private func runAdmitted<Answer>(for address: String, isStream: Bool, _ body: () async throws -> Answer)
+        async rethrows -> Answer
+    {
         let line = callers.withLock { callers in
-            var caller = callers.byAddress[address] ?? Caller(line: Line(queue))
+            var caller = callers.byAddress[address] ?? Caller(line: Line(queue, isOfStreams: isStream))
             caller.requests += 1
             callers.byAddress[address] = caller
             return caller.line

@@ -71,15 +71,10 @@ package struct RequestContext: Sendable {
         }
     }
 
-    /// Does the work of an open stream on the readers' threads. All streams of a caller share one turn there, apart from the caller's pages.
+    /// Does the work of an open stream on the readers' threads. All streams together have one turn there, which their callers share.
     package func amongStreams<Answer>(_ body: () async throws -> Answer) async rethrows -> Answer {
         guard let readThreads else { return try await body() }
-        return try await readThreads.runAdmitted(for: "streams of \(payer)", body)
-    }
-
-    /// A body that is written `amongStreams`.
-    package func streamBody(_ produce: @escaping ResponseBody.Producer) -> ResponseBody {
-        ResponseBody { writer in try await amongStreams { try await produce(writer) } }
+        return try await readThreads.runStream(for: payer, body)
     }
 
     private static let notUTF8 = APIError.malformed("the query is not percent-encoded UTF-8")

@@ -16,6 +16,7 @@ extension Entities {
 
     func picture(_ shown: ShownPicture, isReady: Bool) -> JSON {
         let image = shown.image
+        let kind: MediaKind = shown.kind == .pdf ? .unknown : shown.kind
         let duration: JSON = shown.milliseconds.map { ["duration": .double(Double($0) / 1_000)] } ?? [:]
         let original =
             shown.kind.traits.presentation == .audioPlayer
@@ -27,7 +28,7 @@ extension Entities {
         ]
         if let focus = shown.focus { meta = meta.adding(["focus": ["x": .double(focus.x), "y": .double(focus.y)]]) }
         return [
-            "id": .string(image.id.description), "type": .string(shown.kind.rawValue),
+            "id": .string(image.id.description), "type": .string(kind.rawValue),
             "url": .text(isReady ? origin + shown.address : nil),
             "preview_url": .string(origin + preview), "remote_url": .text(shown.origin), "preview_remote_url": nil,
             "text_url": nil,

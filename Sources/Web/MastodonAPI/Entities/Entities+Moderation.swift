@@ -85,7 +85,7 @@ extension Entities {
 
     /// The pictures have addresses for moderators, which work even if the post was deleted.
     private func reportedStatus(_ reported: ReportedStatus) -> JSON {
-        let pictures = reported.status.original.post.attachments
+        let pictures = reported.status.original.post.attachments.filter { $0.image.label == nil }
         // A post without pictures has its empty list in a part that is written already.
         guard !pictures.isEmpty, case .object(let members) = status(reported.status) else {
             return status(reported.status)

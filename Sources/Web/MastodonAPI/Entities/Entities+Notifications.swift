@@ -28,6 +28,8 @@ extension Entities {
         }
         if notice.notification.kind.has(.isAboutEvent) {
             notification = notification.adding(["reason": .string(notice.notification.kind.rawValue)])
+        } else if notice.notification.kind == .update, notice.status?.original.post.details.event != nil {
+            notification = notification.adding(["reason": .string(NotificationKind.eventChange.rawValue)])
         }
         if let report = notice.report { return notification.adding(["report": self.report(report)]) }
         return notice.status.map { notification.adding(["status": status($0)]) } ?? notification

@@ -62,9 +62,7 @@ extension Entities {
     private func common(_ post: PostContent, _ status: EntityCache.PostSource) -> JSON {
         let body = post.body
         let details = post.details
-        let group = post.group.map { ShownGroup($0, origin: origin) }
-        var html = TextHTML.content(of: post, body, isReply: status.isAnswer, origin: origin)
-        if let group { html = group.labelling(html, isReply: status.isAnswer) }
+        let html = AppLines(post: post).content(body, of: status.post, isReply: status.isAnswer, origin: origin)
         let members: JSON = [
             "id": .string(status.id.description),
             "created_at": .string(time(status.id, of: status.post, written: post.written)),
@@ -81,8 +79,7 @@ extension Entities {
             "url": .string(post.remote?.page ?? origin + PagePath.post(status.post, by: status.author)),
             "replies_count": .count(post.replies), "reblogs_count": .count(post.boosts),
             "favourites_count": .count(post.favourites), "quotes_count": .count(post.quotes),
-            "content": .string(
-                html.markup + EventText.notice(of: details, in: status.post, origin: origin).markup),
+            "content": .string(html.markup),
             "application": post.remote == nil
                 ? ["name": .string(details.application ?? "Starling"), "website": nil] : .null,
             "mentions": .array(
@@ -99,7 +96,13 @@ extension Entities {
             // Mastodon does not have these two: the post's topic, and the text in its tuple.
             "topic": .string(post.topic.text), "message": .string(post.message),
         ]
-        return group.map { members.adding(["group": $0.json]) } ?? members
+        guard let group = post.group else { return members }
+        return members.adding([
+            "group": [
+                "id": .string(group.id.text), "title": .string(group.title), "open": .bool(group.isOpen),
+                "url": .string(origin + PagePath.group(group.id)),
+            ]
+        ])
     }
 
     /// The limits on replies and boosts, as GoToSocial describes them.
@@ -157,7 +160,7 @@ extension Entities {
         return [
             "media_attachments": .array(
                 post.remote == nil
-                    ? post.details.attachments.map { image($0, of: author) } : post.attachments.map(picture)),
+                    ? post.details.attachmentsWithoutPDFs.map { image($0, of: author) } : post.attachments.map(picture)),
             "poll": post.results.map { poll($0, of: id, by: author, post.details, emoji: post.emoji) } ?? .null,
             "reblog": reblog,
             "quote": quote, "filtered": filtered(post.filters),
@@ -187,15 +190,17 @@ extension Entities {
             ]
         }
         let words = details.ownText(of: message)
-        let people = sources.accounts.people(mentionedIn: words)
+        let files: HTML = FileLink.all(in: details, origin: origin).map(\.html).joined()
+        let renderer = TextHTML(origin: origin, people: sources.accounts.people(mentionedIn: message))
         return [
             "content": .string(
-                TextHTML(origin: origin, people: people).html(of: details.body(of: words)).markup
-                    + EventText.paragraph(of: details).markup),
+                renderer.html(of: details.body(of: words)).markup
+                    + EventText.paragraph(of: details, renderer).markup + files.markup),
             "spoiler_text": .string(details.warning), "sensitive": .bool(details.isSensitive),
             "created_at": .string(time(since, of: post, written: written)), "account": account(author),
             "poll": poll ?? .null,
-            "media_attachments": .array(details.attachments.map { image($0, of: author, in: post) }), "emojis": [],
+            "media_attachments": .array(details.attachmentsWithoutPDFs.map { image($0, of: author, in: post) }),
+            "emojis": [],
         ]
     }
 

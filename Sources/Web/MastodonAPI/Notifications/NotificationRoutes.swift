@@ -59,11 +59,8 @@ struct NotificationRoutes: APIArea {
     private func selection(_ call: Call) throws -> NotificationSelection {
         let (wanted, unwanted) = (call.parameters.all("types"), call.parameters.all("exclude_types"))
         var selection = NotificationSelection()
-        if !wanted.isEmpty || !unwanted.isEmpty {
-            selection.kinds = selection.kinds.filter {
-                (wanted.isEmpty || wanted.contains($0.apiName)) && !unwanted.contains($0.apiName)
-            }
-        }
+        selection.kinds = AppTypes.listed(
+            types: wanted, excluding: unwanted, takesFallbacks: call.parameters.has("supported_types"))
         // If the account does not exist, use the empty name, which nobody has.
         selection.from = try call.parameters.id("account_id").map { accounts.account($0)?.name ?? "" }
         // Apps show a request by asking for the notifications from its account.

@@ -36,7 +36,8 @@ package final class PushDelivery: ServiceUser, Sendable {
     private let writer: PushWriter
     private let sender: PushSender
     private let log: PushLog
-    private let turns = HostTurns()
+    /// Most phones share one push service. At two seconds each, one server then sends 2,000 messages in about four minutes.
+    private let turns = HostTurns(perHost: 16, inAll: 256)
     private let inFlight = Mutex(PushesInFlight())
 
     /// - Parameter server: the name of this server.
@@ -56,6 +57,10 @@ package final class PushDelivery: ServiceUser, Sendable {
 
     /// Runs until the task is cancelled. Then it waits for the requests that have begun.
     package func run() async {
+        // A restored site may have phones that were signed out since. No event tells when it opens.
+        while await isClosedByRestore() {
+            guard (try? await Task.sleep(for: .milliseconds(100))) != nil else { return }
+        }
         await withDiscardingTaskGroup { group in
             func push(_ notification: BlogNotification, to name: AccountName) {
                 // Later subscriptions did not ask for this notification.
@@ -72,7 +77,7 @@ package final class PushDelivery: ServiceUser, Sendable {
             while !Task.isCancelled {
                 // Until the index is complete, subscriptions and notifications may be missing. No event tells when it is, and a check costs little.
                 while !view.isServing, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
-                let feed = view.changes()
+                let feed = view.changes { if case .notified = $0 { true } else { false } }
                 // During an update, all servers stop one after another, and perhaps each before it could send these.
                 for (name, notification) in notifications.notificationsToPush(now: clock.now) {
                     push(notification, to: name)
@@ -86,6 +91,10 @@ package final class PushDelivery: ServiceUser, Sendable {
         }
     }
 
+    private func isClosedByRestore() async -> Bool {
+        do { return try await !view.isServing ? true : microblog.restoring.stage() != nil } catch { return true }
+    }
+
     // MARK: - The first attempt
 
     /// Returns when a server has sent or postponed the notification, or nobody wants it.
@@ -96,13 +105,16 @@ package final class PushDelivery: ServiceUser, Sendable {
             after: await rank(number.rawValue ^ push.subscription.rawValue), every: times.turn, within: Self.memory / 2,
             failed: { [log] in log.warn(of: $0) }
         ) {
-            switch await writer.draft(push) {
+            switch await firstDraft(push) {
+            case nil: false
             case .notAskedFor: true
             // Tell the other servers. Otherwise one could send it later, when the user wants such notifications again.
             case .unwanted: await log.trying { try await claim.skip(rememberedFor: Self.memory) } ?? false
             case .message(let message):
                 await attempt(1, message, push) {
-                    try await claim.take(for: Self.lease) ? claim : nil
+                    // Another server may have sent it while it waited for its turn. This look saves a write.
+                    guard try await claim.state() == .free else { return Claim?.none }
+                    return try await claim.take(for: Self.lease) ? claim : nil
                 } record: { claim, due in
                     if let due, try await self.canPostpone(push) {
                         let postponed = PostponedPush(of: push.user, to: push.subscription, number, due: due)
@@ -114,6 +126,18 @@ package final class PushDelivery: ServiceUser, Sendable {
                 }
             }
         }
+    }
+
+    /// Nil if this server cannot tell now. A post that cannot be read during an election must not count as unwanted.
+    private func firstDraft(_ push: PushedNotification) async -> PushDraft? {
+        guard view.isServing else { return nil }
+        let draft = await writer.draft(push)
+        guard case .unwanted = draft else { return draft }
+        let exists = await log.trying {
+            try await notifications.notice(push.notification.id, for: .addressee(push.user)) != nil
+        }
+        guard let exists else { return nil }
+        return exists ? await writer.draft(push) : draft
     }
 
     private func canPostpone(_ push: PushedNotification) async throws -> Bool {

@@ -41,6 +41,9 @@ final class PushWriter: ServiceUser {
         else { return .notAskedFor }
         guard let notice = await notice(push.notification, for: name, subscription.policy) else { return .unwanted }
         if notice.report != nil, !notifications.hearsOfReports(subscription) { return .notAskedFor }
+        guard let type = AppTypes.pushed(notice.notification.kind, alerts: subscription.alerts) else {
+            return .notAskedFor
+        }
         // After a restore, the token is unknown until the app asks again. The device can still show the message's title and text.
         let token = await log.attempt(to: "read an app's token for a push message") {
             try await pushTokens.open(subscription) ?? ""
@@ -49,15 +52,13 @@ final class PushWriter: ServiceUser {
         let language = subscription.language ?? accounts.preferences(of: name).language ?? ""
         let numbers = await notifications.numbers(of: name)
         let text = PushText(
-            notice, number: numbers.number(of: notice.notification.id), token: token ?? "",
+            notice, type: type, number: numbers.number(of: notice.notification.id), token: token ?? "",
             Entities(sources: sources, origin: subscription.origin, reader: .member(name)),
             in: Languages.best(for: language))
         let receiver = PushReceiver(
             endpoint: endpoint, key: subscription.key, secret: subscription.secret, isStandard: subscription.isStandard)
         let bytes = text.bytes
-        let isAskedFor = subscription.alerts.contains(
-            notice.notification.kind.has(.isGroupNotice) ? NotificationKind.status.apiName : text.kind)
-        guard isAskedFor, bytes.count <= WebPush.textBytes,
+        guard bytes.count <= WebPush.textBytes,
             let message = try? keys.request(
                 bytes, named: "\(push.subscription) \(push.notification.sharedID)", to: receiver,
                 from: OutgoingURL(subscription.origin), now: clock.now.seconds)

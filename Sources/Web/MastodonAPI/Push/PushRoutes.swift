@@ -54,7 +54,7 @@ struct PushRoutes: APIArea {
         let id = Int64(subscription.session.text.prefix(7), radix: 16) ?? 0
         return [
             "id": .int(id), "endpoint": .string(subscription.endpoint), "standard": .bool(subscription.isStandard),
-            "alerts": .object(PushSubscriber.kinds.map { .init($0, .bool(subscription.alerts.contains($0))) }),
+            "alerts": .object(AppTypes.alerts.map { .init($0, .bool(subscription.alerts.contains($0))) }),
             "policy": .string(subscription.policy.rawValue), "server_key": .string(secrets.knownPushKey ?? ""),
         ]
     }
@@ -67,8 +67,10 @@ struct PushRoutes: APIArea {
 
     /// Nil if the request names no alerts.
     private static func alerts(_ parameters: Parameters) -> [String]? {
-        let named = PushSubscriber.kinds.filter { parameters["data[alerts][\($0)]"] != nil }
-        return named.isEmpty ? nil : named.filter { parameters.flag("data[alerts][\($0)]") }
+        let named = AppTypes.alerts.filter { parameters["data[alerts][\($0)]"] != nil }
+        let wanted = named.filter { parameters.flag("data[alerts][\($0)]") }
+        let lacksSwitch = wanted.contains("mention") && !named.contains("status")
+        return named.isEmpty ? nil : wanted + (lacksSwitch ? [AppTypes.groupAlert] : [])
     }
 
     private static func policy(_ parameters: Parameters) throws(APIError) -> PushSubscription.Policy? {

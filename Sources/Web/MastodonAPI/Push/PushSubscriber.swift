@@ -9,12 +9,6 @@ import WebPush
 
 /// Checks the address and the keys with which a device subscribes.
 package struct PushSubscriber: PushSubscribing, ServiceUser {
-    /// All kinds of notifications that clients can ask for. `admin.sign_up` never occurs here.
-    static let kinds =
-        NotificationKind.allCases.filter { !$0.has(.isAboutEvent) && !$0.has(.isGroupNotice) }.map(\.apiName) + [
-            "admin.sign_up"
-        ]
-
     let microblog: Microblog
 
     package init(microblog: Microblog) { self.microblog = microblog }
@@ -27,7 +21,7 @@ package struct PushSubscriber: PushSubscribing, ServiceUser {
         let (key, secret) = try Self.keys(parameters)
         return PushSubscription(
             session: user.session.digest, endpoint: try Self.endpoint(parameters), key: key, secret: secret,
-            isStandard: parameters.flag("subscription[standard]"), alerts: Self.kinds, policy: .all,
+            isStandard: parameters.flag("subscription[standard]"), alerts: AppTypes.alerts, policy: .all,
             token: try await pushTokens.seal(token, of: user.session.digest), origin: origin)
     }
 

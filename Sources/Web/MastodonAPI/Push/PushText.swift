@@ -7,22 +7,24 @@ import TupleSpace
 
 /// The text of a push notification, in Mastodon's format. Push services refuse long messages, so names, texts and addresses are cut.
 struct PushText {
-    /// The API's name for it, such as `mention` or `reblog`.
-    let kind: String
     private let json: JSON
 
     /// - Parameters:
     ///   - number: the notification's number: see `NotificationNumbers`.
     ///   - token: the access token, by which the app finds the account to which the notification belongs. It is empty for the page, which gets
     /// the path to open instead.
-    init(_ notice: ShownNotification, number: UInt64, token: String, _ entities: Entities, in language: Language) {
-        kind = notice.notification.kind.apiName
+    init(
+        _ notice: ShownNotification, type: String, number: UInt64, token: String, _ entities: Entities,
+        in language: Language
+    ) {
         let icon = entities.avatar(of: notice.account)
         let name = notice.account.withHandle(Self.cut(notice.account.displayName ?? notice.account.handle.text, to: 40))
         let post = notice.status?.original.post
         let words = post.map {
             Self.summary(ofEventIn: $0, language)
-                ?? $0.details.body(of: $0.quote == nil ? $0.message : $0.ownText).visibleText
+                ?? $0.details.namingPDFs(
+                    after: $0.details.body(of: $0.quote == nil ? $0.details.message($0.shownText) : $0.shownText)
+                        .visibleText)
         }
         let siteMessage =
             entities.sources.decisions.decision(of: notice.notification)?.phrase
@@ -37,7 +39,7 @@ struct PushText {
         let (field, value) = token.isEmpty ? ("path", news?.path ?? Self.path(of: notice)) : ("access_token", token)
         json = [
             field: .string(value), "preferred_locale": .string(language.code),
-            "notification_id": .int(Int64(clamping: number)), "notification_type": .string(kind),
+            "notification_id": .int(Int64(clamping: number)), "notification_type": .string(type),
             "icon": .string(icon.utf8.count <= 400 ? icon : ""),
             "title": .string(title),
             "body": .string(
@@ -49,10 +51,10 @@ struct PushText {
 
     /// A long text must not push out an event's time, or its cancellation.
     private static func summary(ofEventIn post: PostContent, _ say: Language) -> String? {
-        guard let plan = post.details.event else { return nil }
+        guard let plan = post.details.shownEvent else { return post.details.news?.text(say) }
         let facts =
             plan.isCancelled ? [say("This event is cancelled.")] : [EventText(plan, say).time, plan.occasion.place]
-        return ([cut(post.details.eventTitle(in: post.ownText), to: 50)] + facts).joined(separator: "\n")
+        return ([cut(post.details.eventTitle(in: post.shownText), to: 50)] + facts).joined(separator: "\n")
     }
 
     private static func path(of notice: ShownNotification) -> String {

@@ -10,17 +10,17 @@ import TupleSpace
 /// Reads a new or edited post from a request, and fills in the user's defaults.
 struct DraftReader: APIPart {
     let parts: APIParts
-    var redrafts: EventRedrafts { microblog.events.redrafts }
 
     func draft(_ call: Call, _ user: SignedInUser) async throws -> Draft {
         let parameters = call.parameters
         let preferences = accounts.preferences(of: user.name)
+        let text = try ReturnedText(parameters.text("status") ?? "", quoting: try parameters.id("quoted_status_id"))
+        let isMarkdown = try Self.isMarkdown(parameters) || text.isMarkdown
         var draft = Draft(
-            message: call.context.origin.withLocalNames(
-                parameters.text("status") ?? "", isMarkdown: try Self.isMarkdown(parameters)),
+            message: call.context.origin.withLocalNames(text.words, isMarkdown: isMarkdown),
             topic: parameters["topic"],
             inReplyTo: try parameters.id("in_reply_to_id"))
-        draft.addressesParent = false
+        (draft.addressesParent, draft.labelledGroup) = (false, text.group)
         var isForMembers: Bool?
         if let name = parameters["visibility"], !name.isEmpty {
             guard let visibility = Visibility(rawValue: name) else {
@@ -41,8 +41,18 @@ struct DraftReader: APIPart {
         }
         draft.quotePolicy = try parameters.quotePolicy() ?? preferences.quotePolicy
         draft.quoted = try await quoted(call, by: user)
-        draft.details = try await details(call, user)
-        draft.details.isMembersOnly = Self.isLocalOnly(parameters) ?? isForMembers ?? posts.isForMembersByDefault(draft)
+        draft.details = try await details(call, user, event: text.occasion.map { EventPlan($0) })
+        for file in text.files where !draft.details.attachments.contains(where: { $0.id == file }) {
+            draft.details.attachments.append(try await pdf(file, of: user))
+        }
+        draft.details.isMarkdown = isMarkdown
+        draft.details.isMembersOnly =
+            text.isLocalOnly || Self.isLocalOnly(parameters) ?? isForMembers ?? posts.isForMembersByDefault(draft)
+        // The copy of a post for all members stays under its hashtags, and needs no right in their group.
+        if text.group == GroupID.everybody.text, draft.visibility != .direct {
+            (draft.labelledGroup, draft.details.isMembersOnly) = (nil, true)
+            if draft.visibility == .private { draft.visibility = .public }
+        }
         try checkMentions(of: draft, call)
         // If there is a warning but no message, the warning is the message.
         if draft.message.allSatisfy(\.isWhitespace), draft.details.attachments.isEmpty, draft.quoted == nil {
@@ -54,6 +64,14 @@ struct DraftReader: APIPart {
         let usual = preferences.language.flatMap(LanguageCodes.code) ?? PostLanguages.first(of: call.entities.languages)
         draft.details.language = draft.details.language ?? PostDetails.language(of: draft.message, usual: usual)
         return draft
+    }
+
+    /// A PDF of the post that the app copies.
+    private func pdf(_ id: TupleID, of user: SignedInUser) async throws -> AttachedPicture {
+        guard let record = try await pictures.image(id), record.owner == user.name, record.label != nil else {
+            throw BlogError(.invalid, "The file in the line with 📎 has expired, or is not yours. Remove that line.")
+        }
+        return AttachedPicture(id, record)
     }
 
     /// An app may list the ids of the accounts that its user means to mention.
@@ -69,17 +87,19 @@ struct DraftReader: APIPart {
         throw ResponseInstead(.json(refusal, status: .unprocessableContent))
     }
 
-    func details(_ call: Call, _ user: SignedInUser, replacing old: PostDetails? = nil) async throws
+    /// - Parameter event: the one that the app edits or copies.
+    func details(_ call: Call, _ user: SignedInUser, event: EventPlan?, replacing old: Poll? = nil) async throws
         -> PostDetails
     {
         var details = PostDetails()
         details.warning = call.parameters.text("spoiler_text") ?? ""
         details.isSensitive = call.parameters.flag("sensitive")
         details.language = call.parameters.language("language")
-        if let plan = try await event(call.parameters, replacing: old, by: user) {
-            details.question = .event(plan)
+        if let event {
+            try Self.checkOptionsOfEvent(call.parameters)
+            details.question = .event(event)
         } else {
-            details.question = try poll(call.parameters, replacing: old?.poll).map { .poll($0) }
+            details.question = try poll(call.parameters, replacing: old).map { .poll($0) }
         }
         details.isMarkdown = try Self.isMarkdown(call.parameters)
         details.replyPolicy = try Self.replyPolicy(call.parameters)
@@ -156,17 +176,13 @@ struct DraftReader: APIPart {
         return call.context.origin.address(ofQuoted: try await posts.quotable(id, by: user))
     }
 
-    /// The event that the app edits or re-drafts; nil for other posts. Apps offer only a few durations, so theirs is ignored.
-    private func event(_ parameters: Parameters, replacing old: PostDetails?, by user: SignedInUser) async throws
-        -> EventPlan?
-    {
+    /// Apps offer only a few durations, so theirs is ignored.
+    private static func checkOptionsOfEvent(_ parameters: Parameters) throws(BlogError) {
         let options = parameters.all("poll[options]").map(Parameters.line).filter { !$0.isEmpty }
-        guard let old else { return try await redrafts.plan(forOptions: options, by: user) }
-        guard let plan = old.event else { return nil }
-        guard options.isEmpty || EventAnswer.areTitles(options) && !parameters.flag("poll[multiple]") else {
+        let areAnswers = Languages.all.contains { EventAnswer.titles(in: $0) == options }
+        guard options.isEmpty || areAnswers && !parameters.flag("poll[multiple]") else {
             throw BlogError(.invalid, "The options of an event cannot change. Change its time or place on the site.")
         }
-        return plan
     }
 
     /// An app that edits a post sends the remaining time of its poll. An end that differs by fewer seconds than this is the same end.

@@ -32,7 +32,6 @@ struct ScheduledStatusRoutes: APIArea {
                     try await posts.reschedule(try call.id(), to: time, as: user), of: user.account))
         }
         routes.on(.delete, "\(path)/:id", needs: "write:statuses") { call, user in
-            try await posts.expectRedraft(ofScheduled: try call.id(), by: user)
             try await posts.cancel(scheduled: try call.id(), as: user)
             return call.respond([:])
         }

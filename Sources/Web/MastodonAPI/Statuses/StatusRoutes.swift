@@ -13,17 +13,11 @@ struct StatusRoutes: APIArea {
     func add(to routes: inout APIRoutes) {
         routes.on(.post, "/api/v1/statuses", needs: "write:statuses") { call, user in
             let (draft, key) = (try await drafts.draft(call, user), DraftReader.key(call, user))
-            let time = try await call.parameters.scheduledTime(view)
-            let mayLeave = DraftReader.isLocalOnly(call.parameters) == false
-            return try await posts.redrafting(draft, at: time, mayLeave: mayLeave, as: user) { draft in
-                guard let time else {
-                    let status = try await posts.publish(draft, as: user, key: key)
-                    if draft.details.event != nil { await drafts.redrafts.finish(for: user) }
-                    return call.respond(call.entities.status(status))
-                }
-                let later = try await posts.schedule(draft, at: time, as: user, key: key)
-                return call.respond(call.entities.scheduled(later, of: user.account))
+            guard let time = try await call.parameters.scheduledTime(view) else {
+                return call.respond(call.entities.status(try await posts.publish(draft, as: user, key: key)))
             }
+            let later = try await posts.schedule(draft, at: time, as: user, key: key)
+            return call.respond(call.entities.scheduled(later, of: user.account))
         }
         routes.onCached("/api/v1/statuses/:id") { call in
             call.respond(call.entities.status(try await timelines.status(try call.id(), for: call.reader)))
@@ -43,24 +37,18 @@ struct StatusRoutes: APIArea {
                 guard status.account.name == user.name else { throw BlogError.noPost }
                 try await posts.mark(status.original.id, .boost, false, as: user)
             } else {
-                if status.account.name == user.name {
-                    try await posts.expectRedraft(of: status.original.post, by: user)
-                    if let plan = status.original.post.details.event {
-                        try await drafts.redrafts.expect(plan, by: user)
-                    }
-                }
-                _ = try await posts.delete(id, as: user)
+                try await posts.remove(id, as: user)
             }
             // Return the deleted post with its source, for editing it anew. Its pictures are now only for their owner, and their addresses have a
             // key.
             return call.respond(
-                call.entities.status(status).adding(["text": .string(status.original.post.sourceForApps)]))
+                call.entities.status(status).adding(["text": source(of: status.original.post, for: user, call)]))
         }
         routes.on(.get, "/api/v1/statuses/:id/source", needs: "read:statuses") { call, user in
             let status = try await timelines.status(try call.id(), for: user.reader)
             let post = status.original.post
             return call.respond([
-                "id": .string(status.id.description), "text": .string(post.sourceForApps),
+                "id": .string(status.id.description), "text": source(of: post, for: user, call),
                 "spoiler_text": .string(post.details.warning),
                 "content_type": post.details.isMarkdown ? "text/markdown" : "text/plain",
             ])
@@ -117,18 +105,27 @@ struct StatusRoutes: APIArea {
         }
     }
 
+    private func source(of post: PostContent, for user: SignedInUser, _ call: Call) -> JSON {
+        .string(AppLines(post: post).source(posts.groupNames(of: user.name), origin: call.entities.origin))
+    }
+
     /// Apps send again what they have read, and that must not count as a change.
     private func edit(_ id: TupleID, _ call: Call, _ user: SignedInUser) async throws -> Status {
         let parameters = call.parameters
-        let old = try await timelines.status(id, for: user.reader).original.post.details
+        let post = try await timelines.status(id, for: user.reader).original.post
+        let (old, text) = (post.details, try ReturnedText(parameters.text("status") ?? "", editing: post))
         guard old.isMembersOnly || DraftReader.isLocalOnly(parameters) != true else {
             throw APIError.invalid("an edit cannot make a post 'local_only'. Delete it, and post it again")
         }
-        var details = try await drafts.details(call, user, replacing: old)
+        var details = try await drafts.details(call, user, event: old.event, replacing: old.poll)
+        // Apps do not know a PDF as an attachment, so they cannot list it.
+        for (place, file) in old.attachments.enumerated()
+        where file.label != nil && !details.attachments.contains(where: { $0.id == file.id }) {
+            details.attachments.insert(file, at: min(place, details.attachments.count))
+        }
         // Many clients send neither a format nor a language, so keep the old ones.
-        if parameters["content_type"] == nil { details.isMarkdown = old.isMarkdown }
-        let message = call.context.origin.withLocalNames(
-            parameters.text("status") ?? "", isMarkdown: details.isMarkdown)
+        if parameters["content_type"] == nil || text.isMarkdown { details.isMarkdown = old.isMarkdown }
+        let message = call.context.origin.withLocalNames(text.words, isMarkdown: details.isMarkdown)
         let shownLanguage = old.language ?? PostDetails.language(of: message) ?? PostLanguages.fallback
         if details.language == nil || parameters["language"] == shownLanguage { details.language = old.language }
         // Every post with a warning is shown as sensitive.

@@ -8,7 +8,6 @@ import TupleSpace
 /// The posts above and below a post.
 struct ThreadRoutes: APIArea {
     let parts: APIParts
-    private var unread: UnreadNotifications { notifications.unread }
 
     func add(to routes: inout APIRoutes) {
         routes.onCached("/api/v1/statuses/:id/context") { call in
@@ -20,7 +19,7 @@ struct ThreadRoutes: APIArea {
                 try? await timelines.readConversation(with: id, as: user)
             }
             if let user = call.user, user.session.scopes.allow("write:notifications") {
-                await unread.read(post: id, as: user)
+                await notifications.reading.open([id], as: user)
             }
             let refresh = ThreadRefresh(of: id, known: above.count + below.count, begin: clock.now)
             return call.respond(

@@ -1,18 +1,18 @@
-import StarlingCollections
 import TupleJSON
 import HTTPServer
 import Microblog
+import MicroblogHTTP
 import Synchronization
 import TupleSpace
 
 /// Sends news to all clients that follow a stream. Each event is written once for all clients that get the same text.
-package final class MastodonStreams: ServiceUser {
-    /// All listeners of the same stream who may see the same posts.
-    struct Audience: Hashable, Sendable {
+package final class MastodonStreams: ServiceUser, StreamRecipient {
+    struct Audience: StreamAudience {
         var stream: StreamName
         /// The user as whom they read, or nil if nobody is signed in.
         var reader: Reader?
 
+        var member: AccountName? { stream.owner }
         var hasAnnouncements: Bool { if case .user = stream { true } else { false } }
     }
 
@@ -28,64 +28,31 @@ package final class MastodonStreams: ServiceUser {
         func hear(_ event: inout StreamEvent) { outlet.send(label.map { event.message(on: $0) } ?? event.block) }
     }
 
-    /// Identifies a listener, so that it can be removed.
-    struct Place: Sendable {
-        fileprivate var audience: Audience
-        fileprivate var number: UInt64
-    }
-
-    private typealias Listeners = [Audience: [UInt64: Listener]]
-
-    private struct State {
-        var last: UInt64 = 0
-        var listeners: Listeners = [:]
-        /// Removed posts that will come back in another tuple.
-        var moving: Set<TupleID> = []
-    }
+    typealias Table = StreamTable<Audience, Listener>
+    private typealias Listeners = Table.Listeners
 
     let microblog: Microblog
     /// The routes render with these, too, so that both share one cache.
     let sources: EntitySources
-    private let state = Mutex(State())
+    let table = Table()
+    /// Removed posts that will come back in another tuple.
+    private let moving = Mutex<Set<TupleID>>([])
 
     package init(microblog: Microblog, caches: CacheSizes) {
         self.microblog = microblog
         sources = EntitySources(microblog: microblog, caches: caches)
     }
 
-    func add(_ listener: Listener, to audience: Audience) -> Place {
-        state.withLock { state in
-            state.last += 1
-            state.listeners[audience, default: [:]][state.last] = listener
-            return Place(audience: audience, number: state.last)
-        }
+    package func endAll() {
+        for listener in table.all.values.flatMap(\.values) { listener.outlet.finish() }
     }
 
-    func remove(_ place: Place) {
-        state.withLock { state in
-            state.listeners[place.audience]?[place.number] = nil
-            if state.listeners[place.audience]?.isEmpty ?? false { state.listeners[place.audience] = nil }
-        }
-    }
-
-    /// Runs until the task is cancelled.
-    package func run() async {
-        while !Task.isCancelled {
-            for await changes in view.changes() {
-                for change in changes { await tell(change) }
-            }
-            guard !Task.isCancelled else { return }
-            // This server missed some changes. End all streams: clients that connect again ask for the current state.
-            for listener in state.withLock({ $0.listeners }).values.flatMap(\.values) { listener.outlet.finish() }
-        }
-    }
-
-    private func tell(_ change: BlogChange) async {
-        let listeners = state.withLock { $0.listeners }
+    package func tell(_ change: BlogChange) async {
+        let listeners = table.all
         guard !listeners.isEmpty else { return }
         switch change {
         case .posted(let post):
-            let hasMoved = state.withLock { $0.moving.remove(post.id) != nil }
+            let hasMoved = moving.withLock { $0.remove(post.id) != nil }
             await tell(hasMoved ? "status.update" : "update", of: post.id, by: post.user, listeners)
             if hasMoved { return }
             if post.visibility == .direct {
@@ -99,7 +66,7 @@ package final class MastodonStreams: ServiceUser {
             await tell("update", of: id, by: name, listeners)
         case .removed(let id, let author, let readers):
             if notifications.hasMoved(id) {
-                state.withLock { _ = $0.moving.insert(id) }
+                moving.withLock { _ = $0.insert(id) }
                 return
             }
             // Visitors see no remote posts in timelines.
@@ -116,20 +83,19 @@ package final class MastodonStreams: ServiceUser {
             await tell("status.update", of: quote, by: author, listeners)
         // The user has marked the conversation on another device.
         case .fact(.record(let record), _) where record.kind == .conversation:
-            await tellConversation(listeners) { name in
-                name == record.by ? try await timelines.conversation(markedBy: record) : nil
-            }
+            await tellConversation(table[record.by]) { _ in try await timelines.conversation(markedBy: record) }
         case .previewed(let posts):
             for (post, author) in posts { await tell("status.update", of: post, by: author, listeners) }
         case .announcement(let id): tell(announcement: id, listeners)
         case .fact(.record(let record), _) where record.kind == .announcementReaction: tell(reaction: record, listeners)
-        case .fact(.record(let record), _): tell(record, listeners)
+        case .fact(.record(let record), _): tell(record, table[record.by])
         case .fact, .reported: return
         case .notified(let name, _):
             // There are many notifications, and most of them are for people who follow no stream.
-            guard listeners.keys.contains(where: { $0.stream.notified == name }) else { return }
+            let own = table[name]
+            guard own.keys.contains(where: { $0.stream.notified == name }) else { return }
             for (name, notice) in await notifications.notices(causedBy: change) {
-                tell(notice, to: name, await notifications.numbers(of: name), listeners)
+                tell(notice, to: name, await notifications.numbers(of: name), own)
             }
         }
     }
@@ -157,6 +123,7 @@ package final class MastodonStreams: ServiceUser {
     private func tell(
         _ notice: ShownNotification, to name: AccountName, _ numbers: NotificationNumbers, _ listeners: Listeners
     ) {
+        guard AppTypes.usual.contains(notice.notification.kind) else { return }
         var events: [View: StreamEvent] = [:]
         for (audience, listeners) in listeners where audience.stream.notified == name {
             for listener in listeners.values {
@@ -227,19 +194,19 @@ package final class MastodonStreams: ServiceUser {
 
     /// - Parameter author: the person who wrote or boosted the post.
     private func tell(_ name: String, of id: TupleID, by author: AccountName, _ listeners: Listeners) async {
-        let wanting = listeners.filter { audience, _ in
-            // Apps also show a post in the notification of a mention.
-            if name == "status.update", case .user(let user, _) = audience.stream,
-                timelines.mentions(user, in: id)
-            {
-                return true
+        var pace = StreamDispatcher.Pace()
+        var wanting: [(Audience, [UInt64: Listener])] = []
+        for (audience, listeners) in listeners {
+            if isShown(id, by: author, to: audience) || name == "status.update" && isMentioned(audience, in: id) {
+                wanting.append((audience, listeners))
             }
-            return isShown(id, by: author, to: audience)
+            await pace.step()
         }
         guard !wanting.isEmpty else { return }
         var common = try? await timelines.status(id, for: nil)
         var events: [View: StreamEvent] = [:]
         for (audience, listeners) in wanting {
+            await pace.step()
             let own = audience.reader.flatMap { notifications.hasOwnView(of: id, $0) ? $0 : nil }
             var (status, reader) = (own == nil ? common : nil, own)
             if status == nil {
@@ -252,15 +219,22 @@ package final class MastodonStreams: ServiceUser {
             }
             guard let status, !status.isHidden(in: audience.stream.place) else { continue }
             let mayQuote = audience.reader.map { posts.mayQuote(id, $0.name) } ?? false
+            let hasPoll = status.original.post.results != nil
             let quotable = status.changed { $0.mayQuote = mayQuote }
             for listener in listeners.values {
-                var view = View(listener, reader: reader)
+                // Apps offer a vote only if the poll says that this reader has given none.
+                var view = View(listener, reader: hasPoll ? audience.reader : reader)
                 view.mayQuote = mayQuote
                 // Thousands of listeners may each have their own view of a large post.
                 if events.count >= 16, events[view] == nil { events.removeAll() }
                 listener.hear(&events[view, default: StreamEvent(name, entities(view).status(quotable))])
             }
         }
+    }
+
+    /// Apps also show a post in the notification of a mention.
+    private func isMentioned(_ audience: Audience, in id: TupleID) -> Bool {
+        if case .user(let name, _) = audience.stream { timelines.mentions(name, in: id) } else { false }
     }
 
     private func isShown(_ id: TupleID, by author: AccountName, to audience: Audience) -> Bool {

@@ -46,6 +46,14 @@ enum StreamName: Hashable, Sendable {
         }
     }
 
+    /// Nil for the streams that everybody shares.
+    var owner: AccountName? {
+        switch self {
+        case .user(let name, _), .notifications(let name), .list(_, let name), .direct(let name): name
+        case .everybody, .hashtag: nil
+        }
+    }
+
     /// The user whose notifications are part of the stream.
     var notified: AccountName? {
         switch self {

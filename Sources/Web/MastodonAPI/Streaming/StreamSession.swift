@@ -14,7 +14,7 @@ struct StreamSession: APIPart {
     private let outlet: StreamOutlet
 
     private struct Followed {
-        var place: MastodonStreams.Place
+        var place: MastodonStreams.Table.Place
         /// Each stream costs time for each post, so it counts as an open request. The first one uses the connection's ticket, and has none here.
         var ticket: OpenRequests.Ticket?
     }
@@ -36,7 +36,7 @@ struct StreamSession: APIPart {
     func listen(beginningWith name: String?) async {
         // The keys are the names that the client gets with each event.
         var following: [[String]: Followed] = [:]
-        defer { for followed in following.values { streams.remove(followed.place) } }
+        defer { for followed in following.values { streams.table.remove(followed.place) } }
         if let name { follow(name, tag: call.parameters["tag"], list: call.parameters["list"], true, &following) }
         for await message in socket.messages {
             // Ignore messages that are not JSON or have an unknown type, as Mastodon's server does.
@@ -55,7 +55,9 @@ struct StreamSession: APIPart {
     ) {
         let label = [name] + [name.hasPrefix("hashtag") ? tag : nil, name == "list" ? list : nil].compactMap { $0 }
         // End the stream before the name is checked, because the list may have been deleted since.
-        if !isWanted, let followed = following.removeValue(forKey: label) { return streams.remove(followed.place) }
+        if !isWanted, let followed = following.removeValue(forKey: label) {
+            return streams.table.remove(followed.place)
+        }
         do {
             let stream = try StreamName(name, tag: tag, list: list, for: call, relationships)
             guard isWanted, following[label] == nil else { return }
@@ -66,7 +68,7 @@ struct StreamSession: APIPart {
             }
             let ticket: OpenRequests.Ticket? =
                 try following.isEmpty ? nil : openRequests.enter(.stream, for: call.context.caller.name)
-            let place = streams.add(
+            let place = streams.table.add(
                 .init(
                     label: label, origin: call.entities.origin, knowsBlur: call.entities.knowsBlur, outlet: outlet),
                 to: .init(stream: stream, reader: call.reader))

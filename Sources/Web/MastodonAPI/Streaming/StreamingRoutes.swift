@@ -44,10 +44,10 @@ struct StreamingRoutes: APIArea {
             // A line for a comment ends with one newline. Two would end an event, which some clients then fail to read.
             let thump = Array(":thump\n".utf8)
             outlet.send(thump)
-            let place = streams.add(
+            let place = streams.table.add(
                 .init(origin: call.entities.origin, knowsBlur: call.entities.knowsBlur, outlet: outlet),
                 to: .init(stream: stream, reader: call.reader))
-            defer { streams.remove(place) }
+            defer { streams.table.remove(place) }
             let beating = Task {
                 _ = try? await ticket.run(on: call.context.connection) { () async throws -> Void in
                     while true {

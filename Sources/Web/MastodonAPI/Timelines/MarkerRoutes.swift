@@ -18,11 +18,13 @@ struct MarkerRoutes: APIArea {
         routes.on(.post, "/api/v1/markers", needs: "write:statuses") { call, user in
             var markers: [Marker] = []
             for timeline in Marker.Timeline.allCases {
-                guard var last = try call.parameters.id("\(timeline.rawValue)[last_read_id]") else { continue }
-                if timeline == .notifications {
-                    last = await notifications.numbers(of: user.name).lastID(upTo: last.rawValue).tuple
+                guard let last = try call.parameters.id("\(timeline.rawValue)[last_read_id]") else { continue }
+                switch timeline {
+                case .home: markers.append(try await notifications.reading.seeHome(upTo: last, as: user))
+                case .notifications:
+                    let id = await notifications.numbers(of: user.name).lastID(upTo: last.rawValue)
+                    markers.append(try await notifications.setMarker(timeline, to: id.tuple, as: user))
                 }
-                markers.append(try await notifications.setMarker(timeline, to: last, as: user))
             }
             return call.respond(await json(markers, of: user, call))
         }

@@ -34,6 +34,8 @@ package enum PagePath {
 
     package static func id(ofPost id: TupleID) -> String { "/posts/\(id)" }
 
+    /// Ice Cubes takes an address that ends in a number for a post, and never opens its page.
+    package static func answers(to event: TupleID) -> String { "/events/\(event)/answers" }
     package static func event(_ id: TupleID) -> String { "/events/\(id)" }
 
     package static func group(_ id: GroupID) -> String { "/groups/\(PercentCoding.encode(id.text))" }

@@ -16,14 +16,14 @@ extension GatewayLimits {
 package struct UploadedFile: Sendable {
     package var fileName: String
     package fileprivate(set) var isEmpty = true
-    /// The first 12 bytes, which tell the kind of file.
+    /// The first bytes, which tell the kind of file.
     fileprivate(set) var beginning: [UInt8] = []
     /// Nil also if the file is larger than its kind may be. The rest of the form is still there.
     package fileprivate(set) var content: TemporaryFile?
     /// Counts the file's bytes against the limits of uploads, as long as this file exists.
     fileprivate let request: UploadSpace.Request?
 
-    package var isVideoOrSound: Bool { PictureFile.isVideoOrSound(beginning: beginning) }
+    package var isVideoOrSound: Bool { PictureFile.isVideoOrSound(beginning: Array(beginning.prefix(12))) }
 }
 
 extension Parameters {
@@ -103,7 +103,9 @@ private struct FormWithFiles {
     }
 
     private mutating func add(_ content: ArraySlice<UInt8>, to name: String) throws {
-        if let known = files[name]?.beginning.count, known < 12 { files[name]?.beginning += content.prefix(12 - known) }
+        if let known = files[name]?.beginning.count, known < PDFFiles.headerBytes {
+            files[name]?.beginning += content.prefix(PDFFiles.headerBytes - known)
+        }
         guard let request, let file = files[name] else {
             files[name]?.isEmpty = false
             return

@@ -1,3 +1,4 @@
+import RichText
 import HTMLTemplates
 import Localization
 import Microblog
@@ -18,9 +19,9 @@ package struct EventText {
 
     /// Such as `Sunday, Mar 28, 2027, 19:00 – 21:00`.
     package var time: String {
-        guard let end = plan.end else { return dayAndClock(plan.start) }
+        guard let end = plan.end else { return plan.start.words(say) }
         let isSameDay = end.local.dayNumber == plan.start.local.dayNumber
-        return "\(dayAndClock(plan.start)) – \(isSameDay ? clock(end) : dayAndClock(end))"
+        return "\(plan.start.words(say)) – \(isSameDay ? end.clock : end.words(say))"
     }
 
     /// Such as `Berlin, UTC+2`. It has both offsets if the clocks change during the event.
@@ -32,37 +33,25 @@ package struct EventText {
         return "\(city.replacing("_", with: " ")), \(plan.start.offsetText)\(later ?? "")"
     }
 
+    /// The place with its links, mentions and hashtags, like the post's text. It is empty if the event has none.
+    package func place(_ renderer: TextHTML) -> HTML { renderer.line(FormattedText(plain: plan.occasion.place)) }
+
     /// The paragraph that follows the author's text for readers who do not know events.
-    package static func paragraph(of details: PostDetails) -> HTML {
-        details.event.map { EventText($0, language(of: details)).html } ?? ""
+    package static func paragraph(of details: PostDetails, _ renderer: TextHTML) -> HTML {
+        guard let plan = details.shownEvent else { return "" }
+        return "<p>\(EventText(plan, language(of: details)).lines(renderer).joined(separator: "<br>"))</p>"
     }
 
-    private var html: HTML {
-        let cancelled: HTML = plan.isCancelled ? "<strong>\(say("This event is cancelled."))</strong><br>" : ""
-        let place: HTML = plan.occasion.place.isEmpty ? "" : "<br>📍 \(plan.occasion.place)"
-        return "<p>\(cancelled)📅 \(time) (\(zone))\(place)</p>"
+    /// The lines of that paragraph.
+    package func lines(_ renderer: TextHTML) -> [HTML] {
+        var lines: [HTML] = plan.isCancelled ? ["<strong>\(say("This event is cancelled."))</strong>"] : []
+        lines.append("📅 \(time) (\(zone))")
+        if !plan.occasion.place.isEmpty { lines.append("📍 \(place(renderer))") }
+        return lines
     }
 
-    /// Tells the users of apps that this poll is not secret.
-    package static func notice(of details: PostDetails, in post: TupleID, origin: String) -> HTML {
-        guard details.event != nil else { return "" }
-        let (say, url) = (language(of: details), origin + PagePath.event(post))
-        return "<p>\(say("Answers show names.")) <a href=\"\(url)\">\(say("See all answers, or change yours"))</a></p>"
-    }
-
-    private func clock(_ time: EventTime) -> String { String(time.localText.suffix(5)) }
-
-    private func dayAndClock(_ time: EventTime) -> String {
-        let (date, clock) = (say.date(time.local), clock(time))
-        // 1970 began with a Thursday.
-        return switch time.local.dayNumber % 7 {
-        case 0: say("Thursday, \(date), \(clock)")
-        case 1: say("Friday, \(date), \(clock)")
-        case 2: say("Saturday, \(date), \(clock)")
-        case 3: say("Sunday, \(date), \(clock)")
-        case 4: say("Monday, \(date), \(clock)")
-        case 5: say("Tuesday, \(date), \(clock)")
-        default: say("Wednesday, \(date), \(clock)")
-        }
+    /// The text that apps make of these lines. A mention has lost its host there.
+    package func linesInApps(mentioning people: [Account]) -> [String] {
+        lines(TextHTML(origin: "", people: people)).map { HTMLText.unescaped($0.markup.replacing(/<[^>]*>/, with: "")) }
     }
 }

@@ -99,7 +99,7 @@ extension TextHTML {
     ) -> HTML {
         let renderer = TextHTML(origin: origin, people: post.mentioned)
         var html = renderer.html(of: body, showsQuote: post.quote != nil)
-        html += EventText.paragraph(of: post.details)
+        html += EventText.paragraph(of: post.details, renderer)
         // Readers who know quotes hide this paragraph.
         if post.remote == nil, let quote = post.quote, quote.isReadable || quotedPage != nil {
             let address = quotedPage ?? origin + PagePath.post(quote.post, by: quote.author)

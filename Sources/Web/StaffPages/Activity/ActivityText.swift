@@ -76,6 +76,8 @@ enum ActivityText {
         case "restore the site": return say("\(who) restored a backup")
         case "mail" where record.detail == "test": return say("\(who) sent a test mail")
         case "mail" where record.detail == "clear": return say("\(who) cleared the mails that were given up")
+        case "mail texts" where record.detail == "on": return say("\(who) allowed the texts of posts in mails")
+        case "mail texts": return say("\(who) kept the texts of posts out of mails")
         case "mail": return say("\(who) changed the mail server")
         case "restore deleted posts": return say("\(who) brought deleted posts back after a restore")
         case "reopen the site": return say("\(who) opened the site after a restore")

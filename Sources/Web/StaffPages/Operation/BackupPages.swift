@@ -40,11 +40,15 @@ struct BackupPages: PageArea {
         let (say, service) = (viewer.say, backups)
         let (backup, plan) = (try await service.last(), try await service.plan())
         let age = BackupAge(backup, plan, now: clock.now)
+        let problem = try await site.backupProblem()
         var view = BackupsView(
             frame: await frames.frame(say("Backups"), at: Self.path, viewer), tabs: adminTabs.tabs(.backups, viewer),
             problem: outcome.problem, age: age.label(say), isOld: age.isOld, backup: backup,
-            failure: try await site.backupProblem()?.text, isWorking: service.isWorking,
+            failure: problem?.concernsLog == false ? problem?.text : nil, isWorking: service.isWorking,
             risk: Self.risk(await cluster.snapshot(), say))
+        view.logFailure = problem?.concernsLog == true ? problem?.text : nil
+        view.copiesLog = logCopy.isCurrent && view.logFailure == nil
+        view.isDegraded = age.isOld || view.logFailure != nil
         view.isLost = try await site.lostBackup() != nil
         view.isUnchecked = backup.map { $0.keeper?.canCheck != true } ?? false
         if let store = service.store {
@@ -63,6 +67,9 @@ struct BackupPages: PageArea {
         }
         let actions = try await restoring.undoneActions()
         view.awaitsAdmin = try await restoring.stage() == .awaitsAdmin
+        if let restore = try await restoring.lastRestore(), view.awaitsAdmin || clock.now < restore.time + .days(30) {
+            view.restore = restore.reach.sentences.map { say($0) }.joined(separator: " ")
+        }
         view.refused = actions.filter { $0.kind == .refusedRecord }.map { BackupsView.Undone($0, say).text }
         view.hasUndone = !actions.isEmpty
         if view.hasUndone { view.hasWithheld = try await posts.hasWithheld() }
@@ -249,6 +256,7 @@ struct BackupsView: FramedView {
                 case .policy:
                     say("The policy of this space had changed: \(action.detail.isEmpty ? "*" : action.detail)")
                 case .topicRights: say("The rights of this topic had changed: \(action.detail)")
+                case .deletedGroup: say("This group was deleted later, and is back: \(action.detail)")
                 case .personalChoices: say("Follows or privacy settings of \(name) had changed")
                 case .endedLinks: say("Invitations and links that no longer work: \(count)")
                 }
@@ -263,6 +271,12 @@ struct BackupsView: FramedView {
     var backup: Backup?
     /// Why the last attempt to make a backup failed.
     var failure: String?
+    /// Why the copy of the log is behind.
+    var logFailure: String?
+    var copiesLog = false
+    var isDegraded = false
+    /// Says until when a recent restore knows the site.
+    var restore: String?
     var isWorking: Bool
     /// Says what the loss of a server would cost.
     var risk: String

@@ -22,6 +22,10 @@ struct MailServerPages: PageArea {
             try await mail.sendTest(to: form["address"] ?? "", in: say, by: admin)
             return say("The mail server has accepted the test mail.")
         }
+        onMailServerForm(&routes, "\(path)/texts") { admin, form, say in
+            try await mail.setTexts(form["texts"] == "on" ? .on : .off, by: admin)
+            return say("Saved")
+        }
         onMailServerForm(&routes, "\(path)/clear") { admin, _, say in
             try await mail.clearFailures(by: admin)
             return say("Saved")
@@ -75,7 +79,7 @@ struct MailServerPages: PageArea {
         let view = MailServerView(
             frame: await frames.frame(say("E-mail"), at: AdminPage.mail.rawValue, viewer),
             tabs: adminTabs.tabs(.mail, viewer), problem: outcome.problem, isOn: overview.settings != nil,
-            host: server.host,
+            hasTexts: try await mail.texts() == .on, host: server.host,
             port: server.port == server.security.defaultPort ? "" : String(server.port),
             securities: securities.map { Choice(value: $0.0.rawValue, label: $0.1, isChosen: $0.0 == server.security) },
             login: server.user, hasPassword: !server.user.isEmpty, sender: overview.settings?.sender ?? "",
@@ -97,6 +101,7 @@ struct MailServerView: FramedView {
     var tabs: [PageTab]
     var problem: String?
     var isOn: Bool
+    var hasTexts: Bool
     var host: String
     var port: String
     var securities: [Choice]

@@ -8,6 +8,9 @@ import WebPages
 
 /// The pages that restore a backup on a new server.
 struct RestorePages: PageArea {
+    /// Before the name of a backup, it chooses the end of that backup's history. No file's name has a slash.
+    private static let endPrefix = "latest/"
+
     let parts: PageParts
 
     /// Lets the admin of a new server restore a backup instead of making the first account.
@@ -22,7 +25,18 @@ struct RestorePages: PageArea {
             let fields = try await Parameters.read(context)
             let viewer = try await viewers.viewer(context, sending: fields)
             return try await restoreForm(context, viewer, secret: fields["secret"] ?? "") {
-                if let name = fields["backup"] { try await backups.beginRestore(of: name) }
+                guard let choice = fields["backup"] else { return }
+                let replays = choice.hasPrefix(Self.endPrefix)
+                var goal = replays ? RestoreGoal.latest : .backup
+                if let until = fields["until"], !until.isEmpty {
+                    guard let time = RestoreGoal(until: until) else {
+                        throw BlogError(.invalid, "Write the time like this: 2027-01-31 19:30")
+                    }
+                    goal = time
+                    try await check(goal)
+                }
+                try await backups.beginRestore(
+                    of: String(choice.dropFirst(replays ? Self.endPrefix.count : 0)), to: goal)
             }
         }
     }
@@ -57,20 +71,49 @@ struct RestorePages: PageArea {
                 saved.isEmpty
                     ? say("There is no backup in \(backups.store?.place ?? "")")
                     : say(
-                        "Everything will be as it was when the backup was made, and people stay signed in. What is on this server now will be lost."
+                        "Everything will be as it was at the time that you choose, and people stay signed in. What is on this server now will be lost."
                     )
             ]
             if saved.isEmpty {
                 form.button = nil
             } else {
-                var field = FormPage.Field(name: "backup", label: say("Backup"))
-                field.choices = saved.reversed().map { .init(value: $0.name, label: $0.name) }
-                form.fields.append(field)
+                form.fields += try await choices(among: saved, say)
             }
             try await body()
             guard [.working, .restarting].contains(backups.restoreState) else { return .form(form) }
             return .redirect("/setup/restore")
         } catch { return try .refused(form, error) }
+    }
+
+    /// Refuses a time at once that the restore would refuse only after it has read the backups.
+    private func check(_ goal: RestoreGoal) async throws {
+        guard case .time(let time) = goal, let last = try await backups.histories().first?.time else { return }
+        // Only the names that servers give tell when a backup was made.
+        let first = try await backups.saved().map { SavedBackup.time(ofName: $0.name) ?? .epoch }.min() ?? .epoch
+        guard time < first || time > last else { return }
+        let (from, to) = (Decision.text(ofTime: first + .seconds(59)), Decision.text(ofTime: last))
+        throw BlogError(.invalid, "Choose a time between \(from) and \(to).")
+    }
+
+    /// The newest state comes first.
+    private func choices(among saved: [SavedBackup], _ say: Language) async throws -> [FormPage.Field] {
+        var field = FormPage.Field(name: "backup", label: say("Backup"))
+        field.choices =
+            try await backups.histories().map { end in
+                let (time, began) = (Decision.text(ofTime: end.time), Decision.text(ofTime: end.history.began))
+                let label =
+                    end.history.began == .epoch
+                    ? say("Until \(time) (everything)") : say("Until \(time) (everything, as restored on \(began))")
+                return .init(value: Self.endPrefix + end.backup, label: label)
+            } + saved.reversed().map { .init(value: $0.name, label: $0.name) }
+        let hint = say(
+            "Only to undo a mistake. Later suspensions, deletions of posts and changes of passwords still hold.")
+        return [
+            field,
+            .init(
+                name: "until", label: say("Go back to this minute (UTC)"), type: "datetime-local", hint: hint,
+                isRequired: false),
+        ]
     }
 
     /// The page that waits for the end of a restore; nil if there is none.

@@ -57,6 +57,12 @@ struct OverviewPages: PageArea {
             .init(AdminPage.storage.rawValue, say("Storage"), storage.text, isWarning: storage.isLow),
             .init(AdminPage.backups.rawValue, say("Last backup"), last, isWarning: age.isOld),
         ]
+        if try await site.backupProblem()?.concernsLog == true {
+            lines.insert(
+                .init(
+                    AdminPage.backups.rawValue, say("Backups"), say("The latest changes are not copied"),
+                    isWarning: true), at: 0)
+        }
         if let obstacle = await pictures.checkVideo() {
             lines.append(.init(AdminPage.storage.rawValue, say("Video"), say(obstacle.phrase), isWarning: true))
         }

@@ -49,24 +49,3 @@ struct AccessView: FramedView {
     var problem: String?
     var options: [Option]
 }
-
-extension SiteAccess {
-    func label(_ say: Language) -> String {
-        switch self {
-        case .open: say("Open site")
-        case .members: say("Members only by default")
-        case .closed: say("Closed site")
-        }
-    }
-
-    fileprivate func hint(_ say: Language) -> String {
-        switch self {
-        case .open: say("Visitors see profiles and public posts. Authors can limit a post to members.")
-        case .members:
-            say(
-                "New posts are for members, unless their authors choose “Everybody”. Visitors still see profiles and public posts."
-            )
-        case .closed: say("Visitors see only the name, the rules and the sign-in. Federation must be off.")
-        }
-    }
-}

@@ -30,7 +30,7 @@ struct InvitationPages: PageArea {
                 let say = context.language
                 return FlashMessage(
                     say("Here is your link. Copy it now, because it is not stored."),
-                    secret: "\(context.origin.baseURL)/signup?invitation=\(code)")
+                    secret: context.origin.baseURL + PagePath.invitation(code))
             }
         }
         routes.on(.post, "/admin/invitations/:id/take-back") { context in
@@ -128,7 +128,7 @@ struct InvitationsView: FramedView {
 
         init(_ invitation: Invitation, isGood: Bool, isOwn: Bool, _ origin: String, _ say: Language) {
             id = invitation.id.description
-            link = isGood ? invitation.code.map { "\(origin)/signup?invitation=\($0)" } : nil
+            link = isGood ? invitation.code.map { origin + PagePath.invitation($0) } : nil
             let role = invitation.role == .user ? "" : " (\(invitation.role.label(say)))"
             heading = (invitation.note.isEmpty ? say("No note") : invitation.note) + role
             let date = say.date(invitation.end)

@@ -53,7 +53,9 @@ extension AdminPage {
             .reports: say("Community"), .site: say("This site"), .federation: say("Other instances"),
             .mail: say("Operation"),
         ]
-        return allCases.filter { $0.isForModerators || viewer.user?.role == .admin }.map { page in
+        // Groups have replaced the rights of topics, so only their page leads there.
+        let listed = allCases.filter { $0 != .topics || $0 == current }
+        return listed.filter { $0.isForModerators || viewer.user?.role == .admin }.map { page in
             let count = [.reports: reports, .spam: held][page] ?? 0
             return PageTab(
                 url: page.rawValue, label: page.label(viewer.say), isCurrent: page == current,

@@ -91,7 +91,7 @@ struct Feed: Sendable {
     }
 
     private func html(of picture: ShownPicture) -> HTML {
-        let (url, description) = (origin + picture.address, picture.image.description)
+        let (url, description) = (origin + picture.address, picture.image.label?.line ?? picture.image.description)
         // Feed readers without a player show the link.
         let link: HTML = "<a href=\"\(url)\">\(description.isEmpty ? url : description)</a>"
         return switch picture.kind.traits.presentation {

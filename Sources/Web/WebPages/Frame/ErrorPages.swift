@@ -4,6 +4,7 @@ import HTTPServer
 import Localization
 import Microblog
 import MicroblogHTTP
+import TupleSpace
 
 /// The pages that show errors.
 package struct ErrorPages: PagePart {
@@ -20,11 +21,32 @@ package struct ErrorPages: PagePart {
         if error.status == .serviceUnavailable, let refusal = blogView.state.refusal {
             return await unavailablePage(refusal, status, viewer, context)
         }
+        if error.status == .notFound, viewer.hasAccounts, viewer.user == nil, Self.asksForPost(context) {
+            return await signInOffer(viewer, context)
+        }
         let (heading, paragraphs) = Self.explanation(error, status, viewer.say)
         let view = ErrorView(
             frame: await frames.frame(heading, at: "/", viewer), status: error.status.code, heading: heading,
             paragraphs: paragraphs)
         return .page(view, template: "error", status: error.status)
+    }
+
+    private static func asksForPost(_ context: RequestContext) -> Bool {
+        let parts = context.path.split(separator: "/").map(String.init)
+        guard [.get, .head].contains(context.request.method), let first = parts.first else { return false }
+        return (first.hasPrefix("@") || first.hasPrefix("%40") || ["posts", "events", "users", "ap"].contains(first))
+            && parts.dropFirst().contains { TupleID($0) != nil }
+    }
+
+    /// The page depends only on the address, so it does not tell whether the post exists.
+    private func signInOffer(_ viewer: Viewer, _ context: RequestContext) async -> Response {
+        let say = viewer.say
+        let heading = say("Sign in to continue")
+        let frame = await frames.frame(heading, at: WayBack.address(context), viewer)
+        let view = ErrorView(
+            frame: frame, status: 404, heading: heading,
+            paragraphs: [say("If there is a post at this address, it is not public.")], signIn: frame.signIn)
+        return .page(view, template: "error", status: .notFound)
     }
 
     /// The page of a server that may not show its view of the site.
@@ -55,6 +77,8 @@ package struct ErrorPages: PagePart {
             return (say("There is nothing here"), [say("The link may be wrong, or what was here has been deleted.")])
         case .serviceUnavailable where error.code == "awaits-restore":
             return (say("This site will be back soon"), [message])
+        case .serviceUnavailable where error.code == "awaits-admin":
+            return (say("There is nothing here"), [message])
         case .serviceUnavailable where status.leader == nil || error.code == "no-leader":
             let voters = status.voters
             let (reachable, needed) = (voters.count(where: \.isReachable), voters.count / 2 + 1)
@@ -90,4 +114,6 @@ struct ErrorView: FramedView {
     var paragraphs: [String]
     /// The address at which the reader can try again; nil to lead to the posts.
     var retry: String?
+    /// The address of the sign-in page, if signing in may help.
+    var signIn: String?
 }

@@ -1,3 +1,5 @@
+import WebBasics
+import MicroblogHTTP
 import TupleSpace
 import HTTPServer
 import ClusterStatus
@@ -31,23 +33,46 @@ package struct FirstStepsGuide: PagePart {
     package func view(after last: FirstStep? = nil, _ user: SignedInUser, _ say: Language) async throws -> GuideView? {
         let (status, all) = (await cluster.snapshot(), FirstStep.allCases)
         let skipped = try await site.skippedSteps()
+        let group = groups.groups(of: user).filter { $0.isOwner && $0.id != .everybody }.max {
+            $0.memberCount < $1.memberCount
+        }
         var open: [FirstStep] = []
         for step in all where !skipped.contains(step) {
-            if try await isOpen(step, for: user, status) { open.append(step) }
+            if try await isOpen(step, for: user, group, status) { open.append(step) }
         }
         let later = last == nil ? all[...] : all.drop { $0 != last }.dropFirst()
-        let steps = later.filter(open.contains).map { GuideView.Step($0, servers: status.members.count, say) }
+        let steps = later.filter(open.contains).map {
+            GuideView.Step($0, servers: status.members.count, group: group?.id, say)
+        }
         let done = all.count - open.count
-        return steps.first.map { GuideView(progress: say("\(done) of \(all.count) done"), next: $0, steps: steps) }
+        let further = steps.filter { !$0.isEssential }
+        return steps.first.map {
+            GuideView(
+                progress: say("\(done) of \(all.count) done"), next: $0, steps: steps.filter(\.isEssential),
+                furtherSteps: further, hasFurtherSteps: !further.isEmpty)
+        }
     }
 
-    private func isOpen(_ step: FirstStep, for user: SignedInUser, _ status: ClusterStatus) async throws -> Bool {
+    private func needsLink(_ group: BlogGroup?, _ user: SignedInUser) async -> Bool {
+        guard let group else { return true }
+        guard group.memberCount < 2 else { return false }
+        // The overview must work without a majority.
+        return (try? await accounts.groupLinks.links(of: group.id, for: user).isEmpty) ?? true
+    }
+
+    /// - Parameter group: the largest group that the user owns.
+    private func isOpen(_ step: FirstStep, for user: SignedInUser, _ group: BlogGroup?, _ status: ClusterStatus)
+        async throws -> Bool
+    {
         let (site, look) = (self.site.current, self.site.look)
         return switch step {
         case .name: site.name == Site.defaultName && site.description.isEmpty
         case .rules: site.rules.isEmpty
         case .about: site.about.isEmpty
         case .previews: !previews.isOn && !previews.isDecided
+        case .group: group == nil
+        case .link: await needsLink(group, user)
+        case .event: group.flatMap { events.usualZone(inTopic: $0.id.topic, for: user.reader) } == nil
         case .look: look.theme == nil && look.pictures.isEmpty
         case .announcement: announcements.counts(for: user.name).all == 0
         case .access: access.current == .open
@@ -73,9 +98,11 @@ package struct GuideView: Encodable, Sendable {
         var url: String
         /// The skip button's label for screen readers, which may read the buttons alone.
         var skip: String
+        var isEssential: Bool
 
-        init(_ step: FirstStep, servers: Int, _ say: Language) {
+        init(_ step: FirstStep, servers: Int, group: GroupID?, _ say: Language) {
             id = step.rawValue
+            isEssential = [.name, .group, .link, .event, .people].contains(step)
             switch step {
             case .name:
                 title = say("Name this place")
@@ -89,6 +116,18 @@ package struct GuideView: Encodable, Sendable {
                 title = say("Tell people more")
                 url = "/admin/site#about"
                 text = say("Describe your community, and check the privacy text.")
+            case .group:
+                title = say("Create a group")
+                url = "/groups/new"
+                text = say("A team or a choir gets its own posts and events.")
+            case .link:
+                title = say("Send the group’s link")
+                url = group.map { PagePath.group($0) + "/link" } ?? "/groups/new"
+                text = say("The link works for members, and lets newcomers create an account.")
+            case .event:
+                title = say("Plan the first event")
+                url = group.map { "/events/new?group=\(PercentCoding.encode($0.topic))" } ?? "/groups/new"
+                text = say("Members answer with one press, and get a reminder.")
             case .look:
                 title = say("Choose a colour and a logo")
                 url = AdminPage.appearance.rawValue
@@ -100,7 +139,7 @@ package struct GuideView: Encodable, Sendable {
             case .access:
                 title = say("Decide what visitors see")
                 url = AdminPage.access.rawValue
-                text = say("Posts can be for everybody, or for members only.")
+                text = say("Posts can be for all members, or for anyone on the Internet.")
             case .security:
                 title = say("Protect your account")
                 url = SettingsPage.security.rawValue
@@ -137,6 +176,9 @@ package struct GuideView: Encodable, Sendable {
     var progress: String
     var next: Step
     var steps: [Step]
+    /// The overview folds these steps.
+    var furtherSteps: [Step]
+    var hasFurtherSteps: Bool
     /// Whether the page is one form, which the way to the next step saves.
     var savesForm = false
 }

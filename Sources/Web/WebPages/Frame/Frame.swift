@@ -19,7 +19,7 @@ package struct Frame: Encodable, Sendable {
     }
 
     package enum Place: Sendable {
-        case home, groups, everyone, explore, compose, notifications, messages, bookmarks, likes, lists
+        case home, groups, events, everyone, explore, compose, notifications, messages, bookmarks, likes, lists
     }
 
     /// The signed-in user.
@@ -69,11 +69,13 @@ package struct Frame: Encodable, Sendable {
     var preview: LinkPreview?
     /// Whether search engines are asked to leave the page out.
     var isUnlisted = false
+    /// The image by which a browser without scripts reports the unread posts of this page.
+    package var seenURL: String?
     /// Whether the page needs `settings.css`.
     var hasSettingsStyle: Bool
-    /// The main links. Phones show them in the bar at the bottom, which has room for six.
+    /// The main links. Phones show them in the bar at the bottom, which has room for five.
     var tabs: [Tab]
-    /// Further links. Phones show the first one at the top, and the others in the user's menu.
+    /// Further links. Phones show the first two at the top, and the others in the user's menu.
     var moreTabs: [Tab]
     var reader: Reader?
     /// The address for signing in, or nil if the viewer is signed in or there are no accounts.

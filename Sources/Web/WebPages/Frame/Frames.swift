@@ -40,7 +40,8 @@ package struct Frames: PagePart {
         // The site's pictures need the view, too.
         if blogView.isServing { frame.show(site.look) }
         frame.scheme = viewer.preferences.scheme?.rawValue
-        frame.isInner = viewer.user != nil && !tabs.main.contains { $0.isCurrent && $0.url == path }
+        let isFirstPage = place == .everyone && path == "/"
+        frame.isInner = viewer.user != nil && !isFirstPage && !tabs.main.contains { $0.isCurrent && $0.url == path }
         frame.showsServers = !viewer.hasAccounts || viewer.user.map { $0.role == .admin } ?? true
         if frame.hasSettingsStyle { frame.guide = await guide.view(at: path, viewer) }
         frame.announcements = announcementViews.announcements(
@@ -57,7 +58,7 @@ package struct Frames: PagePart {
             Frame.Tab(url: url, icon: icon, label: label, isCurrent: place == current)
         }
         let current = place
-        let everyone = tab(.everyone, "/", "everyone", say("Everyone"))
+        let everyone = tab(.everyone, viewer.latestPostsPath, "everyone", say("Latest"))
         let explore = tab(.explore, "/explore", "search", say("Explore"))
         let compose = tab(.compose, "/compose", "new", say("New post"))
         guard let user = viewer.user else {
@@ -75,10 +76,11 @@ package struct Frames: PagePart {
         groups.news = Self.badge(unreadGroups(of: user), say)
         groups.id = "groups"
         let more = [
-            explore, tab(.bookmarks, "/bookmarks", "bookmark", say("Bookmarks")),
+            explore, tab(.events, "/events", "event", say("Events")), everyone,
+            tab(.bookmarks, "/bookmarks", "bookmark", say("Bookmarks")),
             tab(.likes, "/favourites", "like", say("Likes")), tab(.lists, "/lists", "list", say("Lists")),
         ]
-        return ([tab(.home, "/home", "home", say("Home")), groups, everyone, compose, notifications, messages], more)
+        return ([tab(.home, "/home", "home", say("Home")), groups, compose, notifications, messages], more)
     }
 
     /// The number of the user's groups that have unread posts.

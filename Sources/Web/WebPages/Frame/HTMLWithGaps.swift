@@ -7,7 +7,7 @@ struct HTMLWithGaps: Sendable {
     /// The raw value is the last letter of the placeholder.
     enum Gap: UInt8 {
         case token = 0x61
-        case back, next, message
+        case back, next, message, title
 
         /// The text with which the HTML is rendered. Escaping does not change it.
         var placeholder: String { HTMLWithGaps.mark + String(Unicode.Scalar(rawValue)) }

@@ -6,6 +6,8 @@ import WebBasics
 /// The paths to which several areas link.
 extension PagePath {
     static let followRequests = "/account/requests"
+    /// The list that visitors find at `/`.
+    static let latest = "/latest"
     static let appeal = "/login/appeal"
     static let suspendedData = "/login/data"
 
@@ -13,6 +15,8 @@ extension PagePath {
     static func status(_ status: Status) -> String {
         PagePath.post(status.original.id, by: status.original.account.handle)
     }
+
+    package static func invitation(_ code: String) -> String { "/signup?invitation=\(PercentCoding.encode(code))" }
 
     static func list(_ list: UserList) -> String { "/lists/\(list.id)" }
 

@@ -22,7 +22,7 @@ extension RequestContext {
     }
 
     /// The page of posts that the address asks for.
-    func statusPage() throws -> StatusPage {
+    func statusPage(limit: Int = GatewayLimits.postsPerTimeline) throws -> StatusPage {
         let query = try query(allowing: "before", "after")
         guard query["before"] == nil || query["after"] == nil else {
             throw APIError.malformed("either 'before' or 'after' can be given, not both")
@@ -32,7 +32,7 @@ extension RequestContext {
             guard let id = TupleID(text) else { throw .malformed("'\(name)' is a post's id") }
             return id
         }
-        return StatusPage(limit: GatewayLimits.postsPerPage, maxID: try id("before"), minID: try id("after"))
+        return StatusPage(limit: limit, maxID: try id("before"), minID: try id("after"))
     }
 
     var userAgent: String { request.headers[.userAgent] ?? "A browser" }

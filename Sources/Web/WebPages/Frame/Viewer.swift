@@ -63,3 +63,10 @@ struct UploadOptions: PagePart {
     /// Whether the later posts of a thread can have files.
     var threadsTakeFiles: Bool { site.offers(.filesInThreads) }
 }
+
+extension Viewer {
+    /// Whether `/` leads to Home. The demo's guest stays at the list of all posts, where those of programs appear.
+    var beginsOnHome: Bool { user != nil && hasAccounts }
+
+    var latestPostsPath: String { beginsOnHome ? PagePath.latest : "/" }
+}

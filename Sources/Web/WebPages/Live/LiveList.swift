@@ -4,7 +4,7 @@ import TupleSpace
 import WebBasics
 
 /// A list of posts on a page that is told about newer posts.
-enum LiveList: Sendable {
+enum LiveList: Hashable, Sendable {
     case home
     /// One of the reader's lists of people.
     case people(TupleID)
@@ -71,6 +71,21 @@ enum LiveList: Sendable {
                 throw .malformed("'list' is 'home', 'everyone', 'messages' or the id of a list of people")
             }
             self = .people(id)
+        }
+    }
+
+    /// Whether `countNewer` may count a new post or boost. It ignores the reader's filters.
+    /// - Parameter author: the person who wrote or boosted the post.
+    func contains(_ id: TupleID, by author: AccountName, for reader: Reader?, _ timelines: TimelineService) -> Bool {
+        switch self {
+        case .home: reader.map { timelines.isAtHome(id, by: author, for: $0.name) } ?? false
+        case .people(let list): timelines.contains(id, in: .list(list), for: reader)
+        case .group(let group): timelines.contains(id, in: .group(group), for: reader)
+        case .timeline(let timeline, let tab):
+            timelines.contains(id, in: tab?.selection(of: timeline) ?? timeline.selection, for: reader)
+        case .conversation(let post): timelines.isNewAnswer(id, to: post, for: reader)
+        case .messages(let conversation):
+            reader.map { timelines.countDirects(newerThan: id.previous, in: conversation, for: $0.name) > 0 } ?? false
         }
     }
 

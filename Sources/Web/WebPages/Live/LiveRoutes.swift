@@ -2,9 +2,8 @@ import HTTPServer
 import HTTPMessages
 import Localization
 import Microblog
-import StarlingCollections
+import MicroblogHTTP
 import TupleAPI
-import TupleJSON
 import TupleSpace
 
 /// Tells an open page how many new posts, notifications and reports there are. Each event is the current state and not
@@ -34,120 +33,77 @@ struct LiveRoutes: PageArea {
         guard context.request.method != .head else { return response }
 
         let ticket = try tuples.openRequests.enter(.stream, for: user?.name.text ?? context.caller.name)
-        response.body = context.streamBody { writer in
-            // Changes that arrive during a write lead to one further event, however many they are.
-            let (signals, source) = AsyncStream.makeStream(of: Signal.self, bufferingPolicy: .bufferingNewest(1))
-            let changes = blogView.changes()
-            source.yield(.change)
-            let listening = Task {
-                _ = try? await ticket.run(on: context.connection) {
-                    try await context.amongStreams {
-                        try await self.listen(to: changes, as: user) { signal in
-                            // A signal takes the place of the one that waits, so it must include it.
-                            var signal = signal
-                            while case .dropped(let older) = source.yield(signal), !signal.isSuperset(of: older) {
-                                signal.formUnion(older)
-                            }
-                        }
-                    }
-                }
-                source.finish()
-            }
-            defer { listening.cancel() }
-            var last = ""
-            for await signal in signals {
-                var text = last
-                if signal.contains(.change), let now = try? await news(list, after: newest, for: user) {
-                    text = now.text
-                }
-                // Heartbeats repeat the state, because the page's script cannot hear comments. A change that this reader may not see sends nothing.
-                // Otherwise it would reveal that others write to each other.
-                if !text.isEmpty, text != last || signal.contains(.heartbeat) {
-                    try await writer.write(Array("data: \(text)\n\n".utf8))
-                }
-                last = text
-                try await Task.sleep(for: Self.pause)
+        response.body = ResponseBody { writer in
+            let (page, pages) = (OpenPage(), parts.streams.pages)
+            let place = pages.add(page, to: .init(list: list, reader: user?.reader))
+            defer { pages.remove(place) }
+            page.markStale(LiveNumbers.all)
+            // The stream has no way to report an error. The browser connects again.
+            _ = try? await ticket.run(on: context.connection) {
+                try await context.amongStreams { try await serve(page, of: list, after: newest, to: user, writer) }
             }
         }
         return response
     }
 
-    private struct Signal: OptionSet {
-        let rawValue: UInt8
-        /// The numbers may have changed.
-        static let change = Signal(rawValue: 1)
-        /// The page must get an event, even if the numbers are the same.
-        static let heartbeat = Signal(rawValue: 2)
-    }
-
-    /// The pause between two events for one page.
+    /// The shortest time between two counts for one page.
     private static let pause = Duration.milliseconds(50)
 
-    /// Listens until the user is signed out, or the task is cancelled.
-    private func listen(
-        to changes: BoundedStream<[BlogChange]>, as user: SignedInUser?, _ signal: @escaping @Sendable (Signal) -> Void
-    ) async throws {
-        try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask {
-                for await changes in changes where changes.contains(where: { Self.isNews($0, for: user?.name) }) {
-                    signal(.change)
+    /// Writes events until the reader is signed out, the page's stream is ended, or the task is cancelled.
+    private func serve(
+        _ page: OpenPage, of list: LiveList?, after newest: TupleID, to user: SignedInUser?,
+        _ writer: any ResponseBodyWriter
+    )
+        async throws
+    {
+        var (sent, event) = (LiveNumbers(), [UInt8]())
+        // A count that fails is repeated with the next work.
+        var stale = LiveNumbers.Kinds()
+        var nextCount = ContinuousClock.now
+        for await _ in page.wakeUps {
+            // A flood of changes must not keep one page counting. The changes during this wait are counted together.
+            if .now < nextCount { try await Task.sleep(until: nextCount) }
+            let work = page.takeWork()
+            if work.needsSessionCheck, await !mayListen(user) { return }
+            stale.formUnion(work.stale)
+            stale.formUnion(work.lowered.filter { sent.counts[$0] ?? 0 > 0 })
+            var numbers = sent
+            if !stale.isEmpty {
+                if let counted = try? await count(stale, in: sent, of: list, after: newest, for: user) {
+                    (numbers, stale) = (counted, [])
                 }
+                nextCount = .now + Self.pause
             }
-            group.addTask { [heartbeat = tuples.heartbeat] in
-                while true {
-                    for _ in 0..<GatewayLimits.pageBeats {
-                        try await Task.sleep(for: heartbeat / GatewayLimits.pageBeats)
-                        signal(.heartbeat)
-                    }
-                    // No change reports a session that ended on another device, or a filter that has expired, so check
-                    // them here.
-                    if let user, await !sessions.isSignedIn(user) { return }
-                    if user == nil, access.isClosed { return }
-                    signal(.change)
-                }
-            }
-            // The first task that ends also ends the other.
-            try await group.next()
-            group.cancelAll()
+            // A change that this reader may not see sends nothing. Otherwise it would reveal that others write to each other.
+            let isNews = numbers != sent || event.isEmpty && stale.isEmpty
+            if isNews { (sent, event) = (numbers, numbers.event) }
+            // Heartbeats repeat the state, because the page's script cannot hear comments.
+            if isNews || work.needsHeartbeat && !event.isEmpty { try await writer.write(event) }
         }
     }
 
-    /// Whether the change can affect the numbers on the page.
-    private static func isNews(_ change: BlogChange, for name: AccountName?) -> Bool {
-        switch change {
-        case .posted, .removed, .fact(.boost, _), .fact(.reply, _), .reported: true
-        case .notified(let told, _): told == name
-        // The user read or cleared their notifications or messages, perhaps on another device.
-        case .fact(.record(let record), _):
-            [.marker, .conversation, .vote, .filter, .announcementRead].contains(record.kind) && record.by == name
-        case .fact(.favourite(let by, _, _), _), .fact(.bookmark(let by, _), _): by == name
-        case .fact(.cleared(let by, _), _), .fact(.dismissed(let by, _), _): by == name
-        case .announcement: name != nil
-        case .changed, .previewed, .fact: false
-        }
+    private func mayListen(_ user: SignedInUser?) async -> Bool {
+        guard let user else { return !access.isClosed }
+        return await sessions.isSignedIn(user)
     }
 
-    /// Counts the posts that are newer than the newest on the page, the unread notifications, conversations, groups and
-    /// announcements, and for moderators the open reports.
-    private func news(_ list: LiveList?, after newest: TupleID, for user: SignedInUser?) async throws -> JSON {
-        var news: [JSON.Member] = []
-        if let list {
-            news.append(
-                .init("posts", .count(try await list.countNewer(than: newest, for: user?.reader, accounts, timelines))))
+    private func count(
+        _ kinds: LiveNumbers.Kinds, in former: LiveNumbers, of list: LiveList?, after newest: TupleID,
+        for user: SignedInUser?
+    ) async throws -> LiveNumbers {
+        var numbers = former
+        for kind in kinds {
+            numbers.counts[kind] =
+                switch (kind, user) {
+                case (.posts, _): try await list?.countNewer(than: newest, for: user?.reader, accounts, timelines)
+                case (_, nil): nil
+                case (.notifications, let user?): await frames.unreadNotifications(of: user, upTo: 100)
+                case (.reports, let user?): user.role >= .moderator ? moderation.openReports(for: user) : nil
+                case (.messages, let user?): timelines.unreadConversations(of: user)
+                case (.groups, let user?): frames.unreadGroups(of: user)
+                case (.announcements, let user?): announcements.counts(for: user.name).unread
+                }
         }
-        if let user {
-            news.append(.init("notifications", .count(await frames.unreadNotifications(of: user, upTo: 100))))
-            if user.role >= .moderator {
-                news.append(.init("reports", .count(moderation.openReports(for: user))))
-            }
-            // Most people have no unread messages, and every event has this member.
-            let messages = timelines.unreadConversations(of: user)
-            if messages > 0 { news.append(.init("messages", .count(messages))) }
-            let groups = frames.unreadGroups(of: user)
-            if groups > 0 { news.append(.init("groups", .count(groups))) }
-            let unread = announcements.counts(for: user.name).unread
-            if unread > 0 { news.append(.init("announcements", .count(unread))) }
-        }
-        return .object(news)
+        return numbers
     }
 }

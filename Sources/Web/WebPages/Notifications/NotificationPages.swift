@@ -21,7 +21,7 @@ struct NotificationPages: PageArea {
         func label(_ say: Language) -> String { self == .all ? say("All") : say("Mentions") }
 
         var selection: NotificationSelection {
-            var selection = NotificationSelection()
+            var selection = NotificationSelection(for: .page)
             if self == .mentions { selection.kinds = SeenMentions.kinds }
             return selection
         }
@@ -59,7 +59,8 @@ struct NotificationPages: PageArea {
     private func notifications(
         _ tab: NotificationTab, _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser
     ) async throws -> Response {
-        let (wanted, say, service) = (try context.statusPage(), viewer.say, notifications)
+        let wanted = try context.statusPage(limit: GatewayLimits.postsPerPage)
+        let (say, service) = (viewer.say, notifications)
         let newest = service.newestNotification(of: user)
         let all = viewer.preferences.notifications
         var selection = tab.selection
@@ -77,9 +78,11 @@ struct NotificationPages: PageArea {
             case .mentions: await service.unread.readMentions(upTo: newest, among: all, as: user)
             }
         }
+        let posts = found.groups.compactMap(\.wholePost)
+        await seenReports.readUnreported(posts, context, as: user)
         let requests = relationships.requestCount(to: user.name)
         let held = isFirstPage ? try await peopleWithHeldNotifications(for: user, viewer) : []
-        let view = NotificationsView(
+        var view = NotificationsView(
             frame: await frames.frame(
                 tab == .all ? say("Notifications") : say("Mentions"), at: tab.rawValue, viewer, place: .notifications),
             tabs: NotificationTab.allCases.map {
@@ -91,6 +94,7 @@ struct NotificationPages: PageArea {
                 ? say("Nothing yet. You will see here who replies to you, likes your posts or follows you.")
                 : say("Nobody has mentioned you yet."),
             olderURL: try await address(of: tab, before: found.oldest, for: user))
+        view.frame.seenURL = seenReports.address(forGroupPostsAmong: posts, viewer)
         return .page(view, template: "notifications")
     }
 

@@ -146,20 +146,22 @@ extension ShownNotificationGroup {
         case .boost: say("boosted your post:")
         case .follow: say("followed you")
         case .followRequest: say("wants to follow you")
-        case .status: say("posted:")
-        case .update: say("edited a post that you boosted:")
+        case .status, .groupPost, .groupNews: say("posted:")
+        case .update:
+            status?.original.post.details.event == nil
+                ? say("edited a post that you boosted:") : say("changed an event:")
         case .quote: say("quoted your post:")
         case .quotedUpdate: say("edited a post that you quoted:")
         case .addedToCollection: say("added you to a collection:")
         case .collectionUpdate: say("changed a collection that includes you:")
         case .poll: say("made a poll that has ended:")
         case .eventChange:
-            status?.original.post.details.event?.isCancelled == true
+            status?.original.post.details.news?.change == .cancelled
                 ? say("cancelled an event:") : say("changed an event:")
         case .eventReminder: say("reminds you of an event:")
         case .report: say("reported:")
         // These have a sentence of their own.
-        case .severed, .undelivered, .accountNotice, .moderationWarning, .addedToGroup, .announcement: ""
+        case .severed, .undelivered, .accountNotice, .moderationWarning, .addedToGroup, .announcement, .eventGone: ""
         }
     }
 }
@@ -171,10 +173,10 @@ extension NotificationKind {
         case .favourite: "like"
         case .boost: "boost"
         case .follow, .followRequest, .addedToCollection, .collectionUpdate, .addedToGroup: "person"
-        case .status, .update, .announcement: "notifications"
+        case .status, .groupPost, .groupNews, .update, .announcement: "notifications"
         case .quote, .quotedUpdate: "quote"
         case .poll: "poll"
-        case .eventChange, .eventReminder: "notifications"
+        case .eventChange, .eventReminder, .eventGone: "notifications"
         case .report, .severed, .undelivered, .accountNotice, .moderationWarning: "warning"
         }
     }

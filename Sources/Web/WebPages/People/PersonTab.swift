@@ -5,7 +5,7 @@ import MicroblogHTTP
 import WebBasics
 
 /// The tabs of a person's page.
-enum PersonTab: Equatable, Sendable {
+enum PersonTab: Hashable, Sendable {
     case posts, replies, pictures
     /// The person's posts with a hashtag. The tab is only there if the address names it.
     case tagged(String)

@@ -60,7 +60,7 @@ struct ComposePages: PageArea {
             if PostTopic(form.topic).isGroup { audience = audience ?? .wholeGroup(viewer) }
             form.audiences = (audience ?? PostAudience(of: viewer)).choices(
                 isPrivate: isPrivate, staysHere: staysHere, viewer)
-            postForms.makePrivate(&form, unlessAllowedIn: parentGroup, viewer)
+            postForms.explainMessage(&form, unlessAllowedIn: parentGroup, viewer)
             if let id = query["visibility"].flatMap(GroupOption.id) { form.offer([.init(chosen: id, viewer.say)]) }
             // With this key, the form makes only one post, even if both servers receive it.
             if let key = query["key"], FormKey.isValid(key) { form.key = key }

@@ -16,10 +16,12 @@ struct DeletionPages: PageArea {
             let id = try context.postID()
             var answered: String?
             do {
-                let status = try await timelines.ownPost(context, user)
-                let post = status.original.post
+                let status = try await timelines.status(id, for: user.reader)
+                guard case .post(let post) = status.content else {
+                    throw BlogError(.notAllowed, "Only the author can delete a post.")
+                }
                 if !post.isParentGone { answered = post.parent.map { PagePath.post($0.post, by: $0.account.name) } }
-                try await posts.delete(status.id, canUndo: true, as: user)
+                try await posts.remove(id, canUndo: true, as: user)
             } catch let problem as BlogError where problem.kind == .notFound {
                 // The user may have pressed the button twice.
                 guard try await posts.canRestore(id, as: user) else { throw problem }

@@ -82,7 +82,8 @@ struct EditingPages: PageArea {
         let found = try await attachments.pictures(sent, of: user)
         form.pictures = found.pictures.map(\.view)
         form.problems = found.problems.map { say($0.sentence) }
-        form.pictureFields = PictureField.all(describedBy: found.descriptions)
+        form.pictureFields = PictureField.all(
+            describedBy: found.descriptions, refusals: found.refusals.mapValues { say($0.sentence) })
         form.hasPictures = !found.problems.isEmpty
         return found.pictures.map(\.image)
     }
@@ -165,7 +166,7 @@ struct EditingPages: PageArea {
                     pictures: details.attachments.map {
                         PostView.Picture(
                             pictures.shown($0, of: author.name, in: status.original.id, for: reader?.name))
-                    }, options: details.event?.lines ?? details.poll?.options ?? [])
+                    }, options: details.shownEvent?.lines ?? details.poll?.options ?? [])
             })
         return .page(view, template: "history")
     }

@@ -16,6 +16,8 @@ struct EnteredPost: Sendable {
         var text: String
         var pictures: [EnteredPicture] = []
         var descriptions: [Int: String]
+        /// The reasons why files were refused, by the numbers of their fields.
+        var refusals: [Int: String] = [:]
 
         /// Nil if the form has neither a text nor a file for this post.
         fileprivate init?(_ number: Int, _ form: Parameters) {
@@ -66,6 +68,8 @@ struct EnteredPost: Sendable {
     var pictures: [EnteredPicture] = []
     /// The descriptions of pictures that the server does not have, by the numbers of their fields.
     var descriptions: [Int: String]
+    /// The reasons why files were refused, by the numbers of their fields.
+    var refusals: [Int: String] = [:]
     var poll: PollDraft
     var schedule: EnteredTime
 
@@ -85,6 +89,7 @@ struct EnteredPost: Sendable {
         var audience = PostAudience(value: chosen) ?? PostAudience(of: viewer)
         // A post for a group whose id is damaged must not get the default readers.
         if GroupOption.isGroup(chosen) { audience = group == nil ? PostAudience(.direct) : .wholeGroup(viewer) }
+        if audience.visibility == .public, value("unlisted") == "yes" { audience.visibility = .unlisted }
         option = audience.value
         shownReaders = form["readers"].map(ShownReaders.init)
         visibility = audience.visibility

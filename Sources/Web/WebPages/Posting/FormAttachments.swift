@@ -5,7 +5,7 @@ import Microblog
 import MicroblogHTTP
 import TupleSpace
 
-/// A picture, video or sound that came with a post's form.
+/// A picture, video, sound or PDF that came with a post's form.
 struct EnteredPicture: Sendable {
     var image: AttachedPicture
     /// The address of a picture or poster that the owner can see, even before it is posted.
@@ -19,7 +19,9 @@ struct EnteredPicture: Sendable {
         address = shown.thumbnail
     }
 
-    var view: PictureView { PictureView(id: "\(image.id)", url: address, description: image.description) }
+    var view: PictureView {
+        PictureView(id: "\(image.id)", url: address, description: image.description, fileName: image.label?.name)
+    }
 }
 
 extension ShownPicture {
@@ -38,26 +40,31 @@ struct FormAttachments: PagePart {
     /// Stores each file for a while, so that a form that is shown again still has it.
     /// - Parameter isConfirmed: false if another site may have sent the form. It then changes no stored description.
     /// - Parameter suffix: the end of the fields' names, for a later post of a thread.
-    /// - Returns: the stored files, and the problems and descriptions of the others.
+    /// - Returns: the stored files, and the problems and descriptions of the others. `refusals` has the problems of new files, by their fields.
     func pictures(
         _ form: Parameters, suffix: String = "", of user: SignedInUser, isConfirmed: Bool = true
-    ) async throws -> (pictures: [EnteredPicture], problems: [Phrase], descriptions: [Int: String]) {
+    ) async throws -> (
+        pictures: [EnteredPicture], problems: [Phrase], descriptions: [Int: String], refusals: [Int: Phrase]
+    ) {
         var (pictures, problems) = try await uploadedEarlier(form, suffix: suffix, of: user, isConfirmed: isConfirmed)
         var descriptions = Self.descriptions(form, suffix: suffix)
+        var refusals: [Int: Phrase] = [:]
         for index in 1...BlogLimits.picturesPerPost {
             guard let sent = form.uploads["picture\(index)\(suffix)"], !sent.fileName.isEmpty else { continue }
             do {
                 let description = descriptions[index] ?? ""
-                let image = try await self.pictures.upload(sent, description: description, as: user, limits)
+                let image = try await self.pictures.upload(
+                    sent, description: description, takesPDF: true, as: user, limits)
                 pictures.append(try await picture(image.id, of: user, waiting: Self.conversionWait))
                 descriptions[index] = nil
             } catch let problem as BlogError where problem.kind != .signedOut {
-                problems.append(Self.problem(problem.phrase, withFile: sent, at: index))
+                refusals[index] = problem.phrase
             } catch let error as APIError where error.status == .tooManyRequests {
-                problems.append(Self.problem(Language.waiting(error), withFile: sent, at: index))
+                refusals[index] = Language.waiting(error)
             }
+            if let refusal = refusals[index] { problems.append(Self.problem(refusal, withFile: sent, at: index)) }
         }
-        return (pictures, problems, descriptions)
+        return (pictures, problems, descriptions, refusals)
     }
 
     /// Stores the files of all posts of a form.
@@ -68,10 +75,12 @@ struct FormAttachments: PagePart {
     ) async throws -> [String] {
         let first = try await pictures(form, of: user, isConfirmed: isConfirmed)
         (entered.pictures, entered.descriptions) = (first.pictures, first.descriptions)
+        entered.refusals = first.refusals.mapValues { say($0.sentence) }
         var problems = first.problems.map { say($0.sentence) }
         for (index, part) in entered.parts.enumerated() {
             let found = try await pictures(form, suffix: part.suffix, of: user, isConfirmed: isConfirmed)
             (entered.parts[index].pictures, entered.parts[index].descriptions) = (found.pictures, found.descriptions)
+            entered.parts[index].refusals = found.refusals.mapValues { say($0.sentence) }
             problems += found.problems.map { say("Post \(index + 2): \(say($0.sentence))") }
         }
         return problems

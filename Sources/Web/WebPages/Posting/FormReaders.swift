@@ -60,9 +60,11 @@ struct FormReaders: PagePart {
                     guard readers != former else { continue }
                     former = readers
                     shown.add(readers, for: form.edited == nil ? option.value : Self.editOption, isMessage: isMessage)
-                    let rights = readers.hashtag.flatMap { site.rights(of: $0, for: user.name) }
                     (line.label, line.icon) = (readers.shortLabel(say), readers.icon)
-                    line.text = readers.sentence(topicReaders: rights?.readers, isMessage: isMessage, say)
+                    line.text = readers.sentence(isMessage: isMessage, say)
+                    if audience.kind == .members, form.edited == nil, !groups.reachesAllMembers(user) {
+                        line.text += " " + say("Only your followers get it on Home.")
+                    }
                 }
                 if index > 0 { line.text = say("Post \(index + 1): \(line.text)") }
                 view.lines.append(line)
@@ -81,7 +83,7 @@ struct FormReaders: PagePart {
         guard let user = viewer.user, form.canChooseGroup || form.hasGroups, site.offers(.groups) else {
             return form.groups
         }
-        let labels = groups.labels(postableBy: user)
+        let labels = groups.labels(postableBy: user).filter { $0.id != .everybody }
         if form.chosenGroup == nil { return parts.groupOptions.options(for: labels, of: user.name, viewer.say) }
         return GroupOption.all(labels, keeping: form.chosenGroup, viewer.say)
     }

@@ -21,7 +21,9 @@ struct GroupOption: Encodable, Sendable {
 
     /// The option that the author chose earlier. It stays chosen even if they have lost the group or are signed out,
     /// because otherwise the form would fall back to more readers.
-    init(chosen id: GroupID, _ say: Language) { self.init(id, isOpen: false, label: say("Group"), isChosen: true) }
+    init(chosen id: GroupID, _ say: Language) {
+        self.init(id, isOpen: id == .everybody, label: GroupLabel(id: id).audience(say), isChosen: true)
+    }
 
     /// Whether a value of the field `visibility` is meant to name a group.
     static func isGroup(_ value: String) -> Bool { value.contains(":") }
@@ -34,7 +36,7 @@ struct GroupOption: Encodable, Sendable {
         let chosenID = chosen.flatMap { id(of: $0.value) }
         let titles = Dictionary(groups.map { ($0.shownTitle(say), 1) }, uniquingKeysWith: +)
         let options = groups.sorted { ($0.name, $0.id) < ($1.name, $1.id) }.map { group in
-            let suffix = titles[group.shownTitle(say)] == 1 ? "" : " (!\(GroupNames.long(group.name, of: group.id)))"
+            let suffix = titles[group.shownTitle(say)] == 1 ? "" : " (!\(group.longName))"
             return GroupOption(
                 group.id, isOpen: group.isOpen, label: group.audience(say) + suffix,
                 isChosen: group.id == chosenID)
@@ -49,7 +51,7 @@ struct GroupOption: Encodable, Sendable {
                 option: kind, label: "", isOther: chosen?.value.hasPrefix(kind) != true,
                 icon: GroupLabel.icon(isOpen: isOpen),
                 text: isOpen
-                    ? say("Only members of this site can read this.") : say("Only the group’s members can read this."))
+                    ? say("All members of this site can read this.") : say("Only the group’s members can read this."))
         }
     }
 }

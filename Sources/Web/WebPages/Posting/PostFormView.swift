@@ -24,6 +24,7 @@ package struct PostFormView: Encodable, Sendable {
         var hasRoom: Bool
         /// The description that the user typed before, for a file that was refused.
         var description: String
+        var refusal: String?
 
         static func all(_ entered: [EnteredPost.Part]) -> [Part] {
             (2...EnteredPost.threadLength).map { number in
@@ -32,7 +33,8 @@ package struct PostFormView: Encodable, Sendable {
                 return Part(
                     number: number, text: part?.text ?? "", stored: stored,
                     hasRoom: stored.count < BlogLimits.picturesPerPost,
-                    description: part?.descriptions.min { $0.key < $1.key }?.value ?? "")
+                    description: part?.descriptions.min { $0.key < $1.key }?.value ?? "",
+                    refusal: part?.refusals.min { $0.key < $1.key }?.value)
             }
         }
     }
@@ -112,6 +114,7 @@ package struct PostFormView: Encodable, Sendable {
     let pictureFormats: String
     let pictureBytes = PictureFile.byteLimit
     let pictureLimit = "\(PictureFile.byteLimit >> 20) MB"
+    let pdfMegabytes = PDFFiles.byteLimit >> 20
     var topicNames: [String] = []
     /// Whether posts for followers stay on this instance, because the author does not approve followers.
     private(set) var hasOpenFollowers: Bool
@@ -130,9 +133,9 @@ package struct PostFormView: Encodable, Sendable {
         question = viewer.say("What’s on your mind?")
         poll = PollFormView(PollDraft(), viewer.say)
         avatarURL = viewer.user.map { Avatar.url(of: $0.account) }
-        attachmentTypes = viewer.attachmentTypes
+        attachmentTypes = viewer.attachmentTypes + ",application/pdf"
         pictureFormats = viewer.pictureFormats
-        takesVideo = attachmentTypes != viewer.pictureTypes
+        takesVideo = viewer.attachmentTypes != viewer.pictureTypes
         isUpgrading = viewer.isUpgrading
         partsTakeFiles = viewer.uploads?.threadsTakeFiles ?? false
         hasOpenFollowers = viewer.isFederated && viewer.user != nil && !viewer.approvesFollowers
@@ -175,7 +178,8 @@ package struct PostFormView: Encodable, Sendable {
         hasParts = !entered.parts.isEmpty
         (time, zones, hasTime) = (entered.schedule.time, entered.schedule.zoneOptions, entered.schedule.isSet)
         isRest = entered.place > 0
-        pictureFields = PictureField.all(describedBy: entered.descriptions, besides: entered.pictures.count)
+        pictureFields = PictureField.all(
+            describedBy: entered.descriptions, refusals: entered.refusals, besides: entered.pictures.count)
         hasWarning = !warning.isEmpty
         hasPictures = !entered.descriptions.isEmpty
     }
@@ -220,17 +224,22 @@ package struct PostFormView: Encodable, Sendable {
 extension QuotePolicy {
     /// The options for who may reply, with this one chosen.
     func replyChoices(_ say: Language) -> [Choice] {
-        zip(Self.allCases, [say("Everybody"), say("Followers and mentioned people"), say("Mentioned people only")]).map
-        {
+        zip(
+            Self.allCases,
+            [say("All its readers"), say("Followers and mentioned people"), say(AudienceKind.people.label)]
+        ).map {
             Choice(value: $0.rawValue, label: $1, isChosen: $0 == self)
         }
     }
 }
 
 extension Visibility {
-    static func choices(chosen: Visibility, _ say: Language) -> [Choice] {
+    /// The options of a user's default. The site decides whether the first two are public.
+    static func choices(chosen: Visibility, _ viewer: Viewer) -> [Choice] {
         allCases.map {
-            .init(value: $0.rawValue, label: $0.label(say), isChosen: $0 == chosen)
+            let label = PostAudience($0, isMembersOnly: viewer.access != .open).label(viewer.say)
+            let detail = $0 == .unlisted ? " · " + viewer.say("Unlisted") : ""
+            return .init(value: $0.rawValue, label: label + detail, isChosen: $0 == chosen)
         }
     }
 
@@ -239,15 +248,6 @@ extension Visibility {
     static func ofAnswer(to post: PostContent, by viewer: Viewer) -> Visibility {
         post.visibility.narrowed(to: viewer.visibility)
     }
-
-    func label(_ say: Language) -> String {
-        switch self {
-        case .public: say("Public")
-        case .unlisted: say("Public, but unlisted")
-        case .private: say("Followers only")
-        case .direct: say("Mentioned people only")
-        }
-    }
 }
 
 /// A picture that the server has already. It becomes part of the post, unless the user clears its checkbox.
@@ -255,6 +255,8 @@ struct PictureView: Encodable, Sendable {
     var id: String
     var url: String?
     var description: String
+    /// Set for a PDF.
+    var fileName: String?
 }
 
 /// A field in which people choose a picture, and one for its description.
@@ -262,15 +264,21 @@ struct PictureField: Encodable, Sendable {
     var number: Int
     /// The description that the user typed before, for a picture that was refused.
     var description: String
+    /// The reason why the field's file was refused.
+    var refusal: String?
 
     /// - Parameters:
     ///   - descriptions: by the numbers of the fields in which the user typed them.
     ///   - stored: the number of pictures that the server has already. There are fewer fields then, so the descriptions move up.
-    static func all(describedBy descriptions: [Int: String], besides stored: Int = 0) -> [PictureField] {
-        let typed = descriptions.sorted { $0.key < $1.key }.map(\.value)
+    static func all(describedBy descriptions: [Int: String], refusals: [Int: String] = [:], besides stored: Int = 0)
+        -> [PictureField]
+    {
+        let used = Set(descriptions.keys).union(refusals.keys).sorted()
         return (1...BlogLimits.picturesPerPost).dropLast(stored).map { number in
-            let description = stored == 0 ? descriptions[number] : typed.dropFirst(number - 1).first
-            return PictureField(number: number, description: description ?? "")
+            let former = stored == 0 ? number : used.dropFirst(number - 1).first
+            return PictureField(
+                number: number, description: former.flatMap { descriptions[$0] } ?? "",
+                refusal: former.flatMap { refusals[$0] })
         }
     }
 }

@@ -30,7 +30,7 @@ package struct PostForms: PagePart {
             isPrivate: post.visibility == .direct, staysHere: post.details.isMembersOnly, viewer)
         form.question = viewer.say("Reply to \(author.distinctName)")
         continueConversation(of: status, in: &form, viewer)
-        makePrivate(&form, unlessAllowedIn: post.group, viewer)
+        explainMessage(&form, unlessAllowedIn: post.group, viewer)
         if post.visibility == .direct {
             form.sendsDirectPosts = false
             form.notice = RemoteUsers.noticeOfOtherAdmins(for: [author] + post.mentioned, viewer.say)
@@ -38,13 +38,11 @@ package struct PostForms: PagePart {
         return await formReaders.added(to: form, viewer)
     }
 
-    /// Turns a reply into a private message if the viewer cannot post in the parent's group.
-    func makePrivate(_ form: inout PostFormView, unlessAllowedIn label: GroupLabel?, _ viewer: Viewer) {
-        guard let id = label?.id, !id.isHashtag, let user = viewer.user else { return }
+    /// Says why `Destination` makes a private message of a reply.
+    func explainMessage(_ form: inout PostFormView, unlessAllowedIn label: GroupLabel?, _ viewer: Viewer) {
+        guard let id = label?.id, let user = viewer.user else { return }
         let (group, say) = (try? groups.group(id, for: user), viewer.say)
-        guard group?.mayPost != true else { return }
-        form.topic = ""
-        form.audiences = PostAudience(.direct).choices(isPrivate: true, viewer)
+        guard group?.mayPost != true, id != .everybody || group?.settings.onlyOwnersPost == true else { return }
         form.notice =
             group?.mayJoin == true && group?.settings.onlyOwnersPost == false
             ? say("Until you join this group, your reply is a private message.")
@@ -56,7 +54,7 @@ package struct PostForms: PagePart {
         let (_, author, post) = status.original
         // The reply stays in a private topic even if its parent is deleted meanwhile.
         form.topic = post.audience.privateTopic?.text ?? form.topic
-        if form.warning.isEmpty { form.warning = post.details.warning.clipped(to: BlogLimits.warningLength) }
+        if form.warning.isEmpty { form.warning = post.shownWarning.clipped(to: BlogLimits.warningLength) }
         form.hasWarning = !form.warning.isEmpty
         guard form.message.isEmpty else { return }
         let others = post.mentioned.filter { $0.name != viewer.user?.name && $0.name != author.name }
@@ -96,8 +94,8 @@ extension QuotePolicy {
 
     private func label(_ say: Language) -> String {
         switch self {
-        case .everybody: say("Everybody")
-        case .followers: say("Followers only")
+        case .everybody: say("All its readers")
+        case .followers: say(AudienceKind.followers.label)
         case .nobody: say("Only me")
         }
     }

@@ -258,13 +258,15 @@ struct PostingRoutes: PageArea {
     private func posted(
         _ id: TupleID, _ entered: EnteredPost, _ context: RequestContext, _ viewer: Viewer
     ) async throws -> Response {
+        let start = viewer.beginsOnHome ? "/home" : "/"
         let fallback =
             entered.inReplyTo.map { "/posts/\($0)#post-\(id)" }
-            ?? (entered.visibility == .public ? "/" : "/posts/\(id)")
+            ?? (entered.visibility == .public ? start : "/posts/\(id)")
         let back = WayBack.own(entered.back)
-        // The front page has only public posts. Without the new post, people would not know whether it was posted.
-        let isShown = !entered.back.isEmpty && (entered.visibility == .public || back != "/")
-        var response = Response.redirect(isShown ? "\(back)#post-\(id)" : fallback)
+        // The latest posts include none for followers or named people. Without the new post, people would not know whether it was posted.
+        let isShown =
+            !entered.back.isEmpty && (entered.visibility == .public || !["/", PagePath.latest].contains(back))
+        var response = Response.redirect(isShown ? "\(back == "/" ? start : back)#post-\(id)" : fallback)
         if entered.to != nil, let user = viewer.user {
             // A message is in its conversation.
             response = .redirect(messageRecipients.path(ofMessage: id, for: user))

@@ -42,7 +42,10 @@ struct ScheduledPostPages: PageArea {
             records[later.id] = try? await pictures.image(first.id)
         }
         let posts = all.sorted { ($0.time, $0.id) < ($1.time, $1.id) }.map { later in
-            let (draft, details) = (later.draft, later.draft.details)
+            let (draft, content) = (later.draft, self.posts.content(of: later))
+            let text = content.shown(draft.message)
+            var details = draft.details
+            details.warning = content.shownWarning
             let failure = records[later.id]?.problem
             let isProcessing = records[later.id]?.isProcessing == true && failure == nil
             let readers = formReaders.named(self.posts.audience(of: later), user)
@@ -53,8 +56,7 @@ struct ScheduledPostPages: PageArea {
                 isProcessing: isProcessing, failure: failure.map { say($0) },
                 audience: readers.label(say), isPrivate: readers.isLimited,
                 warning: PostView.warning(of: details, say),
-                html: accounts.withLinks(draft.quoted?.added(to: draft.message) ?? draft.message),
-                beginning: draft.message.clipped(to: 40),
+                html: accounts.withLinks(draft.quoted?.added(to: text) ?? text), beginning: text.clipped(to: 40),
                 pictures: details.attachments.map {
                     EnteredPicture(pictures.shown($0, of: user.name, for: user.name)).view
                 }, options: details.poll?.options ?? [])

@@ -34,7 +34,9 @@ struct ShownReaders: Sendable {
 
     private static func limits(_ audience: Audience) -> Substring {
         let topic = audience.privateTopic.map { ":" + PercentCoding.encode($0.text) } ?? ""
-        return ((audience.isMembersOnly ? "members-" : "") + audience.visibility.rawValue + topic)[...]
+        let isOnlyUnlisted = audience.visibility == .unlisted && audience.privateTopic?.isGroup != true
+        let visibility = isOnlyUnlisted ? .public : audience.visibility
+        return ((audience.isMembersOnly ? "members-" : "") + visibility.rawValue + topic)[...]
     }
 
     private static func word(_ handle: AccountName) -> Substring { PercentCoding.encode(handle.key)[...] }

@@ -16,7 +16,7 @@ struct UploadRoutes: PageArea {
                 let form = try await attachments.formWithFiles(context, by: user, upTo: GatewayLimits.uploadBytes)
                 try await webSessions.check(form, user)
                 guard let file = form.uploads["file"] else { throw APIError.malformed("'file' is missing") }
-                return try await pictures.upload(file, as: user, limits).id
+                return try await pictures.upload(file, takesPDF: true, as: user, limits).id
             }
         }
         routes.on(.get, "/compose/attachments/:id") { context in

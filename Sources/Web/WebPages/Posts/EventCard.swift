@@ -4,62 +4,91 @@ import Microblog
 import MicroblogHTTP
 import TupleSpace
 
-/// An event's part of its post: the time, the place, the buttons for answers, and the first names.
-struct EventCard {
-    let plan: EventPlan
-    let results: QuestionResults
-    let post: TupleID
-    let isOwn: Bool
-    let now: WallTime
+/// The card of a local or remote event: its title, date and place, the buttons for answers, and the number of people who come.
+struct EventCard: Sendable {
+    /// The first line of the post's text.
+    var title: HTML
+    private let plan: EventPlan
+    private let place: HTML
+    /// Nil for a remote event, which takes no answers.
+    private let results: QuestionResults?
+    private let post: TupleID
+    private let mayChange: Bool
+    private let isInList: Bool
+    private let language: String?
+    private let times: PostSource.Times
     /// Nil if the reader is not signed in.
-    let fields: PostFormFields?
-    let say: Language
+    private let fields: PostFormFields?
+    private let say: Language
 
-    var html: HTML {
-        let text = EventText(plan, say)
-        let time: HTML = plan.isCancelled ? "<s>\(text.time)</s>" : "<strong>\(text.time)</strong>"
-        let cancelled: HTML = plan.isCancelled ? "<p><strong>\(say("This event is cancelled."))</strong></p>" : ""
-        let place: HTML = plan.occasion.place.isEmpty ? "" : "<p><bdi>\(plan.occasion.place)</bdi></p>"
-        return """
-            <div class="poll event" lang="\(say.code)" dir="\(say.isRightToLeft ? "rtl" : "ltr")">\(cancelled)\
-            <p>\(time) <bdi class="quiet">\(text.zone)</bdi></p>\(place)\(form)\(EventAnswer.allCases.map(people).joined())\
-            <p class="event-links">\(links.joined(separator: " "))</p></div>
-
-            """
+    init(_ plan: EventPlan, title: HTML, _ source: PostSource, _ fields: PostFormFields) {
+        let (id, author, content) = source.status.original
+        self.plan = plan
+        self.title = title
+        self.fields = source.reader.isSignedIn ? fields : nil
+        results = content.details.event == nil ? nil : content.results
+        place = TextHTML(people: content.mentioned).html(ofPlain: plan.occasion.place)
+        post = id
+        mayChange = source.reader.name == author.name || content.isInOwnedGroup
+        isInList = source.place.folds
+        language = content.details.language
+        times = source.times
+        say = source.reader.say
     }
 
-    private var form: HTML {
-        guard let fields, results.isOpenToReader, !plan.isCancelled else { return "" }
-        guard !results.isOver(at: now) else {
-            return "<p class=\"quiet\">\(say("This event has begun, so answers can no longer change."))</p>"
-        }
-        let buttons: [HTML] = EventAnswer.allCases.map { answer in
-            let isOwn = results.ownChoices == [answer.rawValue]
-            return """
-                <button class="button small\(isOwn ? "" : " plain")" type="submit" id="answer-\(post.description)-\(answer.rawValue)" \
-                name="choice" value="\(answer.rawValue)" aria-pressed="\(String(isOwn))">\(say(answer.title))</button>
-                """
-        }
-        return """
-            <form method="post" action="/posts/\(post.description)/vote">\(fields.html)\(buttons.joined())</form>\
-            <p class="quiet">\(say("Answers show names."))</p>
-            """
-    }
+    var html: HTML { card(with: results.map { "\(form($0))\(footer($0))" } ?? "") }
 
-    private func people(_ answer: EventAnswer) -> HTML {
-        let count = results.votes[answer.rawValue]
-        guard count > 0 else { return "" }
-        let accounts = results.names.isEmpty ? [] : results.names[answer.rawValue]
-        var names: [HTML] = accounts.map { "<bdi>\($0.plainName)</bdi>" }
-        if !names.isEmpty, count > names.count { names.append("…") }
-        return "<p><strong>\(say(answer.title)) (\(say.number(count)))</strong> \(names.joined(separator: ", "))</p>"
-    }
+    /// A quoted event has no buttons.
+    var quotedHTML: HTML { card(with: "") }
 
-    private var links: [HTML] {
+    /// The event's entries in the post's menu.
+    var actions: [(path: String, label: String)] {
+        guard results != nil else { return [] }
         let page = PagePath.event(post)
-        var links: [HTML] = ["<a href=\"\(page)/calendar.ics\" download>\(say("Add to calendar"))</a>"]
-        if fields != nil { links.append("<a href=\"\(page)#answers\">\(say("All answers"))</a>") }
-        if isOwn { links.append("<a href=\"\(page)/edit\">\(say("Change or cancel"))</a>") }
-        return links
+        var actions = [(path: "\(page)/calendar.ics", label: say("Add to calendar"))]
+        if mayChange { actions.append(("\(page)/edit", say("Change or cancel"))) }
+        return actions + [("/events/new?copy=\(post)", say("Copy the event"))]
+    }
+
+    private func card(with answers: HTML) -> HTML {
+        let written: HTML = language.map { " lang=\"\($0)\"" } ?? ""
+        let head = EventDate(plan, seenFrom: times.written, say).html(
+            title: title.isEmpty ? "" : "<h3\(written)><bdi>\(title)</bdi></h3>",
+            note: place.isEmpty ? "" : "<bdi\(written)>\(place)</bdi>")
+        return """
+            <div class="poll event" lang="\(say.code)" dir="\(say.isRightToLeft ? "rtl" : "ltr")">\(head)\(answers)</div>
+            """
+    }
+
+    private func form(_ results: QuestionResults) -> HTML {
+        guard let fields, results.isOpenToReader, !results.isOver(at: times.pollTime) else { return "" }
+        let buttons: [HTML] = EventAnswer.allCases.map { answer in
+            """
+            <button class="button" type="submit" id="answer-\(post.description)-\(answer.rawValue)" name="choice" \
+            value="\(answer.rawValue)" aria-pressed="\(String(results.ownChoices == [answer.rawValue]))">\(say(answer.title))</button>
+            """
+        }
+        return
+            "<form method=\"post\" action=\"/posts/\(post.description)/vote\">\(fields.html)\(buttons.joined())</form>"
+    }
+
+    private func footer(_ results: QuestionResults) -> HTML {
+        let (page, coming) = (PagePath.event(post), results.votes[EventAnswer.coming.rawValue])
+        let isAhead = !results.isOver(at: times.pollTime)
+        var items: [HTML] = []
+        if isAhead {
+            items.append(
+                PostView.anchor(fields == nil ? nil : "\(page)#answers", "", HTML(text: say("\(coming) coming"))))
+        } else if fields != nil, !(plan.isCancelled && isInList) {
+            items.append("<a href=\"\(page)#answers\">\(say("All answers"))</a>")
+        }
+        // Beside a cancellation, these words would seem to cancel all weeks.
+        if plan.occasion.isWeekly, !plan.isCancelled { items.append("<span>\(say("Every week"))</span>") }
+        if !isInList, mayChange {
+            items.append("<a href=\"\(page)/edit\">\(say("Change or cancel"))</a>")
+        } else if !isInList, isAhead || fields == nil {
+            items.append("<a href=\"\(page)/calendar.ics\" download>\(say("Add to calendar"))</a>")
+        }
+        return items.isEmpty ? "" : "<p>\(items.joined(separator: " "))</p>"
     }
 }

@@ -8,11 +8,11 @@ struct PostAudience: Equatable, Sendable {
         var label: String
         var isChosen: Bool
         var isHidden = false
+        /// Whether this is chosen, and the post is to be on no list.
+        var isUnlisted = false
     }
 
-    static let all =
-        Visibility.allCases.map { PostAudience($0) }
-        + [PostAudience(.public, isMembersOnly: true), PostAudience(.unlisted, isMembersOnly: true)]
+    static let all = [PostAudience(.public), .init(.public, isMembersOnly: true), .init(.private), .init(.direct)]
 
     var visibility: Visibility
     var isMembersOnly: Bool
@@ -47,12 +47,10 @@ struct PostAudience: Equatable, Sendable {
         PostAudience(.public, isMembersOnly: viewer.access != .open)
     }
 
-    var value: String { (isMembersOnly ? Self.prefix : "") + visibility.rawValue }
+    /// Being unlisted changes no readers, so it has a field of its own.
+    var value: String { (isMembersOnly ? Self.prefix : "") + (visibility.isClosed ? visibility : .public).rawValue }
 
-    func label(_ say: Language) -> String {
-        guard isMembersOnly else { return visibility.label(say) }
-        return visibility == .public ? say("Members only") : say("Members only, but not in timelines")
-    }
+    func label(_ say: Language) -> String { say(Audience(visibility, isMembersOnly: isMembersOnly).kind.label) }
 
     /// The form's options, with this one chosen.
     /// - Parameters:
@@ -61,12 +59,16 @@ struct PostAudience: Equatable, Sendable {
     func choices(isPrivate: Bool = false, staysHere: Bool = false, _ viewer: Viewer) -> [Option] {
         let staysHere = staysHere || viewer.access == .closed
         let chosen = PostAudience(visibility, isMembersOnly: isMembersOnly || staysHere)
-        var all: [PostAudience] = staysHere ? [] : [.init(.public), .init(.unlisted)]
+        var all: [PostAudience] = staysHere ? [] : [.init(.public)]
         if chosen.isMembersOnly || viewer.hasAccounts && !viewer.isUpgrading {
             all.append(.init(.public, isMembersOnly: true))
         }
-        if chosen.isMembersOnly { all.append(.init(.unlisted, isMembersOnly: true)) }
         all = isPrivate ? [.init(.direct)] : all + [.init(.private), .init(.direct)]
-        return all.map { Option(value: $0.value, label: $0.label(viewer.say), isChosen: $0 == chosen) }
+        return all.map {
+            let isChosen = $0.value == chosen.value
+            return Option(
+                value: $0.value, label: $0.label(viewer.say), isChosen: isChosen,
+                isUnlisted: isChosen && visibility == .unlisted)
+        }
     }
 }

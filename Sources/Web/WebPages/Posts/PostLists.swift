@@ -8,7 +8,7 @@ struct PostLists: PagePart {
 
     /// Renders posts for a list, each group as HTML.
     func html(
-        _ statuses: [Status], back: String, _ viewer: Viewer, in filters: PostFilter.Place?
+        _ statuses: [Status], back: String, _ viewer: Viewer, in filters: PostFilter.Place?, isOnGroupPage: Bool = false
     ) async throws -> [HTML] {
         let groups = PostGroups(statuses)
         let parents = try await excerptedParents(groups.missingParents, known: statuses, viewer, in: filters)
@@ -17,7 +17,7 @@ struct PostLists: PagePart {
                 var source = PostSource(entry.status, clock, viewer: viewer, in: filters)
                 source.surroundings = .init(
                     boosters: entry.boosters.map(PostView.link), hidesParent: index > 0,
-                    parent: index > 0 ? nil : entry.parent.flatMap { parents[$0] })
+                    parent: index > 0 ? nil : entry.parent.flatMap { parents[$0] }, isOnGroupPage: isOnGroupPage)
                 let next = groups.next(after: number, notBy: entry.author)
                 return parts.renderedPosts.html(
                     of: source, PostFormFields(token: viewer.formToken, back: back, next: next))

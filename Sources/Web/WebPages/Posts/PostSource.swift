@@ -16,7 +16,7 @@ struct PostSource: Equatable, Sendable {
         /// Nil unless the reader wrote the post or the quoted one, or is mentioned.
         let name: AccountName?
         let isModerator: Bool
-        let isSiteClosed: Bool
+        let access: SiteAccess
         let opensWarnings: Bool
         let stopsEmoji: Bool
 
@@ -29,7 +29,7 @@ struct PostSource: Equatable, Sendable {
                 name == author || name == post.quote?.author || post.mentioned.contains { $0.name == name } ? name : nil
             }
             isModerator = viewer.user.map { $0.role >= .moderator } ?? false
-            isSiteClosed = viewer.access == .closed
+            access = viewer.access
             opensWarnings = viewer.preferences.opensWarnings
             stopsEmoji = viewer.preferences.stopsEmoji
         }
@@ -64,6 +64,7 @@ struct PostSource: Equatable, Sendable {
         @Boxed var parent: PostContent?
         var isBelowParent = false
         var hidesTopic = false
+        var isOnGroupPage = false
         var isPinned = false
         var notice: String?
         var cause: PostView.Cause?
@@ -82,7 +83,9 @@ struct PostSource: Equatable, Sendable {
 
     /// Tells apart the usual ways in which one post appears at the same time.
     var variant: Int {
-        Self.bits(surroundings.hidesParent, surroundings.parent == nil, surroundings.hidesTopic, after: marks)
+        Self.bits(
+            surroundings.hidesParent, surroundings.parent == nil, surroundings.hidesTopic, surroundings.isOnGroupPage,
+            after: marks)
     }
 
     @inline(__always) private static func bits(_ flags: Bool..., after start: Int = 0) -> Int {
@@ -98,11 +101,25 @@ struct PostSource: Equatable, Sendable {
         self.status = status
         // Unless a filter matches, a post looks the same in all timelines.
         self.filters = post.filters.isEmpty && post.quote == nil ? nil : filters
-        marks = Self.bits(post.isFavourite, post.isBoosted, post.isBookmarked, post.mayQuote, post.mayBoost)
+        marks = Self.bits(
+            post.isFavourite, post.isBoosted, post.isBookmarked, post.mayQuote, post.mayBoost, post.isInOwnedGroup)
         self.place = place
         reader = Reader(viewer, of: post, by: account.name)
         times = Times(id, post, clock, viewer.say)
         quotedTimes = (post.quote?.status?.original).map { Times($0.id, $0.post, clock, viewer.say) }
+    }
+
+    /// Whether the reader expects this audience here, so that the post needs no label.
+    func isObvious(_ audience: Audience, isRemote: Bool) -> Bool {
+        switch audience.kind {
+        // Where posts are usually for members, a public one is the exception.
+        case .public: audience == Audience(.public) && (reader.access != .members || !reader.isSignedIn || isRemote)
+        case .members:
+            surroundings.isOnGroupPage
+                || reader.access != .open && (audience.group != nil || audience.visibility == .public)
+        case .group: surroundings.isOnGroupPage
+        case .followers, .people: false
+        }
     }
 
     /// The source of the quoted post, if the reader gets it.

@@ -1,6 +1,7 @@
 import Federation
 import HTMLTemplates
 import Localization
+import Microblog
 import MicroblogHTTP
 import RichText
 
@@ -29,8 +30,17 @@ extension PostView {
             """
     }
 
+    private func download(_ file: Picture, named name: String) -> HTML {
+        let size = say(FileLabel.size(ofBytes: file.byteCount))
+        let link: HTML =
+            "<a class=\"download\" href=\"\(file.url)\"><bdi>\(name)</bdi> <span class=\"quiet\"\(pageLanguage)>\(size)</span></a>\n"
+        guard let description = file.description else { return link }
+        return "\(link)<p class=\"quiet\" dir=\"auto\">\(description)</p>\n"
+    }
+
     /// Nothing is loaded before the reader plays it. The link is for remote files that the proxy or the browser does not take.
     private func figure(_ file: Picture) -> HTML {
+        if let name = file.fileName { return download(file, named: name) }
         var source: HTML = "src=\"\(file.url)\" controls preload=\"none\""
         if let description = file.description { source += " aria-label=\"\(description)\"" }
         let player: HTML =

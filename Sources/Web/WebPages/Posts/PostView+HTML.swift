@@ -6,7 +6,7 @@ import MicroblogHTTP
 import Localization
 import Microblog
 
-/// Renders a post as HTML. A page has thirty posts, so this is plain code: a template takes four times as long.
+/// Renders a post as HTML. A page has many posts, so this is plain code: a template takes four times as long.
 extension PostView {
     package var html: HTML {
         let place: HTML = isMain ? "post main" : "post"
@@ -29,7 +29,8 @@ extension PostView {
         if let edited { html += " <span class=\"quiet\" title=\"\(edited)\">\(say("(edited)"))</span>" }
         html +=
             " <a class=\"when\" href=\"\(path)\"><time datetime=\"\(iso)\" title=\"\(readable)\">\(relative)</time></a></div>"
-        if isMain { html += " <time class=\"full\" datetime=\"\(iso)\">\(readable)</time>" }
+        // The time of posting could pass for that of an event.
+        if isMain, event == nil { html += " <time class=\"full\" datetime=\"\(iso)\">\(readable)</time>" }
         if let audience { html += " \(Self.anchor(groupURL, "audience", "\(Self.icon(audienceIcon))\(audience)"))" }
         html += "</header>\n<div class=\"content\"\(language.map { " lang=\"\($0)\"" } ?? "") id=\"of-\(id)\">"
         if let filtered { html += "<details class=\"warned\"><summary\(pageLanguage)>\(filtered)</summary>" }
@@ -40,6 +41,7 @@ extension PostView {
         // A long text that comes with a video or a sound only describes it.
         let leadsWithPlayer = (isTall || hasTitle) && pictures.contains { $0.kind.traits.standsAlone }
         if leadsWithPlayer { html += gallery }
+        if let event { html += event.html }
         html += message
         if isTall { html += "<p class=\"quiet\"\(pageLanguage)><a href=\"\(path)\">\(say("Read on"))</a></p>" }
         if isShortened {
@@ -144,7 +146,7 @@ extension PostView {
     // MARK: - Below the post
 
     private func appendButtons(to html: inout HTML) {
-        // Add the author's name for screen readers to each label. Otherwise, a list of thirty "Like" buttons tells their users nothing.
+        // Add the author's name for screen readers to each label. Otherwise, a list of twenty "Like" buttons tells their users nothing.
         let whose: HTML = "<span class=\"unseen\"> – \(author.name)</span>"
         func label(_ icon: String, _ text: String, _ count: Int) -> HTML {
             let number: HTML = count > 0 ? " <span class=\"count\">\(say.number(count))</span>" : ""
@@ -190,6 +192,10 @@ extension PostView {
             let state: HTML = value.map { "\" name=\"set\" value=\"\($0)\">" } ?? "\">"
             item("<button formaction=\"", path, state, text, "</button></li>")
         }
+        if let actions = event?.actions, !actions.isEmpty {
+            for action in actions { link(HTML(text: action.path), action.label) }
+            beginsGroup = true
+        }
         // The first group passes the post on, and the second tells more about it.
         if mayQuote { link("/compose?quote=\(id)", say("Quote")) }
         press("/posts/\(id)/link", say("Copy link"))
@@ -207,6 +213,7 @@ extension PostView {
             link("/posts/\(id)/edit", say("Edit"))
             press("/posts/\(id)/delete", say("Delete"))
         }
+        if mayRemoveFromGroup { press("/posts/\(id)/delete", say("Delete as an owner")) }
         if mayRemove { press("/moderation/posts/\(id)/delete", say("Delete as a moderator")) }
         let name = "@\(user)"
         if let otherPerson {

@@ -63,10 +63,11 @@ extension PostView {
         if !cover.isEmpty {
             html += "<details class=\"warned\"><summary><bdi>\(cover)</bdi></summary>"
         }
+        if let event { html += event.quotedHTML }
         html += message
         // People vote on the post's own page.
         if poll != nil {
-            let label = isEvent ? say("Event") : say("Poll")
+            let label = say("Poll")
             html += "<p class=\"quiet\">\(Self.icon("poll"))<a href=\"\(path)\">\(label)</a></p>"
         }
         return "\(html)\(gallery)\(quote)\(cover.isEmpty ? "" : "</details>")</div></blockquote>"

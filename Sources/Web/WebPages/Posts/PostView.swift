@@ -46,6 +46,9 @@ package struct PostView: Sendable {
         var origin: String?
         /// The address of a version that shows only the colours.
         var blurredURL: String
+        /// Set for a PDF.
+        var fileName: String?
+        var byteCount: Int
 
         init(_ shown: ShownPicture) {
             url = shown.address
@@ -59,6 +62,7 @@ package struct PostView: Sendable {
             isAnimated = shown.isAnimated
             kind = shown.kind
             origin = shown.origin
+            (fileName, byteCount) = (shown.image.label?.name, shown.image.label?.byteCount ?? 0)
             blurredURL = BlurredPoster.path(shown.blurhash)
             if !kind.isPicture, preview == nil { smallURL = blurredURL }
         }
@@ -99,7 +103,7 @@ package struct PostView: Sendable {
         /// The page is about this post.
         case own
 
-        fileprivate var folds: Bool {
+        var folds: Bool {
             switch self {
             case .list, .parent: true
             case .thread, .own: false
@@ -137,7 +141,7 @@ package struct PostView: Sendable {
     var iso: String
     var readable: String
     var relative: String
-    /// The people who can read the post, or nil if everybody can.
+    /// The people who can read the post, or nil if they are the usual ones.
     var audience: String?
     /// The page of the post's group, if the reader can open it.
     var groupURL: String?
@@ -158,7 +162,7 @@ package struct PostView: Sendable {
     var notice: String?
     var awaitsApproval: Bool
     var poll: HTML?
-    var isEvent: Bool
+    var event: EventCard?
     /// The quoted post.
     var quote: HTML = ""
     /// The number of posts that quote this one.
@@ -179,7 +183,7 @@ package struct PostView: Sendable {
     /// The id of the boost that put the post into its list.
     var boost: String?
     var opensWarning: Bool
-    /// Whether the post comes first because its author pinned it.
+    /// Whether the post comes first because it is pinned.
     var isPinned = false
     /// The line that says why the post is among the reader's notifications.
     var cause: Cause?
@@ -202,6 +206,8 @@ package struct PostView: Sendable {
     var next: String?
     /// Whether the reader can delete the post as a moderator.
     var mayRemove: Bool
+    /// Whether the reader can delete the post as an owner of its group.
+    var mayRemoveFromGroup: Bool
     var place: Place
     var say: Language
 
@@ -217,7 +223,7 @@ package struct PostView: Sendable {
     init(_ source: PostSource, _ fields: PostFormFields) {
         let (status, reader, filters, place) = (source.status, source.reader, source.filters, source.place)
         let (id, account, post) = status.original
-        let (words, say) = (post.ownText, reader.say)
+        let (words, say) = (post.shownText, reader.say)
         let whole = post.details.body(of: words)
         let body = place.folds ? whole.shortened(toBytes: GatewayLimits.listedBytes) : whole
         let shown = body.text
@@ -238,9 +244,16 @@ package struct PostView: Sendable {
         }
         let titled = (post.remote?.page).flatMap(body.linkingTitle)
         hasTitle = titled != nil
-        messageHTML = TextHTML(people: post.mentioned).html(
-            of: titled ?? body, emoji: shownEmoji, showsQuote: post.quote != nil)
-        hasBlocks = body.hasBlocks
+        let renderer = TextHTML(people: post.mentioned)
+        var (text, eventCard) = (titled ?? body, EventCard?.none)
+        if let plan = post.details.event ?? post.details.remoteEvent {
+            let (title, rest) = text.splittingTitle()
+            (text, eventCard) = (
+                rest, EventCard(plan, title: renderer.html(of: title, emoji: shownEmoji), source, fields)
+            )
+        }
+        messageHTML = renderer.html(of: text, emoji: shownEmoji, showsQuote: post.quote != nil)
+        hasBlocks = text.hasBlocks
         emoji = shownEmoji
         mayReply = post.mayReply
         isVerbatim = !body.hasBlocks && TextHTML.isVerbatim(shown)
@@ -268,19 +281,20 @@ package struct PostView: Sendable {
         let readers = NamedAudience(post.audience, in: post.group, by: account.name) { name in
             post.mentioned.first { $0.name == name }?.handle
         }
-        // On a closed site, every post is for members.
-        let defaultAudience = Audience(.public, isMembersOnly: reader.isSiteClosed)
         isPublic = readers.audience == Audience(.public)
-        audience = isPublic || readers.audience == defaultAudience ? nil : readers.label(say)
+        audience = source.isObvious(readers.audience, isRemote: post.remote != nil) ? nil : readers.label(say)
         audienceIcon = readers.icon
         groupURL = post.group.flatMap { $0.title.isEmpty ? nil : PagePath.group($0.id) }
-        warning = post.details.warning.isEmpty ? nil : post.details.warning
+        warning = post.details.warning.isEmpty ? nil : post.shownWarning
         filtered = filters.flatMap { status.filterTitle(in: $0) }.map { say("Filtered: \($0)") }
         pictures = post.attachments.map(Picture.init)
         let isBlurred = filters.flatMap { status.filter(.blur, in: $0) } != nil
         coversPictures = (post.details.isSensitive || isBlurred) && warning == nil && !pictures.isEmpty
-        poll = post.results.map { Self.html(of: $0, source, reader.isSignedIn ? fields : nil) }
-        isEvent = post.details.event != nil
+        poll = post.results.flatMap { Self.html(of: $0, source, reader.isSignedIn ? fields : nil) }
+        if let news = post.details.news, news.change != .cancelled {
+            poll =
+                "<p><a href=\"\(PagePath.answers(to: news.event))\">\(say("See all answers, or change yours"))</a></p>"
+        }
         let hasCard = pictures.isEmpty && post.quote == nil
         card = hasCard ? post.card : nil
         awaitsCard = hasCard && post.awaitsCard
@@ -304,29 +318,24 @@ package struct PostView: Sendable {
         otherPerson =
             isOwn || !reader.isSignedIn || account.isStranger && account.remote == nil ? nil : account.name.text
         isAuthorMuted = post.isAuthorMuted
+        mayRemoveFromGroup = !isOwn && post.isInOwnedGroup && post.group?.id != .everybody
         mayRemove = !isOwn && reader.isModerator
         token = reader.isSignedIn ? fields.token : nil
         marks = []
         figures = []
+        event = eventCard
         show(source.surroundings)
         addQuote(of: post, source)
         addMarks(of: post, for: reader)
     }
 
-    private static func html(of results: QuestionResults, _ source: PostSource, _ fields: PostFormFields?) -> HTML {
-        let ((id, author, post), reader, now) = (source.status.original, source.reader, source.times.pollTime)
-        switch results.question {
-        case .poll:
-            return PollView(
-                results, of: id, language: post.details.language, emoji: reader.shown(post.emoji), now: now,
-                fields: fields, reader.say
-            ).html
-        case .event(let plan):
-            return EventCard(
-                plan: plan, results: results, post: id, isOwn: reader.name == author.name, now: now, fields: fields,
-                say: reader.say
-            ).html
-        }
+    private static func html(of results: QuestionResults, _ source: PostSource, _ fields: PostFormFields?) -> HTML? {
+        guard case .poll = results.question else { return nil }
+        let ((id, _, post), reader) = (source.status.original, source.reader)
+        return PollView(
+            results, of: id, language: post.details.language, emoji: reader.shown(post.emoji),
+            now: source.times.pollTime, fields: fields, reader.say
+        ).html
     }
 
     private mutating func addMarks(of post: PostContent, for reader: PostSource.Reader) {
@@ -353,6 +362,10 @@ package struct PostView: Sendable {
         if isOwn, post.visibility != .direct {
             let label = post.isPinned ? say("Unpin from your profile") : say("Pin to your profile")
             more.append(Mark("pin", "", label, isSet: post.isPinned))
+        }
+        if post.isInOwnedGroup {
+            let label = post.isPinnedInGroup ? say("Unpin from the group") : say("Pin to the group")
+            more.append(Mark("group-pin", "", label, isSet: post.isPinnedInGroup))
         }
         // Only these conversations notify the reader.
         if isOwn || post.isMuted || post.mentioned.contains(where: { $0.name == reader.name }) {

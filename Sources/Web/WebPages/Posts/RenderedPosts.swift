@@ -29,6 +29,8 @@ final class RenderedPosts: Sendable {
         let html: HTMLWithGaps
         /// The text is a gap, so that all searches can use one entry.
         let message: HTML
+        /// The part of the text that an event's card shows.
+        let title: HTML
         /// An estimate, with the source.
         let bytes: Int
 
@@ -39,6 +41,8 @@ final class RenderedPosts: Sendable {
             var view = PostView(source, fields)
             message = view.messageHTML
             if !message.isEmpty { view.messageHTML = HTML(text: Gap.message.placeholder) }
+            title = view.event?.title ?? ""
+            if !title.isEmpty { view.event?.title = HTML(text: Gap.title.placeholder) }
             html = HTMLWithGaps(view.html)
             self.source = source
             // Lists show only the beginning of a long post.
@@ -66,6 +70,7 @@ final class RenderedPosts: Sendable {
             case .back: HTML(text: fields.back)
             case .next: HTML(text: fields.next ?? "")
             case .message: message
+            case .title: highlight?.marked(entry.title) ?? entry.title
             }
         }
     }

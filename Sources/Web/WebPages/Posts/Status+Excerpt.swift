@@ -12,13 +12,14 @@ extension Status {
 extension PostContent {
     /// Describes a post in a line of text. It contains nothing that a content warning hides, because the reader could not open it there.
     package func excerpt(_ say: Language) -> String {
-        guard details.warning.isEmpty else { return say("Content warning: \(details.warning)") }
-        let whole = details.withoutMarkup(ownText)
+        guard details.warning.isEmpty else { return say("Content warning: \(shownWarning)") }
+        let whole = details.withoutMarkup(shownText)
         let text = whole.utf8.count <= 200 ? whole : String(whole.prefix(200))
         if text.isEmpty, attachments.isEmpty, let quoted = quote?.status?.original.post {
             return "“\(quoted.excerpt(say))”"
         }
         guard text.isEmpty, let kind = attachments.first?.kind else { return text }
+        if let label = attachments.first?.image.label { return label.name }
         return switch kind.traits.presentation {
         case .videoPlayer: say("Video")
         case .audioPlayer: say("Audio")

@@ -45,6 +45,9 @@ struct ExplorePages: PageArea {
         var view = ExploreView(
             frame: await frames.frame("\(tab.label(say)) · \(say("Explore"))", at: back, viewer, place: .explore),
             tabs: ExploreTab.allCases.map { PageTab(url: $0.rawValue, label: $0.label(say), isCurrent: $0 == tab) })
+        if reader != nil {
+            view.tabs.insert(PageTab(url: viewer.latestPostsPath, label: say("Latest"), isCurrent: false), at: 1)
+        }
         // Some of the listed people do not want search engines to find them.
         view.frame.isUnlisted = true
         // Each list is read with one more item, which tells whether there is another page.

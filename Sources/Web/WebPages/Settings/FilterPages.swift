@@ -154,7 +154,7 @@ extension PostFilter.Place {
         switch self {
         case .home: say("Home and lists")
         case .notifications: say("Notifications")
-        case .public: say("Everyone, topics and search")
+        case .public: say("Latest posts, topics and search")
         case .thread: say("Conversations")
         case .account: say("Profiles")
         }

@@ -90,3 +90,15 @@ struct MailboxView: FramedView {
     var getsStaffMail: Bool
     var getsMissedMail: Bool
 }
+
+extension FormPage.Field {
+    /// The optional address in the sign-up form.
+    static func newAddress(_ say: Language) -> FormPage.Field {
+        .init(
+            name: "email", label: say("E-mail address"), type: "email", autocomplete: "email",
+            hint: say(
+                "Optional. Confirm it with the link that we send you, and you get news and cancellations by mail. Other members never see it."
+            ),
+            isRequired: false)
+    }
+}

@@ -26,7 +26,7 @@ struct PreferencePages: PageArea {
         let (frame, head) = await settingsFrames.frame(.preferences, viewer, outcome)
         let (say, preferences) = (viewer.say, accounts.preferences(of: user.name))
         let view = PreferencesView(
-            frame: frame, settings: head, audiences: Visibility.choices(chosen: preferences.visibility, say),
+            frame: frame, settings: head, audiences: Visibility.choices(chosen: preferences.visibility, viewer),
             quotePolicies: QuotePolicy.choices(chosen: preferences.quotePolicy, say),
             languages: PostLanguage.choices(chosen: preferences.language, say),
             postingFlags: PreferencesView.checkboxes(in: .posting, preferences, say),

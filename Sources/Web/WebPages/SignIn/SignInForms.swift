@@ -40,6 +40,7 @@ struct SignInForms: PagePart {
             .init(text: say("Sign up"), url: "/signup" + (back == "/" ? "" : "?back=\(PercentCoding.encode(back))"))
         ]
         form.frame.path = "/login?back=\(PercentCoding.encode(back))"
+        if form.frame.signIn != nil { form.frame.signIn = form.frame.path }
         if viewer.hasAccounts {
             let contact = ContactView(helpers(say))
             let link =

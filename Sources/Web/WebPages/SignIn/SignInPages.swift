@@ -28,8 +28,9 @@ struct SignInPages: PageArea {
         routes.on(.get, "/signup") { context in
             let query = try context.query(allowing: "invitation", "back")
             let viewer = try await viewers.viewer(context)
-            var form = try await signUpForm(
-                viewer, invitation: query["invitation"] ?? "", back: WayBack.own(query["back"]))
+            let code = query["invitation"] ?? ""
+            if let page = try await InvitedMemberPages(parts: parts).page(of: code, viewer) { return .form(page) }
+            var form = try await visitorForm(viewer, context, code: code, back: WayBack.own(query["back"]))
             // People send invitations in chats, which show a preview.
             form.frame.preview = LinkPreview(
                 .everyone, (WayBack.address(context), form.heading), site, accounts, context.origin.baseURL,
@@ -88,16 +89,45 @@ struct SignInPages: PageArea {
 
     // MARK: - Up
 
+    /// A link that creates no accounts leads through the usual sign-up or sign-in, and then back to itself.
+    private func visitorForm(_ viewer: Viewer, _ context: RequestContext, code: String, back: String) async throws
+        -> FormPage
+    {
+        // The sign-up form explains what is wrong with an invitation.
+        guard !code.isEmpty, let invitation = try? await accounts.invitation(code), invitation.isForMembers else {
+            return try await signUpForm(viewer, invitation: code, back: back)
+        }
+        let (say, link, rule) = (viewer.say, PagePath.invitation(code), try await accounts.signUpRule())
+        var form =
+            if rule.isPublic {
+                try await signUpForm(viewer, invitation: "", back: link)
+            } else {
+                await signInForms.form(viewer, context, back: link)
+            }
+        form.paragraphs.insert(say("You need an account to use this link."), at: 0)
+        form.frame.path = link
+        form.frame.signIn = "/login?back=\(PercentCoding.encode(link))"
+        return form
+    }
+
     private func signUpForm(_ viewer: Viewer, invitation: String, back: String) async throws -> FormPage {
         let say = viewer.say
         var form = await frames.form(
             say("Sign up"), viewer, action: "/signup", button: say("Create account"),
             fields: [Self.displayNameField(say), Self.nameField(say), Self.newPassword(say)], hidden: [("back", back)])
+        if mail.addresses.areOfferedAtSignUp { form.fields.append(.newAddress(say)) }
         // If anybody can sign up, do not ask for an invitation.
         var asksForInvitation = true
+        var afterSignIn = back
         if !invitation.isEmpty {
             form.paragraphs = [say("You are invited to \(site.current.name). Choose a name and a password.")]
-            do { try await accounts.check(invitation: invitation) } catch let problem as BlogError {
+            do {
+                if try await !accounts.invitation(invitation).groups.isEmpty {
+                    afterSignIn = PagePath.invitation(invitation)
+                    form.paragraphs.append(say("If you already have an account, sign in to join the group."))
+                }
+                try await accounts.check(invitation: invitation)
+            } catch let problem as BlogError {
                 form.paragraphs = []
                 form.problem = say(problem)
             } catch {
@@ -126,11 +156,10 @@ struct SignInPages: PageArea {
             form.paragraphs.append(say("Rules"))
             form.points = site.current.plainRules
         }
-        let way = back == "/" ? nil : "back=\(PercentCoding.encode(back))"
-        form.links = [
-            .init(text: say("Already have an account? Sign in"), url: "/login" + (way.map { "?\($0)" } ?? ""))
-        ]
-        form.frame.path = "/signup?invitation=\(PercentCoding.encode(invitation))" + (way.map { "&\($0)" } ?? "")
+        let signIn = "/login" + (afterSignIn == "/" ? "" : "?back=\(PercentCoding.encode(afterSignIn))")
+        form.links = [.init(text: say("Already have an account? Sign in"), url: signIn)]
+        if form.frame.signIn != nil { form.frame.signIn = signIn }
+        form.frame.path = PagePath.invitation(invitation) + (back == "/" ? "" : "&back=\(PercentCoding.encode(back))")
         return form
     }
 
@@ -147,8 +176,9 @@ struct SignInPages: PageArea {
             var profile = Profile()
             profile.displayName = entered["display_name"] ?? ""
             profile = try profile.checked()
+            let mailbox = try await mail.addresses.entered(entered["email"], by: name, in: viewer.say)
             if try await accounts.needsApproval(invitation: invitation) {
-                return try await apply(entered, context)
+                return try await apply(entered, mailbox, context)
             }
             let signedIn = try await passwords.signUp(as: name, isInvited: !invitation.isEmpty, context) {
                 _ = try await accounts.signUp(name: name, password: password, invitation: invitation)
@@ -159,6 +189,9 @@ struct SignInPages: PageArea {
             // The account exists now, so the form cannot be sent again. The user can enter a name that was not saved in the settings.
             if !profile.displayName.isEmpty, (try? await accounts.update(profile, of: signedIn.user)) == nil {
                 next = SettingsPage.profile.rawValue
+            }
+            if let mailbox, (try? await mail.addresses.add(mailbox, forNew: signedIn.user)) == nil {
+                next = SettingsPage.email.rawValue
             }
             return try await webSessions.welcome(signedIn, context, to: next)
         } catch { return try .refused(form, error) }
@@ -172,6 +205,17 @@ struct SignInPages: PageArea {
 
     // MARK: - The first account
 
+    private static func accessField(_ say: Language) -> FormPage.Field {
+        let all = [SiteAccess.members, .open, .closed]
+        var field = FormPage.Field(
+            name: "access", label: say("Who is this site for?"),
+            hint: say(
+                "New posts are for members. On an open site, they are for anyone on the Internet. A closed site hides even its profiles. You can change this later."
+            ))
+        field.choices = all.map { Choice(value: $0.rawValue, label: $0.label(say), isChosen: $0 == .members) }
+        return field
+    }
+
     private func setUpForm(_ viewer: Viewer, secret: String) async -> FormPage {
         let say = viewer.say
         var form = await frames.form(
@@ -182,7 +226,7 @@ struct SignInPages: PageArea {
                     hint: webSessions.isDemo
                         ? say("The demo’s terminal shows a link that contains it.")
                         : say("You can find it in this server’s log.")),
-                Self.nameField(say), Self.newPassword(say),
+                Self.nameField(say), Self.newPassword(say), Self.accessField(say),
             ])
         form.paragraphs = [
             say("This will be the admin account. After this, everybody needs an account to post.")
@@ -210,6 +254,9 @@ struct SignInPages: PageArea {
         let entered = try await Parameters.read(context)
         let (password, secret) = (entered["password"] ?? "", entered["secret"] ?? "")
         let name = AccountName(entered["name"] ?? "")
+        guard let access = SiteAccess(rawValue: entered["access"] ?? SiteAccess.open.rawValue) else {
+            throw APIError.malformed("'access' is one of \(SiteAccess.allCases.map(\.rawValue))")
+        }
         let form = await setUpForm(try await viewers.viewer(context, sending: entered), secret: secret)
         do {
             let agent = context.userAgent
@@ -217,7 +264,7 @@ struct SignInPages: PageArea {
                 guard await setupSecret.matches(secret) else {
                     throw BlogError(.notAllowed, "This is not the secret. You can find it in this server’s log.")
                 }
-                _ = try await accounts.setUp(name: name, password: password)
+                _ = try await accounts.setUp(name: name, password: password, access: access)
                 return try await sessions.signIn(name: name, password: password, application: agent)
             }
             return try await webSessions.welcome(signedIn, context, to: "/admin")
@@ -225,10 +272,11 @@ struct SignInPages: PageArea {
     }
 
     /// Handles the sign-up form of a site that approves new accounts.
-    private func apply(_ form: Parameters, _ context: RequestContext) async throws -> Response {
-        let applicant = Applicant(
+    private func apply(_ form: Parameters, _ mailbox: Mailbox?, _ context: RequestContext) async throws -> Response {
+        var applicant = Applicant(
             name: AccountName(form["name"] ?? ""), displayName: form["display_name"] ?? "", reason: form["reason"] ?? ""
         )
+        applicant.mailbox = mailbox
         try await passwords.apply(applicant, password: form["password"] ?? "", context)
         return .redirect("/signup/sent")
     }

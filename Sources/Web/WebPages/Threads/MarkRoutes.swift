@@ -30,6 +30,13 @@ struct MarkRoutes: PageArea {
                         ? say("The post is pinned to your profile.") : say("The post is no longer pinned."))
             }
         }
+        routes.on(.post, "/posts/:id/group-pin") { context in
+            try await forms.pressed(context, at: context.postAnchor) { user, form, say in
+                try await posts.groupPins.set(form.flag("set"), try context.postID(), as: user)
+                return FlashMessage(
+                    form.flag("set") ? say("The post is pinned to the group.") : say("The post is no longer pinned."))
+            }
+        }
         routes.on(.post, "/posts/:id/mute") { context in
             try await forms.pressed(context, at: context.postAnchor) { user, form, say in
                 let id = try context.postID()

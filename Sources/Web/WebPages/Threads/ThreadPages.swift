@@ -10,7 +10,6 @@ import WebBasics
 /// The page of a post with its conversation.
 struct ThreadPages: PageArea {
     let parts: PageParts
-    private var unread: UnreadNotifications { notifications.unread }
     private var oldLinkRoutes: OldLinkRoutes { OldLinkRoutes(parts: parts) }
 
     func addRoutes(to routes: inout Routes) {
@@ -36,9 +35,13 @@ struct ThreadPages: PageArea {
             around: id, before: before, since: since,
             upTo: (GatewayLimits.postsPerPage, GatewayLimits.repliesPerPage), for: reader)
         let name = author.plainName
-        var frame = await frames.frame("\(name): “\(post.excerpt(say).prefix(80))”", at: path, viewer)
+        // A phone's bar has room for only a few words.
+        let title = post.details.event == nil ? "" : post.details.eventTitle(in: post.shownText)
+        var frame = await frames.frame(
+            title.isEmpty ? "\(name): “\(post.excerpt(say).prefix(80))”" : title, at: path, viewer)
         frame.preview = Self.preview(of: status, context.origin.baseURL, say)
         frame.isUnlisted = post.visibility != .public || !accounts.preferences(of: author.name).isIndexable
+        frame.seenURL = seenReports.address(forGroupPostsAmong: thread.above.suffix(1) + thread.below, viewer)
         let back = WayBack.address(context)
         func html(_ status: Status, _ place: PostView.Place, isBelowParent: Bool = false) -> HTML {
             // The page's own post names the topic.
@@ -94,11 +97,11 @@ struct ThreadPages: PageArea {
         return preview
     }
 
-    /// Marks the post's notification as read, and the conversation of a direct post.
+    /// Marks the post as read, and the conversation of a direct post.
     private func markAsRead(_ status: Status, by viewer: Viewer) async {
         guard let user = viewer.user else { return }
         let (id, _, post) = status.original
         if post.visibility == .direct { try? await timelines.readConversation(with: id, as: user) }
-        await unread.read(post: id, as: user)
+        await notifications.reading.open([id], as: user)
     }
 }

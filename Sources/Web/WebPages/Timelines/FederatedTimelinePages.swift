@@ -16,7 +16,7 @@ struct FederatedTimelinePages: PageArea {
                 .some(PostConditions(from: .any)), try context.statusPage(), timelines, user.reader)
             var view = TimelineView(
                 frame: await frames.frame(say("All instances"), at: path, viewer, place: .everyone),
-                heading: say("Everyone"),
+                heading: say("Latest posts"),
                 emptyText: say("Nobody has said anything yet. You could be the first."), path: path, page: found,
                 posts: try await postLists.html(found.statuses, back: WayBack.address(context), viewer, in: .public))
             view.scopes = Self.scopes(at: path, viewer)
@@ -27,7 +27,7 @@ struct FederatedTimelinePages: PageArea {
     /// The tabs between the local and the federated timeline; nil if the viewer has only the first.
     static func scopes(at current: String, _ viewer: Viewer) -> TimelineView.Scopes? {
         guard viewer.user != nil, viewer.isFederated else { return nil }
-        let tabs = [("/", viewer.say("This site")), (path, viewer.say("All instances"))]
+        let tabs = [(viewer.latestPostsPath, viewer.say("This site")), (path, viewer.say("All instances"))]
         return .init(tabs: tabs.map { PageTab(url: $0, label: $1, isCurrent: $0 == current) })
     }
 }

@@ -18,12 +18,7 @@ struct HomePages: PageArea {
             let (viewer, user) = try await viewers.signedIn(context)
             return .page(try await homeView(context, viewer, user), template: "timeline")
         }
-        routes.on(.post, "/home/marker") { context in
-            let (form, _, user) = try await forms.submitted(context)
-            guard let post = try form.id("post") else { throw APIError.malformed("'post' is a post's id") }
-            _ = try await notifications.setMarker(.home, to: post, as: user)
-            return Response(status: .noContent)
-        }
+        seenReports.addRoutes(to: &routes)
         viewers.onPage(&routes, "/bookmarks", needs: .user) { context, viewer, _ in
             try await bookmarks(context, viewer)
         }
@@ -50,6 +45,10 @@ struct HomePages: PageArea {
                 view.markerURL = TimelineView.address("/home", from: marker)
             }
             view.form = await formReaders.added(to: PostFormView(back: "/home", viewer: viewer), viewer)
+            if let next = try await events.next(of: user), !view.firstPosts.contains(next.id.rawValue) {
+                view.nextEvent = .init(
+                    title: next.title, time: next.start.words(say), url: PagePath.id(ofPost: next.id))
+            }
             view.newcomer = await newcomerSteps.newcomer(viewer)
             timelineViews.addActivity(to: &view, nil, viewer.user?.reader)
         }

@@ -19,7 +19,7 @@ extension Preferences {
 
     /// The notifications that the pages count and show.
     var notifications: NotificationSelection {
-        var selection = NotificationSelection()
+        var selection = NotificationSelection(for: .page)
         if hidesNewLikes { selection.kinds.remove(.favourite) }
         if hidesNewBoosts { selection.kinds.remove(.boost) }
         if hidesNewFollows { selection.kinds.remove(.follow) }

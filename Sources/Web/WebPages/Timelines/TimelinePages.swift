@@ -18,7 +18,7 @@ struct TimelinePages: PageArea {
 
     /// The routes are `.shared`, because a cached page costs almost nothing. Other pages are rendered on the readers' threads.
     private func addTimelines(to routes: inout Routes) {
-        routes.on(.get, "/", by: .shared) { try await timeline(.everyone, $0) }
+        for path in ["/", PagePath.latest] { routes.on(.get, path, by: .shared) { try await timeline(.everyone, $0) } }
         for path in ["/@:user", "/users/:user"] {
             routes.on(.get, path, by: .shared) { context in
                 if let feed = FeedKind.split(context.parameter("user")) {
@@ -62,10 +62,12 @@ struct TimelinePages: PageArea {
         }
         let wanted = try context.statusPage()
         let viewer = try await viewers.viewer(context)
+        if viewer.beginsOnHome, context.path == "/", context.query.isEmpty { return .redirect("/home") }
         let (reader, say) = (viewer.user?.reader, viewer.say)
         if let original = remoteUsers.remotePage(of: timeline, viewer) { return original }
         let isComplete = try await remoteUsers.refresh(timeline, for: viewer)
-        if let path = remoteUsers.withHandle(timelines.timeline(timeline, for: reader?.name)).path,
+        if timeline != .everyone,
+            let path = remoteUsers.withHandle(timelines.timeline(timeline, for: reader?.name)).path,
             let moved = Response.moved(to: path + (tab?.rawValue ?? ""), context)
         {
             return moved
@@ -113,6 +115,7 @@ struct TimelinePages: PageArea {
         var words = TimelineTexts(
             remoteUsers.withHandle(timeline), isKnown: !page.statuses.isEmpty || accounts.isSomebody(timeline),
             site.current, say)
+        if timeline == .everyone { words.path = viewer.latestPostsPath }
         if let tab, case .user(let name) = timeline {
             words.path += tab.rawValue
             words.emptyText = personViews.emptyText(of: name, on: tab, for: viewer)
@@ -132,6 +135,7 @@ struct TimelinePages: PageArea {
         var view = TimelineView(
             frame: frame, heading: words.heading, emptyText: words.emptyText, path: words.path, page: page, posts: [])
         view.subheading = words.subheading
+        view.frame.seenURL = seenReports.address(forGroupPostsAmong: page.statuses, viewer)
         view.stream = page.isNewest ? LiveList.timeline(timeline, tab).address(from: page.newest) : nil
         view.feed =
             Feed.isPresent(for: timeline) && viewer.access != .closed
@@ -141,7 +145,7 @@ struct TimelinePages: PageArea {
         var (statuses, pinned) = (page.statuses, [Status]())
         switch timeline {
         case .everyone:
-            view.scopes = FederatedTimelinePages.scopes(at: "/", viewer)
+            view.scopes = FederatedTimelinePages.scopes(at: words.path, viewer)
             if viewer.user == nil, page.isNewest { view.welcome = try await welcome(viewer) }
             view.offersSetup = viewer.choosesName && page.isNewest && statuses.isEmpty
         case .user(let name):
@@ -158,6 +162,7 @@ struct TimelinePages: PageArea {
                 if let user = viewer.user, !rights.mayPost(user) { view.form = nil }
             }
         }
+        view.begin(with: statuses)
         view.posts = pinned.map { status in
             postLists.html(of: status, back: back, viewer, in: .account, .init(isPinned: true))
         }
@@ -240,7 +245,7 @@ private struct TimelineTexts {
         path = timeline.path ?? "/"
         switch timeline {
         case .everyone:
-            title = say("Everyone")
+            title = say("Latest posts")
             emptyText = say("Nobody has said anything yet. You could be the first.")
         case .topic(let topic):
             title = isKnown ? String(topic.prefix(64)) : say("No posts about “\(topic.prefix(64))”")

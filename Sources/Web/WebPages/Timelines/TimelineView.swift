@@ -10,6 +10,12 @@ package struct TimelineView: FramedView {
         var isCurrent: Bool
     }
 
+    struct NextEvent: Encodable, Sendable {
+        var title: String
+        var time: String
+        var url: String
+    }
+
     struct Scopes: Encodable, Sendable {
         var tabs: [PageTab]
     }
@@ -41,6 +47,7 @@ package struct TimelineView: FramedView {
     var listURL: String?
     /// The help that the home page offers to new users.
     var newcomer: NewcomerView?
+    var nextEvent: NextEvent?
     /// The button that follows a topic.
     var follow: RelationButton?
     /// The address of this page's posts, which stays right when newer ones arrive.
@@ -53,6 +60,12 @@ package struct TimelineView: FramedView {
     var markerAge: String?
     /// The way to the marker, if it is not on this page.
     var markerURL: String?
+    /// The ids of the page's unread entries, with commas.
+    var unreadEntries: String?
+    /// The reader has seen no later entry. Nil in lists that do not know their unread posts.
+    var newestSeen: String?
+    /// The posts that can share a window with the top of the page, which must not repeat them.
+    package private(set) var firstPosts: [UInt64] = []
     var newerURL: String?
     var olderURL: String?
     var topics: [Entry] = []
@@ -75,6 +88,15 @@ package struct TimelineView: FramedView {
 }
 
 extension TimelineView {
+    private static let postsInWindow = 5
+
+    /// Notes the first posts, and drops the banner of an announcement that is among them.
+    mutating func begin(with statuses: [Status]) {
+        firstPosts = statuses.prefix(Self.postsInWindow).map(\.id.rawValue)
+        guard let id = (frame.announcements?.newest?.id).flatMap({ TupleID($0) }) else { return }
+        if firstPosts.contains(id.rawValue) { frame.announcements?.newest = nil }
+    }
+
     /// The address of the page that begins with an entry.
     static func address(_ path: String, from newest: TupleID?) -> String? {
         newest.map { $0 < .max ? "\(path)?before=\($0.next)" : path }

@@ -1,3 +1,4 @@
+import HTMLTemplates
 import HTTPServer
 import Localization
 import Microblog
@@ -29,12 +30,35 @@ package struct TimelineViews: PagePart {
     ) async throws -> TimelineView {
         var statuses = found.statuses
         if case .home = selection { statuses.removeAll { !viewer.preferences.showsOnHome($0, to: viewer.user?.name) } }
+        var isOnGroupPage = false
+        if case .group(let id) = selection {
+            isOnGroupPage = true
+            let pinned = posts.groupPins.posts(in: id)
+            statuses.removeAll { pinned.contains($0.id) }
+        }
         var view = TimelineView(
             frame: frame, heading: frame.title, emptyText: "", path: frame.path, page: found,
             posts: try await postLists.html(
-                statuses, back: WayBack.address(context), viewer, in: selection.place))
+                statuses, back: WayBack.address(context), viewer, in: selection.place, isOnGroupPage: isOnGroupPage))
+        view.begin(with: statuses)
         if found.isNewest, let live = LiveList(selection) { view.stream = live.address(from: found.newest) }
+        switch selection {
+        case .home: seenReports.addUnread(among: statuses, in: nil, to: &view, viewer)
+        case .group(let id): seenReports.addUnread(among: statuses, in: id, to: &view, viewer)
+        default: view.frame.seenURL = seenReports.address(forGroupPostsAmong: statuses, viewer)
+        }
         return view
+    }
+
+    /// They have a list of their own, because the script relies on the timeline's order.
+    package func pinnedPosts(in group: GroupID, _ context: RequestContext, _ viewer: Viewer) async throws -> [HTML] {
+        let ids = posts.groupPins.posts(in: group)
+        guard !ids.isEmpty else { return [] }
+        return try await timelines.statuses(ids, for: viewer.user?.reader).map {
+            postLists.html(
+                of: $0, back: WayBack.address(context), viewer, in: PostSelection.group(group).place,
+                .init(isOnGroupPage: true, isPinned: true))
+        }
     }
 
     /// Home and the user's lists, each one press from the others; nil if the user has no list.
@@ -50,7 +74,8 @@ package struct TimelineViews: PagePart {
     /// - Parameter timeline: nil for the home page.
     func addActivity(to view: inout TimelineView, _ timeline: Timeline?, _ reader: Reader?) {
         if case .user = timeline { return }
-        let activity = timelines.activity(inNewest: GatewayLimits.recentPosts, for: reader)
+        let count = timeline == nil ? GatewayLimits.recentPostsOnHome : GatewayLimits.recentPosts
+        let activity = timelines.activity(inNewest: count, for: reader)
         func entry(_ entry: Activity.Entry, _ path: String?, _ isCurrent: Bool) -> TimelineView.Entry? {
             path.map { .init(name: String(entry.name.prefix(64)), url: $0, count: entry.posts, isCurrent: isCurrent) }
         }

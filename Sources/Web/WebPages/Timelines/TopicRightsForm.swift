@@ -3,9 +3,9 @@ import Microblog
 
 /// Reads the form with a topic's rights, and puts the rights into words.
 package enum TopicRightsForm {
-    /// If the user types new names, the topic is limited to them, even if the button beside them still says `Everybody`, as it does at first.
+    /// If the user types new names, the topic is limited to them, even if the button beside them still sets no limit, as it does at first.
     /// - Parameters:
-    ///   - shown: the names on the page when it was made. If `text` has no others, `Everybody` lifts the limit, even if the form is sent twice.
+    ///   - shown: the names on the page when it was made. If `text` has no others, that button lifts the limit, even if the form is sent twice.
     package static func read(_ button: String?, _ text: String?, shown: String?) -> (
         isForSome: Bool, names: [AccountName]
     ) {
@@ -26,7 +26,7 @@ package enum TopicRightsForm {
                 ? Phrase("only \(last)")
                 : Phrase("only \(names.dropLast().map(\.text).joined(separator: ", ")) and \(last)")
         }
-        let readers = who(rights.isPrivate, rights.readers, Phrase("everybody"))
+        let readers = who(rights.isPrivate, rights.readers, Phrase("anyone who can see this site"))
         let posters = who(rights.isRestricted, rights.posters, Phrase("everybody who has an account"))
         return say("\(topic): \(readers) can read it, and \(posters) can post there.")
     }

@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from servers import Failed, Program, wait_until
+from servers.clock import Clock
 
 from .. import recorded, stored
-from ..clock import Clock
 from ..cluster import ANSWERING, Cluster
 from ..comparison import Difference
 from . import data_directory, replay, state

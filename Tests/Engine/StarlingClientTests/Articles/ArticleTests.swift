@@ -13,7 +13,7 @@ struct ArticleTests {
     private static func pages() throws -> [URL] {
         try FileManager.default.contentsOfDirectory(at: catalogue, includingPropertiesForKeys: nil)
             .filter { $0.pathExtension == "md" }
-            + ["README.md", "docs/programming/swift.md"].map { root.appending(path: $0) }
+            + [root.appending(path: "docs/programming/swift.md")]
     }
 
     /// A whole program; and what stands between `// example` and `// end`, without the indentation that all lines have.

@@ -10,6 +10,7 @@ from . import steps
 from .member import PASSWORD
 
 GREETING = "Welcome! The boathouse opens at eight."
+MINUTES = "%PDF-1.4\n% We row on Saturdays.\n%%EOF\n"
 
 
 def sign_in(ada, _bob):
@@ -17,10 +18,12 @@ def sign_in(ada, _bob):
     ada.follow(ada.submit("/login", name="ada", password=PASSWORD))
 
 
-def tell_everybody(ada, _bob):
-    ada.press("Groups")
-    ada.press("Everybody")
+def greet(ada, _bob):
+    ada.press("Home")
     ada.press("Post", message=GREETING)
+    assert GREETING not in Browser.showing(os.environ["SITE"]).page.text, "visitors can read the greeting"
+    ada.press("Groups")
+    ada.press("All members")
     ada.find("Settings")
 
 
@@ -28,12 +31,12 @@ def create_group(ada, _bob):
     ada.press("Groups")
     ada.press("New group")
     ada.press("Create", title="Racing crew")
-    ada.press("Invite people who have no account yet")
+    ada.press("Invite people with a link")
 
 
 def invite(ada, bob):
-    crew = re.search(r'name="groups\[\]" value="([^"]+)"', ada.page.html)[1]
-    ada.press("Create an invitation", **{"places": "8", "days": "7", "groups[]": crew})
+    ada.press("Create invite link")
+    ada.find("Invite")
     bob.open(re.search(r"/signup\?invitation=[\w-]+", ada.page.html)[0])
     bob.press("Create account", name="bob", password=PASSWORD)
     bob.press("Home")
@@ -45,18 +48,35 @@ def ask(ada, bob):
         ada.press(label)
     start = datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=3)
     assert ada.page.form("/events/new").fields["audience"].startswith("group-"), "the form must propose the group"
-    ada.press("Post the event", title="First training", start=f"{start:%Y-%m-%dT%H:%M}", zone="UTC", place="Boathouse")
+    ada.page.form("/events/new").fill(weekly="yes")
+    ada.press("Post the event", title="Training", weekly="yes", start=f"{start:%Y-%m-%dT%H:%M}", zone="UTC", place="Boathouse")
     bob.press("Notifications")
     bob.press("Coming")
     bob.find("Add to calendar")
     ada.open(ada.path)
-    ada.press("All answers")
+    ada.press("1 coming")
     ada.expect("bob")
+    ada.expect("Every week")
+    ada.found.add("Every week")
+    bob.press("Events")
+    bob.find("Training")
+
+
+def send_minutes(ada: Browser, bob: Browser) -> None:
+    ada.press("Groups")
+    ada.press("Racing crew")
+    form = ada.page.form_of(ada.find("Post"))
+    form.files["picture1"] = MINUTES.encode()
+    ada.submit(form, message="The minutes")
+    bob.press("Home")
+    address = bob.page.search(r'href="(/files/\d+)"')
+    assert bob.get(address).text == MINUTES
+    assert Browser(bob.transport).get(address).text != MINUTES, "visitors can read the minutes"
 
 
 def follow():
     ada, bob = Browser.showing(os.environ["SITE"]), Browser.showing(os.environ["SITE"])
-    for (number, text), step in zip(steps("club").items(), (sign_in, tell_everybody, create_group, invite, ask), strict=True):
+    for (number, text), step in zip(steps("club").items(), (sign_in, greet, create_group, invite, ask, send_minutes), strict=True):
         ada.found.clear()
         bob.found.clear()
         step(ada, bob)

@@ -25,14 +25,18 @@ def join(maria, _bob):
     maria.press("Set up notifications")
 
 
-def post(maria, _bob):
+def post(maria, bob):
     maria.press("Home")
     maria.press("Post", message=GREETING)
-    maria.press("Everyone")
+    bob.press("Home")
+    bob.expect(GREETING)
+    for path in ("/", "/@maria_gomez", "/tags/rowing"):
+        assert "Saturdays" not in Browser(maria.transport).get(path).text, f"visitors can read the first post at {path}"
+    maria.press("Latest")
     maria.find("Edit", GREETING)
     maria.press("Delete", GREETING)
     maria.press("Undo")
-    maria.press("Everyone")
+    maria.press("Latest")
     maria.press("#rowing", GREETING)
     maria.expect(GREETING)
 
@@ -72,6 +76,7 @@ def follow():
     bob = Browser.showing(link)
     bob.press("Create account", name="bob", password=PASSWORD)
     bob.press("Post", message="Who rows tomorrow?")
+    admin("access", "members")
     maria = Browser.showing(link)
     for (number, text), step in zip(steps("member").items(), (join, post, answer, write_privately, come_back), strict=True):
         maria.found.clear()

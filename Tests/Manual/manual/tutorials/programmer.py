@@ -14,7 +14,7 @@ def replaced(text, old, new):
 def follow():
     step = steps("programmer")[4]
     program = re.search(r"<<'END'\n(.*?)^END$", step, re.MULTILINE | re.DOTALL)[1]
-    program = "import os\n" + replaced(program, "time.sleep(20)", "while not os.path.exists(text): time.sleep(0.05)")
+    program = replaced(program, "time.sleep(20)", "while not os.path.exists(text): time.sleep(0.05)")
     first, second, third, fourth = re.findall(r"`((?:kill|start) [abc])`", step)
 
     with Demo() as demo:

@@ -8,7 +8,7 @@ import Federation
 import Testing
 import TupleSpace
 
-@Suite("Copies, edits and scheduled posts keep their audience")
+@Suite("Edits and scheduled posts keep their audience")
 struct CarriedAudienceTests {
     /// bob may post in the private topic 2027, and carol may read it.
     private func use(_ body: (TestMicroblog, PostService, SignedInUser) async throws -> Void) async throws {
@@ -28,7 +28,7 @@ struct CarriedAudienceTests {
     }
 
     private func send(_ draft: Draft, _ posts: PostService, _ user: SignedInUser) async throws -> Audience {
-        try await posts.redrafting(draft, as: user) { try await posts.publish($0, as: user) }.original.post.audience
+        try await posts.publish(draft, as: user).original.post.audience
     }
 
     @Test("A topic's name takes a poster's post there, is refused to a reader, and is a word for outsiders")
@@ -45,51 +45,6 @@ struct CarriedAudienceTests {
             draft.expected = Audience(.public)
             #expect(try await send(draft, posts, try await test.signIn("mallory")) == Audience(.public))
             await expectProblem(.conflict) { _ = try await send(draft, posts, bob) }
-        }
-    }
-
-    @Test("After a deletion, the same text stays in its topic, and a possible copy is refused once")
-    func redraft() async throws {
-        try await use { test, posts, bob async throws in
-            let post = try await posts.publish(Draft(message: "the budget", topic: "2027"), as: bob).original.post
-            try await posts.expectRedraft(of: post, by: bob)
-            #expect(try await send(draft("lunch", .public), posts, bob) == Audience(.public))
-            await expectProblem(.invalid) { _ = try await send(draft("dinner", .private), posts, bob) }
-            #expect(try await send(draft("dinner", .private), posts, bob) == Audience(.private))
-            #expect(try await send(draft("the budget", .public), posts, bob) == post.audience)
-            #expect(try await send(draft("supper", .private), posts, bob) == Audience(.private))
-            for change in [TopicChange.poster("bob", false), .reader("bob", false)] {
-                try await test.microblog.site.change("2027", change, by: "a test")
-            }
-            await expectProblem(.notAllowed) { _ = try await send(draft(post.sourceForApps, .private), posts, bob) }
-        }
-    }
-
-    @Test("Markdown that comes back as plain text mentions the same people")
-    func markdown() async throws {
-        try await use { _, posts, bob async throws in
-            var original = draft("@**carol** see [what @alice wrote](https://a.example)", .direct)
-            original.details.isMarkdown = true
-            try await posts.expectRedraft(of: try await posts.publish(original, as: bob).original.post, by: bob)
-            #expect(try await send(draft("Sorry: \(original.message)", .direct), posts, bob).people == ["carol"])
-        }
-    }
-
-    @Test("The copy of a scheduled members-only post stays on the site, whether it comes before or after the deletion")
-    func rescheduling() async throws {
-        try await FederatedMicroblog.use { site in
-            let (posts, bob) = (site.blog.posts, site.bob)
-            var original = Draft(message: "the door code")
-            original.details.isMembersOnly = true
-            let later = try await posts.schedule(original, at: site.blog.clock.now + 600_000, as: bob)
-            let (text, visibility) = posts.sourceForApps(of: later)
-            #expect(try await send(draft(text, visibility), posts, bob).isMembersOnly)
-            #expect(try await !send(draft("another code", visibility), posts, bob).isMembersOnly)
-            let moved = try await posts.redrafting(draft("a new code", visibility), at: later.time + 1, as: bob) { $0 }
-            #expect(moved.details.isMembersOnly)
-            try await posts.expectRedraft(ofScheduled: later.id, by: bob)
-            try await posts.cancel(scheduled: later.id, as: bob)
-            #expect(try await send(draft("another code", visibility), posts, bob).isMembersOnly)
         }
     }
 
@@ -113,10 +68,8 @@ struct CarriedAudienceTests {
             let (blog, carol) = (test.microblog, try await test.signIn("carol"))
             let later = try await posts.schedule(
                 Draft(message: "#2027 without @mallory"), at: blog.clock.now + 600_000, as: bob)
-            for change in [TopicChange.isPrivate(false), .restricted(false)] {
-                try await blog.site.change("2027", change, by: "a test")
-            }
-            await expectProblem(.invalid) { _ = try await posts.publish(scheduled: later.id, as: bob) }
+            await expectProblem(.invalid) { try await blog.site.change("2027", .isPrivate(false), by: "a test") }
+            #expect(later.audience?.kind == .group)
             _ = try await blog.imports.importData(try await blog.exports.export(of: bob), as: carol)
             #expect(posts.scheduledPosts(StatusPage(limit: 5), of: carol).map(\.audience) == [Audience(.direct)])
         }

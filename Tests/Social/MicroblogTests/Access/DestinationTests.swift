@@ -5,7 +5,7 @@ import Testing
 struct DestinationTests {
     private typealias Sign = @Sendable (inout AudienceSigns, AudienceSigns.Topic) -> Void
     private static let topicSigns: [Sign] = [
-        { $0.chosenTopic = $1 }, { $0.namedTopics = [$1] }, { $0.originalTopics = [$1] },
+        { $0.chosenTopic = $1 }, { $0.namedTopics = [$1] }, { $0.decidedTopic = $1 },
         { $0.parent = .init(by: "bob", .public, in: $1) }, { $0.quoted = .init(by: "ada", .public, in: $1) },
     ]
 
@@ -25,13 +25,37 @@ struct DestinationTests {
         }
     }
 
-    @Test("A copy keeps each limit of its original", arguments: Visibility.allCases)
+    @Test("No new post is both for a group and for followers or named people", arguments: Visibility.allCases)
+    func oneAudience(_ visibility: Visibility) throws {
+        for sign in Self.topicSigns {
+            for name in ["board", "!0123456789abcdef"] {
+                var signs = AudienceSigns(by: "ada", visibility)
+                signs.mentioned = ["bob"]
+                sign(&signs, .init(PostTopic(name), isPrivate: true, readers: ["ada", "bob"]))
+                let audience = try Destination(signs).audience
+                #expect(audience.kind == (visibility == .direct ? .people : .group))
+                #expect((audience.privateTopic == nil) == (visibility == .direct))
+            }
+        }
+    }
+
+    @Test("A post for the followers within a topic gains no readers when it is published or answered")
+    func earlierRelease() throws {
+        let topic = AudienceSigns.Topic("board", isPrivate: true, readers: ["ada", "bob"])
+        var (scheduled, reply) = (AudienceSigns(by: "ada", .private), AudienceSigns(by: "ada", .private))
+        (scheduled.isStored, scheduled.chosenTopic) = (true, topic)
+        #expect(try Destination(scheduled).audience == Audience(.private, privateTopic: "board"))
+        reply.parent = .init(by: "bob", .private, in: topic)
+        #expect(try Destination(reply).audience == Audience(.direct, people: ["bob"]))
+    }
+
+    @Test("A scheduled post keeps each of its limits", arguments: Visibility.allCases)
     func copies(_ visibility: Visibility) throws {
         var signs = AudienceSigns(by: "ada", visibility)
         signs.mentioned = ["bob", "carol"]
-        signs.originals = [Audience(.direct, isMembersOnly: true, people: ["carol"])]
-        #expect(try [Destination(signs).audience] == signs.originals)
-        signs.originalTopics = [.init("board")]
+        signs.decided = Audience(.direct, isMembersOnly: true, people: ["carol"])
+        #expect(try Destination(signs).audience == signs.decided)
+        signs.decidedTopic = .init("board")
         #expect(throws: AudienceRefusal.topicWasOpened("board")) { try Destination(signs) }
     }
 

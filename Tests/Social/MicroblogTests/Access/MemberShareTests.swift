@@ -1,3 +1,4 @@
+import BlogIndexing
 @testable import BlogModel
 @testable import BlogSignIn
 import BlogStore
@@ -50,6 +51,24 @@ struct MemberShareTests {
             #expect(try await isRefused { try await blog.posts.edit(post, "without room", draft.details, as: bob) })
             #expect(try await isRefused { _ = try await blog.posts.post(draft, as: bob) })
             _ = try await blog.posts.post(draft, as: try await test.signIn("carol"))
+        }
+    }
+
+    @Test("end their weekly event, with a notice, if its next date does not fit")
+    func series() async throws {
+        try await use { test, bob in
+            let blog = test.microblog
+            let start = EventTime(blog.clock.now + .days(1), offsetMinutes: 0)
+            var draft = Draft(message: "Rehearsal")
+            draft.details.question = .event(
+                EventPlan(Occasion(start: start, end: nil, zone: "UTC", place: "", isWeekly: true)))
+            _ = try await blog.posts.post(draft, as: bob)
+            try await fill(BlogSpaces.posts, as: "bob", test)
+            await WeeklyEvents(posts: blog.posts).postNextDates(
+                try await blog.database.permit(at: start.moment + .days(1)))
+            #expect(blog.index.read { $0.events.series(dueAt: .distantFuture, limit: 1) }.isEmpty)
+            let kinds = blog.index.read { $0.notificationFeed.notifications(of: bob.reader) }.map(\.kind)
+            #expect(kinds.suffix(2) == [.eventGone, .accountNotice])
         }
     }
 

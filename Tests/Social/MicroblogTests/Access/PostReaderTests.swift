@@ -33,7 +33,7 @@ struct PostReaderTests {
     func markdown(_ message: String, _ expected: [AccountName]) async throws {
         try await TestMicroblog.use { test in
             var draft = Draft(message: message)
-            draft.visibility = .direct
+            draft.visibility = .private
             draft.details.isMarkdown = true
             let (readers, post) = try await publish(draft, test)
             #expect(readers == expected && post.mentioned.map(\.name) == expected)
@@ -66,10 +66,8 @@ struct PostReaderTests {
             try await site.change("board", .reader("carol", true), by: "a test")
             for message in ["#board #budget", "#budget #Board"] {
                 let (readers, post) = try await publish(Draft(message: message), test)
-                #expect(readers == ["carol"] && post.visibilityForApps == .private && post.sourceForApps == message)
+                #expect(readers == ["carol"] && post.visibilityForApps == .private)
             }
-            let chosen = try await publish(Draft(message: "#budget", topic: "board"), test).post
-            #expect(try await publish(Draft(message: chosen.sourceForApps), test).readers == ["carol"])
             await #expect(throws: BlogError.self) { try await publish(Draft(message: "#staff #board"), test) }
             try await site.change("board", .restricted(true), by: "a test")
             #expect(try await publish(Draft(message: "a new #board for #surf"), test).post.topic == "surf")

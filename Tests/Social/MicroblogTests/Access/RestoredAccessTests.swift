@@ -25,6 +25,8 @@ struct RestoredAccessTests {
         var passwords = [TestMicroblog.password]
         var newcomers: [AccountName] = []
         var groups = [GroupID.everybody, GroupID(topic: "board")]
+        /// A group that is deleted after the backup comes back on purpose.
+        var deletesGroups = true
     }
 
     /// Makes one change to a group. Some are refused.
@@ -41,13 +43,16 @@ struct RestoredAccessTests {
         case 1..<6: try await groups.add([name], to: id, by: manager)
         case 6, 7: try await groups.remove(name, from: id, by: manager)
         case 8, 9: try await groups.join(id, as: user)
-        case 10, 11: try await groups.leave(id, as: user)
+        case 10, 11:
+            // A private group is deleted when its last member leaves.
+            guard history.deletesGroups || blog.index.read({ $0.groups[id]?.members.names.count }) != 1 else { return }
+            try await groups.leave(id, as: user)
         case 12, 13: try await groups.setOwner(name, isSet, of: id, by: manager)
         case 14, 15:
             var settings = try await groups.group(named: id.text).settings
             if isSet { settings.isOpen = false } else { settings.onlyOwnersPost.toggle() }
             try await groups.change(id, to: settings, by: manager)
-        case 16: if isSet { try await groups.delete(id, by: manager) }
+        case 16: if isSet, history.deletesGroups { try await groups.delete(id, by: manager) }
         case 17: try await groups.setMembersMayCreate(isSet, by: manager)
         default:
             history.posts.append(
@@ -55,20 +60,14 @@ struct RestoredAccessTests {
         }
     }
 
-    private func abilitiesInGroups(of name: AccountName, _ blog: Microblog, isRestored: Bool) async throws -> [String] {
+    private func abilitiesInGroups(of name: AccountName, _ blog: Microblog) async throws -> [String] {
         let account = try #require(try await blog.database.currentAccount(name))
         let user = try await blog.sessions.open(account, .browser, application: "a test").user
         var can = try await blog.groups.mayCreate(user) ? ["\(name) creates groups"] : []
         for group in blog.groups.groups(of: user) + blog.groups.otherGroups(for: user) {
-            // A topic that was opened after the backup is a group again, which gives nobody more rights.
-            guard !group.id.isHashtag else { continue }
-            // If all owners joined after the backup, the longest-standing member inherits the group.
-            let isHeir =
-                group.id != .everybody && group.isOwner && isRestored
-                && blog.index.read { $0.groups[group.id]?[.owner].names.isEmpty == true }
             let rights = [
                 "knows": true, "is in": group.isMember, "can be in": group.isMember || group.mayJoin,
-                "posts in": group.mayPost && !isHeir, "manages": group.mayManage && !isHeir,
+                "posts in": group.mayPost, "manages": group.mayManage,
             ]
             can += rights.filter(\.value).map { "\(name) \($0.key) \(group.title)" }
         }
@@ -153,8 +152,7 @@ struct RestoredAccessTests {
     }
 
     /// Everything that somebody can read or do, as sentences.
-    private func abilities(_ blog: Microblog, _ history: History, isRestored: Bool = false) async throws -> Set<String>
-    {
+    private func abilities(_ blog: Microblog, _ history: History) async throws -> Set<String> {
         try await blog.database.catchUp(.linearizable)
         var can: Set<String> = []
         func check(_ ability: String, _ body: () async throws -> Bool) async {
@@ -175,7 +173,7 @@ struct RestoredAccessTests {
             }
         }
         for name in active {
-            can.formUnion(try await abilitiesInGroups(of: name, blog, isRestored: isRestored))
+            can.formUnion(try await abilitiesInGroups(of: name, blog))
             blog.index.read { state in
                 if state.author(name).role > .user { can.insert("\(name) is \(state.author(name).role)") }
                 if !state.preferences(of: name).hidesFollows { can.insert("the follows of \(name) are visible") }
@@ -223,10 +221,14 @@ struct RestoredAccessTests {
             }
             try await change(times: 70)
             let copy = try await TestBackup(of: test.store)
+            history.deletesGroups = false
             try await change(times: 50)
             let before = try await abilities(test.microblog, history)
-            try await copy.restore(later: try await latestState(of: test.microblog)) { blog in
-                let after = try await abilities(blog, history, isRestored: true)
+            let later =
+                try await seed.isMultiple(of: 2)
+                ? latestState(of: test.microblog) : test.microblog.restoring.endState(forRestoreTo: .epoch)
+            try await copy.restore(later: later) { blog in
+                let after = try await abilities(blog, history)
                 #expect(after.subtracting(before).sorted() == [])
                 #expect(after.contains("alice signs in with \(TestMicroblog.password)"))
                 #expect(try await blog.restoring.stage() == nil)
@@ -317,11 +319,11 @@ struct RestoredAccessTests {
         }
     }
 
-    @Test("A state that is much older than the backup counts as missing")
+    @Test("The site stays closed if its latest state is from over an hour ago")
     func staleState() async throws {
         try await TestMicroblog.use { test in
             var state = try await test.microblog.restoring.latestState()
-            state.time = state.time - BlogLimits.latestStateTolerance * 2
+            state.time = state.time - TimeSpan.minutes(61)
             _ = try await test.signIn("bob")
             let later = state.encoded(try await test.microblog.database.clusterSecret())
             try await TestBackup(of: test.store).restore(later: later) { blog in

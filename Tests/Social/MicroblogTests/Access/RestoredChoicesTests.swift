@@ -20,12 +20,12 @@ struct RestoredChoicesTests {
             "picture removed", "picture shown",
         ],
         "arranges what its readers may see anyway": [
-            "bookmark", "featured-topic", "list", "list-member", "note", "pin", "topic",
+            "announced post", "bookmark", "featured-topic", "group pin", "list", "list-member", "note", "pin", "topic",
         ],
         "tells what somebody has read or been told": [
             "announcement-reaction", "announcement-read", "changed collection", "cleared", "dismissed",
             "followers-only change", "mail marker", "marker", "notification-numbers", "refused-notifications",
-            "topic news",
+            "topic news", "mailed news", "news mail start",
         ],
         "pauses until its owner confirms it": ["auto-deletion", "auto-deletion time"],
         "is a text or the look of the site": ["accent", "announcement", "privacy", "site"],
@@ -35,7 +35,7 @@ struct RestoredChoicesTests {
             "certificate order", "failed mail", "first step", "found backups", "heard", "host", "key handover",
             "leases removed",
             "limited", "lost backup", "no redirect", "postponed push", "public-address", "push problem", "refused",
-            "restored tokens", "sealed key", "secret", "set-up", "settled", "swept",
+            "founded", "restored tokens", "sealed key", "secret", "set-up", "settled", "swept",
         ],
     ]
 
@@ -160,6 +160,31 @@ struct RestoredChoicesTests {
             } _: { restored in
                 let shown = try restored.relationships.collection(id, for: nil)
                 #expect(shown.people.count == 2)
+            }
+        }
+    }
+
+    @Test("A calendar's address goes on working, unless it was revoked", arguments: [false, true])
+    func calendarAddress(isRevoked: Bool) async throws {
+        try await TestMicroblog.use { test in
+            let (calendars, bob) = (test.microblog.events.calendars, try await test.signIn("bob"))
+            try await calendars.createAddress(as: bob)
+            let (code, backup) = (try await calendars.code(of: bob), try await TestBackup(of: test.store))
+            if isRevoked { try await calendars.revokeAddress(as: bob) }
+            try await restore(backup, after: test.microblog) { restored in
+                let found = try await restored.events.calendars.code(of: bob)
+                #expect(code != nil && found == (isRevoked ? nil : code))
+            }
+        }
+    }
+
+    @Test("A weekly event goes on as the backup has it")
+    func series() async throws {
+        try await TestRehearsal.use { club in
+            let backup = try await TestBackup(of: club.test.store)
+            try await club.change(as: club.bob) { $0.isWeekly = false }
+            try await restore(backup, after: club.blog) { restored in
+                #expect(restored.index.read { $0.events.series(dueAt: .distantFuture, limit: 2) } == [club.id])
             }
         }
     }

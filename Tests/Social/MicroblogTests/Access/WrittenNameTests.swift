@@ -30,7 +30,7 @@ struct WrittenNameTests {
             for unclear in plain + formatted + [draft("_thanks @carol_", .direct)] {
                 await expectProblem(.invalid) { _ = try await blog.posts.post(unclear, as: bob) }
             }
-            let post = try await blog.posts.publish(draft(#"_thanks @carol\__ **#board**"#, .direct), as: bob).original
+            let post = try await blog.posts.publish(draft(#"_thanks @carol\__ **#board**"#), as: bob).original
                 .post
             #expect(post.mentioned.map(\.name) == ["carol_"] && post.topic == "board")
         }

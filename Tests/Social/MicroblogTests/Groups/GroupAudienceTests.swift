@@ -10,7 +10,9 @@ struct GroupAudienceTests {
     func names() async throws {
         try await TestChoir.use { (choir) async throws in
             for text in [
-                "!choir hi", "hi, !CHOIR.", "**!choir** #tea", "_\\!choir_", "\u{FF01}choir", "!choir-news @mallory",
+                "!choir hi", "hi, !CHOIR.", "**!choir** #tea", "_\\!choir_", "\u{FF01}choir", "@choir hi",
+                "! choir at seven", "at seven! Choir", "at seven!choir", "Who?! Choir 🎵", "see you ! choir.",
+                "!choir's evening", "https://a.example/! choir",
             ] {
                 for visibility in [Visibility.public, .private] {
                     #expect(
@@ -18,30 +20,106 @@ struct GroupAudienceTests {
                     )
                 }
             }
-            for text in ["#choir", "`!choir`", "Hi! Choir is fun", "!important", "!choir@b.example"] {
+            for text in [
+                "#choir", "`!choir`", "Hi! Choir is fun", "Great! Thanks", "`a !important`", "```\n!choir\n```",
+                "!choir@b.example", "https://a.example/s!choir", "楽しかった〜！みんな、ありがとう", "@nobody hi",
+            ] {
                 #expect(choir.readers(try await choir.post(text, as: choir.carol)).hasSuffix("visitor"), "\(text)")
             }
-            #expect(choir.readers(try await choir.post("!choir", as: choir.mallory)).hasSuffix("visitor"))
+            #expect(choir.readers(try await choir.post("the !choir", as: choir.mallory)).hasSuffix("visitor"))
             #expect(choir.readers(try await choir.post("hi", topic: "!choir", as: choir.bob)) == "bob carol")
             #expect(choir.readers(try await choir.post("!everybody", as: choir.bob)) == "alice bob carol mallory")
             await expectProblem(.invalid) { try await choir.post("!choir !everybody", as: choir.bob) }
         }
     }
 
-    @Test("A typing mistake in a name refuses the post")
+    @Test("A name that does not resolve refuses the post, with the same words whether the group exists or not")
     func mistakes() async throws {
         try await TestChoir.use { (choir) async throws in
-            for title in ["Choir board", "L’atelier", "合唱団"] {
-                _ = try await choir.groups.create(GroupSettings(title: title), by: choir.owner)
+            for text in ["!chior", "!everyone", "! comitee meets", "hi !choirs", "!choir-news", "so !important it is"] {
+                await expectProblem(.notAllowed, "\(text)") { try await choir.post(text, as: choir.bob) }
             }
-            let texts = [
-                "!chior", "!everyone", "Who?!choir", "!choirs", "!chor", "!board", "at seven!choir", "! choir at seven",
-                "!choir-bord",
-                "!Choir board meets", "!L'atelier", "練習です！合唱団", "!合唱団の練習",
-            ]
-            for text in texts { await expectProblem(.invalid, "\(text)") { try await choir.post(text, as: choir.bob) } }
-            #expect(choir.readers(try await choir.post("!choir-board meets", as: choir.bob)) == "bob")
-            #expect(choir.readers(try await choir.post("!choir's evening", as: choir.bob)) == "bob carol")
+            let missing = await #expect(throws: BlogError.self) { try await choir.post("!board hi", as: choir.mallory) }
+            _ = try await choir.groups.create(GroupSettings(title: "Board"), by: choir.owner)
+            let real = await #expect(throws: BlogError.self) { try await choir.post("!board hi", as: choir.mallory) }
+            #expect(real == missing)
+            await expectProblem(.invalid) {
+                try await choir.post("What a night !Everybody was drunk", .private, as: choir.bob)
+            }
+            for text in [
+                "!choir hi", "@choir hi", "@carol-can you come", "@carol and @nobody", "Hi,@carol-can you come",
+                "(@carol-can) you", "@_carol-can you", "@ carol hi",
+            ] {
+                await expectProblem(.invalid, "\(text)") { try await choir.post(text, .direct, as: choir.bob) }
+            }
+            for text in ["@carol meet me @ bob", "@carol write to a@b.example", "@carol `@a-b`", "@carol @_@"] {
+                #expect(choir.readers(try await choir.post(text, .direct, as: choir.bob)) == "bob carol", "\(text)")
+            }
+        }
+    }
+
+    @Test("A person comes before a group, and a stranger's group needs its long name once")
+    func decoys() async throws {
+        try await TestChoir.use { (choir) async throws in
+            let decoy = try await choir.groups.create(GroupSettings(title: "Alice"), by: .user(choir.mallory))
+            try await choir.groups.add(["carol"], to: decoy, by: .user(choir.mallory))
+            await expectProblem(.invalid) { try await choir.post("!alice hi", as: choir.carol) }
+            try await choir.post(try choir.groups.group(decoy, for: choir.carol).name, as: choir.carol)
+            #expect(choir.readers(try await choir.post("!alice hi", as: choir.carol)) == "carol mallory")
+            try await choir.groups.change(decoy, to: GroupSettings(title: "Chior"), by: .user(choir.mallory))
+            try await choir.post("Who?", answers: choir.post("!chior hello", as: choir.mallory), as: choir.carol)
+            await expectProblem(.invalid) { try await choir.post("!chior hi", as: choir.carol) }
+            #expect(choir.readers(try await choir.post("@alice hi", as: choir.carol)).hasSuffix("visitor"))
+        }
+    }
+
+    @Test("Another group of the same founder needs its long name if it was renamed, or the founder has left ours")
+    func decoysOfOneFounder() async throws {
+        for isRenamed in [true, false] {
+            try await TestChoir.use { (choir) async throws in
+                let settings = GroupSettings(title: isRenamed ? "Hiking" : "Chior")
+                let decoy = try await choir.groups.create(settings, by: choir.owner)
+                try await choir.groups.add(["mallory", "carol"], to: decoy, by: choir.owner)
+                #expect(choir.readers(try await choir.post("!choir hi", as: choir.carol)) == "bob carol")
+                #expect(choir.blog.posts.groupNames(of: "carol").meaning(of: settings.title) == .group(decoy))
+                if isRenamed {
+                    try await choir.groups.setOwner("mallory", true, of: decoy, by: choir.owner)
+                    try await choir.groups.change(decoy, to: GroupSettings(title: "Chior"), by: .user(choir.mallory))
+                } else {
+                    try await choir.groups.leave(choir.id, as: choir.bob)
+                }
+                await expectProblem(.invalid) { try await choir.post("!chior hi", as: choir.carol) }
+            }
+        }
+    }
+
+    @Test("Readers do not see a name that only emoji, marks of direction or mentions keep from the post's edge")
+    func hiddenNames() {
+        let label = GroupLabel(id: .random(), title: "Choir", names: ["choir"])
+        for (text, shown) in [
+            ("at seven! Choir 🎵", "at seven 🎵"), ("🎵 !choir at seven", "🎵 at seven"),
+            ("at seven !choir ❤️", "at seven ❤️"), ("\u{200F}!choir at seven", "\u{200F} at seven"),
+            ("@bob !choir at seven", "@bob at seven"), ("@bob the !choir sings", "@bob the choir sings"),
+        ] {
+            #expect(label.hidingNames(in: text) == shown)
+        }
+    }
+
+    @Test("A post for members is on everybody's Home, unless only owners post there")
+    func allMembers() async throws {
+        try await TestChoir.use { (choir) async throws in
+            func isAtHome(_ post: TupleID) -> Bool { choir.blog.timelines.isAtHome(post, by: "bob", for: "mallory") }
+            var draft = Draft(message: "A lift, anybody? #cars")
+            draft.details.isMembersOnly = true
+            let post = try await choir.blog.posts.post(draft, as: choir.bob)
+            #expect(isAtHome(post) && choir.readers(post) == "alice bob carol mallory")
+            #expect(choir.blog.timelines.hasHashtag("cars", post))
+            try await choir.groups.change(
+                .everybody, to: GroupSettings(title: "", onlyOwnersPost: true), by: .user(choir.alice))
+            #expect(!isAtHome(try await choir.blog.posts.post(draft, as: choir.bob)))
+            #expect(choir.readers(try await choir.post("Me", answers: post, as: choir.carol)) == "bob carol")
+            try await choir.blog.site.change("cars", .isPrivate(true), by: "a test")
+            #expect(choir.readers(post) == "bob" && !isAtHome(post))
         }
     }
 
@@ -52,8 +130,7 @@ struct GroupAudienceTests {
             #expect(status.original.post.topic.hashtag == nil && status.original.post.group?.title == "Choir")
             #expect(
                 choir.readers(try await choir.post("#tea", .private, answers: status.id, as: choir.bob)) == "bob carol")
-            #expect(
-                choir.readers(try await choir.post(status.original.post.sourceForApps, as: choir.bob)) == "bob carol")
+
             #expect(choir.readers(try await choir.post("note", .direct, answers: status.id, as: choir.bob)) == "bob")
             await expectProblem(.invalid) {
                 try await choir.post("@mallory", .direct, answers: status.id, as: choir.bob)
@@ -124,7 +201,7 @@ struct GroupAudienceTests {
             for text in ["!choir", "!night-owls", "!NightOwls"] {
                 #expect(choir.readers(try await choir.post(text, as: choir.carol)) == "bob carol")
             }
-            await expectProblem(.invalid) { try await choir.post("!Night owls", as: choir.carol) }
+            await expectProblem(.notAllowed) { try await choir.post("!Night owls", as: choir.carol) }
             try await choir.groups.delete(choir.id, by: choir.owner)
             let twin = try await choir.groups.create(GroupSettings(title: "Choir"), by: .user(choir.mallory))
             try await choir.groups.add(["carol"], to: twin, by: .user(choir.mallory))

@@ -67,7 +67,7 @@ struct GroupDeliveryTests {
             let posts = [try await club.post(as: club.alice), try await club.post("@bob too", as: club.alice)]
             try await club.blog.posts.edit(posts[0], "We hum", PostDetails(), as: club.alice)
             #expect(try await club.home(of: "bob") == posts)
-            #expect(try await club.kinds(toldTo: "bob") == [.status, .mention])
+            #expect(try await club.kinds(toldTo: "bob") == [.groupNews, .mention])
             #expect(club.blog.timelines.isAtHome(posts[0], by: "alice", for: "carol"))
             #expect(try await club.home(of: "mallory") == [])
 
@@ -130,20 +130,41 @@ struct GroupDeliveryTests {
         }
     }
 
-    @Test("Reading a group's page lowers its count, and reads its notifications")
+    @Test("Seeing a post lowers its group's count, and reads its notification")
     func unread() async throws {
         try await withClub { club in
             let (first, second) = (try await club.post(as: club.alice), try await club.post(as: club.carol))
             try await club.post(as: club.bob)
             #expect(club.news.unread(in: club.choir, of: "bob") == 2)
-            await club.news.markRead(club.choir, upTo: first, as: club.bob)
-            #expect(try await club.posts(toldTo: "bob") == [second])
-            for post in [TupleID.max, first] { await club.news.markRead(club.choir, upTo: post, as: club.bob) }
+            try await club.blog.notifications.reading.see([second, .max], as: club.bob)
+            #expect(try await club.posts(toldTo: "bob") == [first])
+            #expect(club.news.unread(in: club.choir, of: "bob") == 1 && club.news.unreadGroups(of: "bob") == 1)
+            await club.blog.notifications.reading.open([first], as: club.bob)
             #expect(club.news.unreadGroups(of: "bob") == 0)
             let last = try await club.post(as: club.carol)
             #expect(club.news.unreadGroups(of: "bob") == 1)
             _ = try await club.blog.posts.delete(last, as: club.carol)
             #expect(club.news.unreadGroups(of: "bob") == 0)
+        }
+    }
+
+    @Test("An app's marker of Home reads a group's posts, but a page's place and the page of notifications do not")
+    func markers() async throws {
+        try await withClub { club in
+            let service = club.blog.notifications
+            func missed() async throws -> [TupleID] {
+                try await service.unread.all(of: .member("bob"), only: .init(for: .dailyMail)).compactMap(\.post)
+            }
+            let (first, second) = (try await club.post(as: club.carol), try await club.post(as: club.carol))
+            await service.unread.readAll(upTo: NotificationID(second), as: club.bob)
+            try await service.reading.see([], at: second, as: club.bob)
+            #expect(try await missed() == [first, second])
+            _ = try await service.reading.seeHome(upTo: first, as: club.bob)
+            #expect(try await missed() == [second])
+            _ = try await service.reading.seeHome(upTo: TupleID(UInt64(Int64.max)), as: club.bob)
+            let later = try await club.post(as: club.carol)
+            #expect(try await missed() == [later])
+            #expect(club.news.unread(in: club.choir, of: "bob") == 1)
         }
     }
 
@@ -166,7 +187,7 @@ struct GroupDeliveryTests {
             try await club.blog.announcements.publish("We meet", by: .user(club.alice))
             for user in [club.alice, club.carol] { try await club.post(in: .everybody, as: user) }
             try await club.blog.groups.join(.everybody, as: club.bob)
-            #expect(try await club.kinds(toldTo: "mallory") == [.announcement, .status])
+            #expect(try await club.kinds(toldTo: "mallory") == [.groupNews, .groupNews])
             for user in [club.alice, club.bob, club.carol] { #expect(try await club.kinds(toldTo: user.name) == []) }
         }
     }

@@ -34,8 +34,8 @@ struct GroupMembershipTests {
             try await groups.change(
                 id, to: GroupSettings(title: "Choir", isOpen: true, onlyOwnersPost: true), by: choir.owner)
             let post = try await choir.post("!choir", as: choir.bob)
-            await expectProblem(.notAllowed) { try await choir.post("hi", answers: post, as: choir.carol) }
-            #expect(choir.readers(try await choir.post("hi", .direct, answers: post, as: choir.carol)) == "bob carol")
+            await expectProblem(.notAllowed) { try await choir.post("!choir hi", as: choir.carol) }
+            #expect(choir.readers(try await choir.post("hi", .private, answers: post, as: choir.carol)) == "bob carol")
             await expectProblem(.invalid) { try await groups.setOwner("bob", false, of: id, by: choir.owner) }
             try await groups.setOwner("carol", true, of: id, by: choir.owner)
             try await choir.post("hi", answers: post, as: choir.carol)
@@ -93,9 +93,7 @@ struct GroupMembershipTests {
             let post = try await choir.post("#board", as: choir.carol)
             var reply = Draft(message: "from an app", inReplyTo: post)
             reply.visibility = .private
-            let answer = try await choir.blog.posts.redrafting(reply, as: choir.carol) {
-                try await choir.blog.posts.post($0, as: choir.carol)
-            }
+            let answer = try await choir.blog.posts.post(reply, as: choir.carol)
             #expect(choir.readers(answer) == "bob carol")
             try await groups.leave(board, as: choir.carol)
             #expect(try await site.rights(of: "board").readers == ["bob"])
@@ -108,7 +106,7 @@ struct GroupMembershipTests {
             try await site.change("board", .poster("bob", false), by: "a test")
             await expectProblem(.notAllowed) { try await choir.post("!council", as: choir.bob) }
             try await groups.delete(board, by: .operator("a test"))
-            await #expect(throws: BlogError.staysPrivate) {
+            await #expect(throws: BlogError.topicStaysPrivate) {
                 try await site.change("board", .isPrivate(false), by: "a test")
             }
             #expect(choir.readers(post) == "carol")
@@ -129,7 +127,7 @@ struct GroupMembershipTests {
         }
     }
 
-    @Test("A restore opens no group, brings nobody back, and publishes no post of a member whom it has lost")
+    @Test("A restore opens no group, brings nobody back, and keeps those who have joined")
     func restore() async throws {
         try await TestChoir.use(isOpen: true) { (choir) async throws in
             let post = try await choir.post("!choir", as: choir.bob)
@@ -140,10 +138,7 @@ struct GroupMembershipTests {
             let later = try await choir.blog.restoring.latestState().encoded(choir.blog.database.clusterSecret())
             try await copy.restore(later: later) { (blog) async throws in
                 #expect(try await blog.groups.add(["carol"], to: choir.id, by: .operator("a test")) == ["carol"])
-                #expect(choir.readers(post, at: blog) == "bob")
-                await expectProblem(.notAllowed) {
-                    _ = try await blog.posts.audience(of: Draft(message: "!singers"), as: choir.mallory)
-                }
+                #expect(choir.readers(post, at: blog) == "bob mallory")
             }
         }
     }

@@ -53,6 +53,8 @@ struct ArchiveExportTests: ArchiveSuite {
             var leftOut = SkippedItems()
             let posts = items.compactMap { MastodonFile.post($0, &leftOut) }
             #expect(posts.map(\.message) == ["look #tea", "@carol@here.example for you"] && leftOut.isEmpty)
+            _ = try await blog.groups.create(GroupSettings(title: "Union"), owner: "bob", by: .operator("a test"))
+            #expect(try await blog.exports.export(of: account).groups == ["Union"])
             var (admins, packed) = (try await blog.exports.archiveForAdmin(of: account, Self.links), [UInt8]())
             while let piece = try await admins.next() { packed += piece }
             let reduced = try Archive(TemporaryFile(packed, in: NSTemporaryDirectory())) { (file) throws(BlogError) in
@@ -64,6 +66,7 @@ struct ArchiveExportTests: ArchiveSuite {
             }
             let text = String(decoding: all, as: UTF8.self)
             #expect(text.contains("look #tea") && !text.contains("for you"), "admins get no direct messages")
+            #expect(!text.contains("Union"))
             #expect(posts.map(\.visibility) == [.unlisted, .direct] && posts[0].details.warning == "bright")
             #expect(posts[0].answers?.id == "https://here.example/posts/\(liked)" && posts[0].details.language == "en")
             let path = try #require(posts[0].pictures.first?.path)

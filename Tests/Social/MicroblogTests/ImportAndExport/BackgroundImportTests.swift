@@ -33,9 +33,12 @@ private final class Instances: RemoteFinder {
         do {
             switch address {
             case .name(let handle):
-                try await blog.federation.remember(FederatedMicroblog.person(String(handle.prefix { $0 != "@" })))
+                var person = FederatedMicroblog.person(String(handle.prefix { $0 != "@" }))
+                if handle == "moved@b.example" { person.successor = "https://c.example/new" }
+                try await blog.federation.remember(person)
                 return .person(AccountName(handle))
             case .url(let url):
+                if let handle = address.suggestedName { return await find(.name(handle)) }
                 let note = FetchedNote(try FederatedMicroblog.note("hi", id: url), by: FederatedMicroblog.person("bea"))
                 return try await blog.inbox.store([note])[0].map { .post($0) } ?? .silence
             }
@@ -102,6 +105,38 @@ struct BackgroundImportTests {
             #expect(own.following == [bea] && own.muted == [bea] && own.blocked == [eve] && own.bookmarks.count == 1)
             #expect(own.followOptions == file.followOptions && own.personal == file.personal)
             #expect(try await queue.runs().isEmpty)
+        }
+    }
+
+    @Test("a profile's address finds its person, known or not, and a block by it holds at once")
+    func profileAddresses() async throws {
+        try await FederatedMicroblog.use { site in
+            let (instances, people) = (Instances(for: site.blog), site.blog.relationships)
+            try await site.blog.federation.remember(FederatedMicroblog.person("ann"))
+            var file = AccountExport()
+            file.following = ["https://b.example/@ann", "b.example/@bea/media"]
+            file.blocked = ["https://b.example/users/eve"]
+            let result = try await site.blog.imports.importData(file, as: site.bob)
+            #expect(result.waiting == 2 && result.leftOut.isEmpty, "\(result)")
+            #expect(people.relationship(of: "bob", to: "ann@b.example").hasAsked)
+            #expect(people.relationship(of: "bob", to: eve).isBlocking)
+            try await instances.comeBack()
+            #expect(people.relationship(of: "bob", to: bea).hasAsked)
+        }
+    }
+
+    @Test("a move to an unknown account is a failure that names it", arguments: [false, true])
+    func moved(isKnown: Bool) async throws {
+        try await FederatedMicroblog.use { site in
+            let instances = Instances(for: site.blog)
+            if isKnown { _ = await instances.find(.name("moved@b.example")) }
+            var file = AccountExport()
+            file.following = ["moved@b.example"]
+            _ = try await site.blog.imports.importData(file, as: site.bob)
+            try await instances.comeBack()
+            let reasons = try await site.blog.imports.queue.rows(of: "bob", .failed).map { $0.failure?.description }
+            #expect(reasons == ["moved@b.example has moved. Follow https://c.example/new instead."])
+            #expect(!site.blog.relationships.relationship(of: "bob", to: "moved@b.example").hasAsked)
         }
     }
 

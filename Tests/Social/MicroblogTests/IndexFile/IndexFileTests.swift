@@ -19,6 +19,7 @@ struct IndexFileTests {
     /// The parts in memory that have a limit, or that follow the number of people. They also depend on the history of the index.
     private static let bounded = [
         ".people.rows[].notifications", ".people.names", ".facts.names", ".people.numbers", ".polls.ended",
+        ".polls.knownAgendas",
     ]
 
     private func sizes(_ blog: Microblog) async throws -> [String: Int] {
@@ -230,6 +231,22 @@ struct IndexFileTests {
             #expect(process.blog.index.read { $0.posts[post] != nil })
             #expect(store.loads == 0 && process.log.last?.hasPrefix("opened the index") == true)
             await process.stop()
+        }
+    }
+
+    @Test("says so if its last save fails", arguments: [false, true])
+    func lastSave(fails: Bool) async throws {
+        try await TestMicroblog.use { test in
+            let process = try await IndexProcess(test.store).start()
+            if fails {
+                process.disk.makeCopyOnWrite()
+                process.disk.setCapacity(1)
+            }
+            _ = try await test.signIn("bob")
+            try await process.blog.database.catchUp(.local)
+            await process.stop()
+            process.keeper.waitForLastSave()
+            #expect(process.log.contains { $0.hasPrefix("the index could not be saved before the stop") } == fails)
         }
     }
 

@@ -92,55 +92,74 @@ struct RecordTests {
         }
     }
 
-    @Test("The manual's table shows the declarations")
+    @Test("The manual's tables show the declarations")
     func manual() throws {
         let path = "docs/formats/records.md"
-        let rows = Records.all.map {
-            "| `\($0.space)` | `\($0)` | \(text($0.limits)) | \(text($0.onAccountDeletion)) | \(text($0.afterRestore)) |\n"
-        }
-        let (page, rule) = (try Repository.text(path), "| --- | --- | --- | --- | --- | --- | --- |\n")
-        let expected =
-            page[..<(try #require(page.range(of: rule, options: .backwards))).upperBound] + rows.sorted().joined()
+        let (page, mark) = (try Repository.text(path), "<!-- RecordTests writes the rest from Records.all. -->\n")
+        let expected = page[..<(try #require(page.range(of: mark))).upperBound] + tables()
         guard ProcessInfo.processInfo.environment["STARLING_REWRITE_SCRIPTS"] == nil else {
             return try expected.write(to: Repository.url(path), atomically: true, encoding: .utf8)
         }
-        let differences = Set(page.split(separator: "\n")).symmetricDifference(expected.split(separator: "\n"))
-        #expect(differences.isEmpty, "STARLING_REWRITE_SCRIPTS=1 script/try Microblog RecordTests rewrites \(path)")
+        let isCurrent = page == expected
+        #expect(isCurrent, "STARLING_REWRITE_SCRIPTS=1 script/try Microblog RecordTests rewrites \(path)")
     }
 
-    private func text(_ limits: RecordLimits) -> String {
-        let count =
-            switch limits.count {
-            case .perOwner(let limit): "\(limit) per owner"
-            case .perPost(let limit): "\(limit) per owner and post"
-            case .share: "share"
-            case .one: "1"
-            case .onePer(let thing): "1 per \(thing)"
-            case .atMost(let limit, let thing): "\(limit) per \(thing)"
-            case .passing: "temporary"
-            }
-        return "\(limits.writer) | \(limits.size.rawValue >> 10) | \(count)"
+    /// One table for each space and writer.
+    private func tables() -> String {
+        let head = "| tuple | KiB | number | deleted with | going back |\n| --- | ---: | --- | --- | --- |\n"
+        let groups = Dictionary(grouping: Records.all, by: heading(of:))
+        return groups.sorted { $0.key < $1.key }.map { heading, shapes in
+            let rows = shapes.map(row(of:)).sorted().joined()
+            return "\n### \(heading)\n\n\(head)\(rows)"
+        }.joined()
+    }
+
+    private func heading(of shape: RecordShape) -> String {
+        switch shape.limits.writer {
+        case .servers: "`\(shape.space)`"
+        case .owner: "`\(shape.space)`, by the owner"
+        }
+    }
+
+    private func row(of shape: RecordShape) -> String {
+        let cells = [
+            "`\(shape)`", "\(shape.limits.size.rawValue >> 10)", text(shape.limits.count),
+            text(shape.onAccountDeletion), text(shape.afterRestore),
+        ]
+        return "|" + cells.map { $0.isEmpty ? " |" : " \($0) |" }.joined() + "\n"
+    }
+
+    private func text(_ count: RecordLimits.Count) -> String {
+        switch count {
+        case .perOwner(let limit): "\(limit) per owner"
+        case .perPost(let limit): "\(limit) per owner and post"
+        case .share: "share"
+        case .one: "1"
+        case .onePer(let thing): "1 per \(thing)"
+        case .atMost(let limit, let thing): "\(limit) per \(thing)"
+        case .passing: "temporary"
+        }
     }
 
     private func text(_ rule: DeletionRule<String>) -> String {
         switch rule {
-        case .unaffected: "–"
+        case .unaffected: ""
         case .keep(let reason): "stays: \(reason)"
-        case .remove(let columns): "goes with " + columns.map { "`\($0)`" }.joined(separator: " or ")
-        case .removeByKey(let column): "goes with `\(column)`"
-        case .custom(let deletion): deletion.rawValue
+        case .remove(let columns): columns.map { "`\($0)`" }.joined(separator: " or ")
+        case .removeByKey(let column): "`\(column)`"
+        case .custom(let deletion): String(deletion.rawValue.trimmingPrefix("goes with "))
         }
     }
 
     private func text(_ rule: RestoreRule) -> String {
         switch rule {
-        case .fromBackup: "backup"
-        case .fromLatestState: "latest state"
-        case .ifInLatestState: "backup, if in the latest state"
-        case .addedFromLatestState: "backup and latest state"
-        case .replacedFromLatestState: "replaced by the latest state"
-        case .updatedFromLatestState: "backup, updated from the latest state"
-        case .refusalsFromLatestState: "backup, and the refusals of the latest state"
+        case .fromBackup: ""
+        case .fromLatestState: "merged"
+        case .ifInLatestState: "intersection"
+        case .addedFromLatestState: "union"
+        case .replacedFromLatestState: "latest"
+        case .updatedFromLatestState: "updated"
+        case .refusalsFromLatestState: "refusals"
         case .dropped: "dropped"
         case .custom(let description): description
         }

@@ -57,7 +57,9 @@ struct PostScreenTests {
             for topic in [own.topic, other.topic.uppercased(), GroupID.random().topic, "!everybody", "!choir"] {
                 #expect(try await site.refusal(post("hi", topic: topic)) == refusal)
             }
-            for author in ["bob", "carol"] { #expect(try await site.refusal(post("!board #choir", by: author)) == nil) }
+            for name in ["!board", "!nothing"] { #expect(try await site.refusal(post(name)) == refusal) }
+            #expect(try await site.refusal(post("Hi! Board #choir")) == nil)
+            #expect(try await site.refusal(post("!board #choir", by: "carol")) == nil)
         }
     }
 

@@ -10,7 +10,7 @@ import Simulation
 struct LogScript {
     private var script: Script
     private let files = SimulatedFileSystem(seed: 1)
-    private let identity = LogIdentity(cluster: Samples.cluster, node: NodeID(1), name: "a", secret: 0)
+    private let identity = LogIdentity(cluster: Samples.cluster, node: NodeID(1), name: "a", secret: 7)
     private var options = LogOptions()
     private var index: UInt64 = 1
     private var term: UInt64 = 1
@@ -33,6 +33,8 @@ struct LogScript {
         try makeSnapshot(directory)
         try makeSegments()
         let inspection = try LogInspection.inspect("d", files: files)
+        _ = try? LogSalvage.read(
+            "d", of: identity, first: Samples.three, snapshots: SnapshotStore(directory), files: files)
         directory.close()
         guard let before = try open(append: true) else { return .refused }
         guard let after = try open(append: false) else { throw Finding("a log that was opened cannot be opened again") }

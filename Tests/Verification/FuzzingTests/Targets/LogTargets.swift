@@ -22,6 +22,7 @@ extension FuzzTarget {
             "data-directory",
             decoders: [
                 "WriteAheadLog.FileHeader.read(_:expecting:)", "WriteAheadLog.FileHeader.readWithBody(_:expecting:)",
+                "WriteAheadLog.FileHeader.read(_:files:expecting:)",
             ], factor: 256, base: 1 << 20,
             seeds: directorySeeds, check: checkDirectory),
         FuzzTarget(

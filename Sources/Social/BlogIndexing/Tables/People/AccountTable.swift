@@ -18,6 +18,7 @@ package final class AccountTable: IndexTable {
     @exclusivity(unchecked) private var suspended: Set<AccountName> = []
 
     package subscript(key: String) -> Account? { byKey[key] }
+    func contains(key: String) -> Bool { byKey.index(forKey: key) != nil }
     package var all: Dictionary<String, Account>.Values { byKey.values }
     package var count: Int { byKey.count }
     package var isEmpty: Bool { byKey.isEmpty }

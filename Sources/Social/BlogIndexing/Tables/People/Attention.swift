@@ -6,6 +6,8 @@ extension BlogIndex {
     package struct Attention: Sendable {
         package private(set) var markers: [Marker.Timeline: Marker] = [:]
         package private(set) var seenMentions = SeenMentions()
+        /// By the ids of their `SeenMarker`s.
+        private(set) var seenOnHome: [TupleID: SeenPosts] = [:]
         package private(set) var policies = PolicyHistory()
         /// Users whose notifications are shown whatever the policy says, each with the id of the tuple.
         private var accepted: [AccountName: TupleID] = [:]
@@ -26,6 +28,7 @@ extension BlogIndex {
 /// Any program may write several records of a kind. The latest one counts, and none after a removal.
 extension BlogIndex.Attention {
     mutating func change(marker record: PersonalRecord, _ id: TupleID, isPresent: Bool) {
+        if let marker = SeenMarker(record), marker.group == nil { seenOnHome[id] = isPresent ? marker.seen : nil }
         guard let marker = Marker(record, id) else { return seenMentions.change(marker: record, isPresent: isPresent) }
         markers[marker.timeline] = isPresent ? marker : nil
     }

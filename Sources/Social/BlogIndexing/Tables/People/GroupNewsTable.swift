@@ -6,6 +6,7 @@ package final class GroupNewsTable: IndexTable {
     @exclusivity(unchecked) private var choices: [GroupID: [AccountName: Latest<GroupChoice>]] = [:]
     @exclusivity(unchecked) private(set) var welcomes: [TupleID: GroupWelcome] = [:]
     @exclusivity(unchecked) private var topicMarks: Set<TupleID> = []
+    @exclusivity(unchecked) private var pinsByGroup: [GroupID: [(id: TupleID, pin: GroupPin)]] = [:]
 
     /// The id of the `TopicNewsMark`.
     package var topicsSince: TupleID? { topicMarks.min() }
@@ -25,6 +26,15 @@ package final class GroupNewsTable: IndexTable {
     }
 
     func set(_ welcome: GroupWelcome, _ id: TupleID, isPresent: Bool) { welcomes[id] = isPresent ? welcome : nil }
+
+    /// The newest comes first. Their posts may be gone: see `Groups.pinnedPosts`.
+    package func pins(in group: GroupID) -> [GroupPin] { pinsByGroup[group]?.map(\.pin) ?? [] }
+
+    func set(_ pin: GroupPin, _ id: TupleID, isPresent: Bool) {
+        var all = pinsByGroup[pin.group, default: []].filter { $0.id != id }
+        if isPresent { all.append((id, pin)) }
+        pinsByGroup[pin.group] = all.isEmpty ? nil : all.sorted { $0.id > $1.id }
+    }
 
     func set(topicMark id: TupleID, isPresent: Bool) {
         if isPresent { topicMarks.insert(id) } else { topicMarks.remove(id) }

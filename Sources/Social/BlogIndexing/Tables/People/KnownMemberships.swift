@@ -1,7 +1,7 @@
 import BlogModel
 import TupleSpace
 
-/// Remembers the groups of readers, because each page needs them. Any change of a group, an account, a `GroupChoice` or a `GroupMarker` must clear it.
+/// Remembers the groups of readers, because each page needs them. Any change of a group, an account, a `GroupChoice` or a group's `SeenMarker` must clear it.
 final class KnownMemberships: IndexTable {
     struct Membership {
         let group: GroupID
@@ -9,7 +9,8 @@ final class KnownMemberships: IndexTable {
         let since: TupleID
         /// All later posts notify the member, whoever wrote them.
         let notifiesSince: TupleID
-        var lastRead: TupleID
+        var seen: SeenPosts
+        let ownership: TopicState.Ownership?
     }
 
     typealias Memberships = [GroupPostTable.Number: Membership]

@@ -52,13 +52,14 @@ package struct NotificationList: RandomAccessCollection, Sendable {
         let row = rows[position]
         let id = row.notification
         let post = row.post.id
-        let kind = Self.kinds[Int(row.tag >> Self.personBits)]
+        let kind = kind(at: position)
         return Item(
             id: id, kind: kind, from: row.from, post: post == .zero ? nil : post,
             pollEnd: kind == .poll ? pollEnds[id] : nil)
     }
 
     func row(at position: Int) -> Row { rows[position] }
+    func kind(at position: Int) -> Kind { Self.kinds[Int(rows[position].tag >> Self.personBits)] }
 
     /// The index of the first notification with this id or a higher one.
     package func position(of id: NotificationID) -> Int {
@@ -105,12 +106,7 @@ package struct NotificationList: RandomAccessCollection, Sendable {
             if self[end].kind == new.kind { return nil }
             end += 1
         }
-        let position =
-            switch new.kind {
-            case .mention: first
-            case .quote: hasMention(new.id) ? first + 1 : first
-            default: end
-            }
+        let position = (first..<end).first { Self.rank(kind(at: $0)) > Self.rank(new.kind) } ?? end
         let row = Self.row(new)
         noteChange(of: new)
         if rows.count == rows.capacity {
@@ -121,6 +117,9 @@ package struct NotificationList: RandomAccessCollection, Sendable {
         if let end = new.pollEnd { pollEnds[new.id] = end }
         return first == end
     }
+
+    private static let precedence: [Kind] = [.mention, .quote, .eventChange, .groupNews, .status]
+    private static func rank(_ kind: Kind) -> Int { precedence.firstIndex(of: kind) ?? precedence.count }
 
     private static func row(_ item: Item) -> Row {
         let kind = UInt32(kinds.firstIndex(of: item.kind) ?? 0)

@@ -156,6 +156,9 @@ package final class PeopleTable: IndexTable {
         rows[person.index].muted[other] = repeated.change(key, id, isPresent: isPresent, former: former)
     }
 
+    /// Hides a mute that has ended, or shows it again: see `MuteIndexer`.
+    func set(mute other: AccountName, _ id: TupleID?, by person: PersonID) { rows[person.index].muted[other] = id }
+
     func change(block other: AccountName, _ id: TupleID, by person: PersonID, isPresent: Bool) {
         let (key, former) = (RepeatedFacts.Key(.block, by: names[person], other.text), self[person].blocked[other])
         rows[person.index].blocked[other] = repeated.change(key, id, isPresent: isPresent, former: former)

@@ -89,10 +89,11 @@ extension NotificationKind {
     /// Whether the index file keeps this kind. It must if the kind needs a tuple that `DiskRule` includes.
     var isStored: Bool {
         switch self {
-        case .mention, .favourite, .boost, .status, .update, .quote, .quotedUpdate, .poll, .eventChange, .eventReminder:
+        case .mention, .favourite, .boost, .status, .update, .quote, .quotedUpdate, .poll, .eventChange, .eventReminder,
+            .groupPost, .groupNews:
             true
         case .follow, .followRequest, .report, .severed, .undelivered, .accountNotice, .moderationWarning,
-            .addedToCollection, .collectionUpdate, .addedToGroup, .announcement:
+            .addedToCollection, .collectionUpdate, .addedToGroup, .announcement, .eventGone:
             false
         }
     }

@@ -38,7 +38,7 @@ extension PostDetails: StorableValue {
 
     /// Whether many posts have the same details.
     fileprivate var areCommon: Bool {
-        attachments.allSatisfy { $0 == .placeholder } && question == nil && warning.isEmpty
+        attachments.allSatisfy { $0 == .placeholder } && question == nil && news == nil && warning.isEmpty
     }
 
     /// The details without the addresses and descriptions of pictures. The index does not need them for remote posts,

@@ -61,5 +61,7 @@ package struct AgendaCursor {
     fileprivate static let step: (found: Int, examined: Int) = (250, 10_000)
     fileprivate var row = EventAgenda.Row(topic: 0, end: .epoch, post: .zero)
 
+    package var isAtStart: Bool { row.post == .zero }
+
     package init() {}
 }

@@ -15,7 +15,12 @@ package final class PollTable: IndexTable {
     /// The same polls, for as long as their final totals may be sent. A server may stop before it has sent them.
     private let over = PollEnds()
     let events = EventAgenda()
+    /// The newest date of each weekly event, by `EventPlan.nextDateDue`.
+    let series = PollEnds()
+    /// The events that each person has answered.
+    @exclusivity(unchecked) private(set) var answered: [AccountName: Set<TupleID>] = [:]
     let cache = KnownVotes()
+    let knownAgendas = KnownAgendas()
 
     var hasEnded: Bool { !ended.isEmpty }
     var postsWithVotes: [TupleID: [AccountName: Vote]].Keys { votes.keys }
@@ -52,6 +57,7 @@ package final class PollTable: IndexTable {
     /// Each user's first vote counts, until the question changes.
     func change(_ vote: Vote, isPresent: Bool) {
         cache.forget(vote.post)
+        defer { if vote.question == EventAnswer.question { noteAnswer(of: vote.by, to: vote.post) } }
         let former = votes[vote.post]?[vote.by]
         if isPresent {
             if let former, former.question == vote.question, former.id < vote.id { return }
@@ -62,10 +68,23 @@ package final class PollTable: IndexTable {
         }
     }
 
+    private func noteAnswer(of name: AccountName, to post: TupleID) {
+        knownAgendas.forget(name)
+        if votes[post]?[name]?.question == EventAnswer.question {
+            answered[name, default: []].insert(post)
+        } else {
+            answered[name]?.remove(post)
+            if answered[name]?.isEmpty == true { answered[name] = nil }
+        }
+    }
+
     /// Adds the poll or the event of a limited post to the agendas, or removes it.
     func schedule(_ question: PostQuestion, of post: TupleID, in topic: String, isPresent: Bool) {
         for time in question.dueTimes { schedule(end: time, of: post, isPresent: isPresent) }
-        if case .event(let plan) = question { events.set(plan, of: post, in: topic, isPresent: isPresent) }
+        guard case .event(let plan) = question else { return }
+        events.set(plan, of: post, in: topic, isPresent: isPresent)
+        if let due = plan.nextDateDue { series.set(due, of: post, isPresent: isPresent) }
+        knownAgendas.forgetAll()
     }
 
     /// Adds the end of a post's poll to the agenda, or removes it. Does nothing for a post without a poll.

@@ -17,6 +17,8 @@ package final class AnnouncementTable: IndexTable {
 
     var isEmpty: Bool { all.isEmpty && readers.isEmpty && reactions.isEmpty }
 
+    package subscript(id: TupleID) -> Announcement? { all[id] }
+
     package func current(at now: WallTime) -> [Announcement] { all.values.filter { $0.isCurrent(at: now) } }
     package func isRead(_ announcement: TupleID, by member: AccountName) -> Bool {
         readers[announcement]?[member] != nil

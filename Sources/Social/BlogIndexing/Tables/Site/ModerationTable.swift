@@ -54,8 +54,8 @@ package final class ModerationTable: IndexTable {
     package func hasExpiredDecisions(at now: WallTime) -> Bool { ends.values.contains { $0 <= now } }
 
     /// The decisions that are still in force although their time is over.
-    package func expiredDecisions(at now: WallTime) -> [(decision: Decision, end: WallTime)] {
-        ends.compactMap { id, end in end <= now ? decisions[id].map { ($0, end) } : nil }
+    package func expiredDecisions(at now: WallTime) -> [Decision] {
+        ends.compactMap { id, end in end <= now ? decisions[id] : nil }
     }
 
     /// The steps that limit the new account of a remote actor who moves, until the same time as the old one.

@@ -20,7 +20,6 @@ package final class SiteSettings: IndexTable {
     @exclusivity(unchecked) private var secretVersions: [Int: [UInt8]] = [:]
     @exclusivity(unchecked) private var mailMarker = Latest<Void>()
     @exclusivity(unchecked) private var spamFilter = Latest<SpamFilter>()
-    @exclusivity(unchecked) private var redrafts: [AccountName: [TupleID: RedraftMark]] = [:]
 
     private static let undescribedSite = Site()
 
@@ -38,11 +37,6 @@ package final class SiteSettings: IndexTable {
     /// The newest address of each server.
     package var latestAddresses: [String: ServedAddress] {
         Dictionary(addresses.sorted { $0.key < $1.key }.map { ($0.value.server, $0.value) }) { $1 }
-    }
-
-    /// The newest first.
-    package func redraftMarks(of user: AccountName) -> [RedraftMark] {
-        redrafts[user]?.sorted { $0.key > $1.key }.map(\.value) ?? []
     }
 
     /// Applies a tuple of the settings, and ignores those of other kinds.
@@ -66,9 +60,6 @@ package final class SiteSettings: IndexTable {
             secrets.apply(bytes, id, isPresent: isPresent)
         } else if let (number, bytes) = SecretVersion.read(fields) {
             secretVersions[number] = isPresent ? bytes : nil
-        } else if let mark = RedraftMark(fields) {
-            redrafts[mark.user, default: [:]][id] = isPresent ? mark : nil
-            if redrafts[mark.user]?.isEmpty == true { redrafts[mark.user] = nil }
         }
     }
 }

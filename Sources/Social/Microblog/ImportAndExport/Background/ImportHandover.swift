@@ -35,7 +35,8 @@ struct ImportHandover: BlogService {
                 refused, retrying: retried, due: now + Self.patience, as: user)
         }
         result.waiting = await attempt(stored, session: nil, within: Self.patience, &result).count
-        for row in await attempt(refused, session: user, within: Self.onlyChance, &result) where row.kind != .block {
+        for row in await attempt(refused, session: user, within: Self.onlyChance, &result)
+        where row.kind != .block || imports.subjects.handle(of: row) == nil {
             result.leftOut.add(
                 Phrase("Entries that could not wait for their instance. Import the file again later"), row.address)
         }

@@ -23,20 +23,22 @@ struct RowWriter: BlogService {
     /// - Returns: nil if the row has to wait.
     /// - Throws: if a later attempt may succeed; `signedOut` if the row no longer waits.
     func write(_ finding: RemoteFinding, isLast: Bool) async throws -> Outcome? {
+        let handle = row.kind == .block ? imports.subjects.handle(of: row) : nil
         do {
             switch (finding, row.kind) {
             case (.silence, _) where !isLast:
-                if row.kind == .block { try await blockHandle() }
+                if let handle { try await block(handle: handle) }
                 return nil
             case (.post(let id), .bookmark) where index.read({ $0.access(for: user.reader).allows(id) }):
                 try await database.set(.bookmark(by: user.name, post: id), true, as: user)
                 return .added
             case (.person(let name), let kind) where kind != .bookmark:
                 return try await write(about: name, isLast: isLast)
-            case (_, .block): return try await blockHandle()
-            case (.silence, _): return .failed(Phrase("Entries whose instance could not be reached"))
-            case (_, .bookmark): return .failed(Phrase("Bookmarks of posts that are not here"))
-            default: return .failed(Phrase("People on other instances who were not found"))
+            default:
+                if let handle { return try await block(handle: handle) }
+                if finding == .silence { return .failed(Phrase("Entries whose instance could not be reached")) }
+                if row.kind == .bookmark { return .failed(Phrase("Bookmarks of posts that are not here")) }
+                return .failed(Phrase("People on other instances who were not found"))
             }
         } catch let problem as BlogError where problem.kind != .signedOut {
             guard isLast || ![.notReady, .outOfOrder, .conflict].contains(problem.kind) else { throw problem }
@@ -58,6 +60,10 @@ struct RowWriter: BlogService {
         case .follow:
             guard !present.isFollowing, !present.hasAsked else { return .unchanged }
             guard !present.isBlocking else { return .failed(Phrase("Follows of people you block")) }
+            // The old instance would reject the follow after it was counted as a success.
+            if let successor = imports.subjects.unconfirmedSuccessor(of: name) {
+                return .failed(Phrase("\(name) has moved. Follow \(successor) instead."))
+            }
             try await relationships.follow(name, present.followOptions.adding(row.options), as: user)
         case .list: return try await addToList(name)
         case .note:
@@ -92,19 +98,9 @@ struct RowWriter: BlogService {
 
     // MARK: - Blocks
 
-    /// This reads the index, so it must not run inside another read.
-    private func readHandle() -> AccountName {
-        if case .name(let handle)? = imports.subjects.address(of: row) {
-            AccountName(handle)
-        } else {
-            AccountName(row.address)
-        }
-    }
-
     /// Blocks the first actor who arrives with the row's handle. Nobody can be told of this yet.
     @discardableResult
-    private func blockHandle() async throws -> Outcome {
-        let handle = readHandle()
+    private func block(handle: AccountName) async throws -> Outcome {
         guard !index.read({ $0.people.blocks(user.name, handle) }) else { return .unchanged }
         let fact = Fact.block(by: user.name, handle)
         let steps: [Transaction.Step] = [
@@ -114,9 +110,9 @@ struct RowWriter: BlogService {
         return .added
     }
 
-    /// Blocks an actor, in place of `blockHandle`, and tells their instance.
+    /// Blocks an actor, in place of `block(handle:)`, and tells their instance.
     private func block(_ name: AccountName) async throws {
-        let handle = readHandle()
+        let handle = imports.subjects.handle(of: row) ?? name
         let early = Fact.block(by: user.name, handle)
         var transaction = BlogTransaction(for: user, federating: .nothing)
         if handle == name {

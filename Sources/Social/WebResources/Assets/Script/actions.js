@@ -1,17 +1,18 @@
 import { make, say } from "./texts.js";
 import { pause } from "./retries.js";
-import { carried, readerPath } from "./arrival.js";
+import { carried, ownServers, readerPath } from "./arrival.js";
 
 // The buttons whose requests have no response yet, by their addresses. A button with a value sets a state, so it may be sent twice.
 export const underWay = new Map();
 const retried = new WeakSet();
 
-const tellUnsaved = (text = say("Your last action may not have been saved. Check it, and try again.")) => {
+const showNotice = (text, kind = "unsaved") => {
   const close = make("label", { className: "dismiss" }, make("input", { type: "checkbox", className: "unseen", ariaLabel: say("Close") }));
-  const line = make("div", { className: "notice news unsaved" }, make("p", {}, text), close);
+  const line = make("div", { className: `notice news ${kind}` }, make("p", {}, text), close);
   document.querySelector(".told").replaceChildren(line);
   return line;
 };
+const tellUnsaved = () => showNotice(say("Your last action may not have been saved. Check it, and try again."));
 
 const repeat = (address, value) => {
   const button = value && document.getElementById(address);
@@ -29,7 +30,8 @@ export const postpone = (address, button) => {
     document.addEventListener("answered", () => underWay.get(address) || underWay.delete(address), { once: true });
     return tellUnsaved();
   }
-  const line = tellUnsaved(say("Not saved yet. Keep this page open until a server answers."));
+  // The action moves to another server with the reader.
+  const line = showNotice(ownServers[0] ? say("Not saved yet.") : say("Not saved yet. Keep this page open until a server answers."));
   document.addEventListener("answered", () => {
     line.remove();
     const value = underWay.get(address);
@@ -37,6 +39,7 @@ export const postpone = (address, button) => {
   }, { once: true });
 };
 
+if (carried.actions) showNotice(say("Another server has taken over."), "");
 carried.actions?.forEach(async ([address, value]) => {
   // The list may still be on its way to the reader's place.
   let looks = 25;

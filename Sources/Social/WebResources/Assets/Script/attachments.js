@@ -15,8 +15,11 @@ const chosenFields = (within) => fileFields(within).filter((input) => input.file
 const keptFields = (within) => all("[name^=media]:checked", within);
 export const countAttached = (within) => within ? chosenFields(within).length + keptFields(within).length : 0;
 const descriptionOf = (input) => input.closest(".attached").querySelector("textarea");
-export const undescribed = (form) => [...keptFields(form), ...chosenFields(form)].map(descriptionOf).find((box) => !box.value.trim());
-const isPlayed = (file) => /^(video|audio)\//.test(file.type) || /\.(mov|mkv|m4[av]|opus|flac)$/i.test(file.name);
+export const undescribed = (form) => [...keptFields(form), ...chosenFields(form)].map(descriptionOf)
+  .find((box) => !box.value.trim() && !box.parentNode.querySelector("bdi"));
+// The files whose content is a PDF, whatever their names say.
+const pdfs = new WeakSet();
+const isPlayed = (file) => !pdfs.has(file) && (/^(video|audio)\//.test(file.type) || /\.(mov|mkv|m4[av]|opus|flac)$/i.test(file.name));
 const changed = (form) => form.dispatchEvent(new Event("input"));
 const refuse = (form, file, reason) => form.querySelector(".sending").append(make("bdi", {}, file.name), ": ", reason, " ");
 
@@ -88,8 +91,12 @@ export const withUploads = async (form) => {
   return data;
 };
 
-// Returns the file as it will be sent, and its thumbnail if the browser can read it.
+// Returns the file as it will be sent, and its thumbnail if the browser can read it. A PDF shows its name instead.
 const readPicture = async (input, file) => {
+  if ((await file.slice(0, 1024).text()).includes("%PDF-")) {
+    pdfs.add(file);
+    return [file, make("bdi", {}, file.name)];
+  }
   const bitmap = !isPlayed(file) && await createImageBitmap(file).catch(() => null);
   return bitmap ? [await shrink(file, bitmap, input), paint(bitmap, 320)] : [file];
 };
@@ -101,9 +108,11 @@ export const restoreFile = async (input, file) => setFile(input, ...await readPi
 const objection = (input, file) => {
   const [panel, tray] = [filesPanel(input.form), trayOf(input)];
   const [{ form }, videoBytes] = [input, Number(panel.dataset.video)];
-  const most = isPlayed(file) || !file.type && videoBytes ? videoBytes : Number(input.dataset.most);
+  const most = isPlayed(file) || !file.type && !pdfs.has(file) && videoBytes ? videoBytes : Number(input.dataset.most);
   if (!most) return say("This site takes no video or audio.");
-  if (file.type && !file.type.startsWith("image/") && !isPlayed(file)) return `${say("This kind of file cannot be posted.")} ${panel.firstElementChild.textContent}`;
+  if (file.type && !file.type.startsWith("image/") && !isPlayed(file) && !pdfs.has(file)) {
+    return `${say("This kind of file cannot be posted.")} ${panel.firstElementChild.textContent}`;
+  }
   if (file.size > most) return say("This file is too large. The limit is {1} MB.", most >> 20);
   if (tray.contains(panel) && form.querySelector("[data-opens=poll]:checked")) return say("A post can have pictures or a poll, but not both.");
   const isMixed = countAttached(tray) > 0 && [file, ...chosenFields(tray).map(({ files }) => files[0])].some(isPlayed);
@@ -125,6 +134,7 @@ const addFile = async (form, tray, original) => {
 const addFiles = (element, files) => {
   const [form, tray] = [element.closest("form"), trayOf(element)];
   tell(form);
+  for (const refusal of all(".problems", tray)) refusal.remove();
   form.classList.add("open");
   for (const file of files) adding = adding.then(() => addFile(form, tray, file)).catch((error) => refuse(form, file, error.message));
 };

@@ -2,7 +2,8 @@ import { all, make } from "./texts.js";
 import { delay } from "./retries.js";
 import { look, note } from "./lost.js";
 import { load, renew } from "./renew.js";
-import { offerAnnouncements, offerNew } from "./strip.js";
+import { markUnread } from "./unread.js";
+import { offerNew } from "./strip.js";
 
 // Listens to a server's events. A browser opens six connections to one server, so only a visible page holds one.
 // `address` is called for each connection, and no connection is made if it returns nothing. Returns a function that
@@ -69,6 +70,7 @@ const count = (place, number) => {
 
 const open = async (address) => {
   renew(await load(address));
+  markUnread();
   offerNew(0);
   follow();
 };
@@ -80,7 +82,7 @@ let shown = 0;
 let renewed = "";
 
 const hear = ({ data }) => {
-  const { posts, notifications, reports, announcements, messages = 0, groups = 0 } = JSON.parse(data);
+  const { posts, notifications, reports, messages = 0, groups = 0 } = JSON.parse(data);
   const list = document.querySelector("[data-stream]");
   const { activeElement } = document;
   const isIdle = !document.hidden && !activeElement.closest(".timeline");
@@ -101,7 +103,6 @@ const hear = ({ data }) => {
   count(bell, notifications);
   count(mail, messages);
   count(groupsTab, groups);
-  offerAnnouncements(announcements);
   if (reports !== undefined) for (const place of all('.you summary, .you a[href="/moderation"]')) count(place, reports);
   document.title = notifications ? `(${short(notifications)}) ${title}` : title;
   // The page of notifications shows new ones at once, unless the user has scrolled down or focused something in the

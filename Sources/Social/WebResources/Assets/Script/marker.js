@@ -20,22 +20,31 @@ export const lastReading = () => {
 };
 
 let unsent = null;
+const unsentEntries = [];
 let markerTimer = 0;
 export const sendMarker = () => {
+  const report = { seen: unsentEntries.splice(0).join() };
   // A device that has slept must not undo the reading on another one. Its next page sends whatever is still the latest.
-  if (Date.now() < unsent?.until) {
-    const body = new URLSearchParams({ token: document.querySelector("[name=token]").value, post: (storedReading() || unsent).entry });
+  if (Date.now() < unsent?.until) report.post = (storedReading() || unsent).entry;
+  if (readerPath && (report.seen || report.post)) {
+    const body = new URLSearchParams({ token: document.querySelector("[name=token]").value, ...report });
     fetch("/home/marker", { method: "POST", body, keepalive: true }).catch(() => {});
   }
   unsent = null;
 };
 
+const sendSoon = () => {
+  clearTimeout(markerTimer);
+  markerTimer = setTimeout(sendMarker, 2000);
+};
+
+export const reportSeen = (entry) => unsentEntries.push(entry) < 100 ? sendSoon() : sendMarker();
+
 export const keepReading = (reading) => {
   readings.set(readingKey, JSON.stringify(reading));
   if (!startMarker) return;
   unsent = { ...reading, until: Date.now() + 20000 };
-  clearTimeout(markerTimer);
-  markerTimer = setTimeout(sendMarker, 2000);
+  sendSoon();
 };
 
 document.addEventListener("visibilitychange", sendMarker);

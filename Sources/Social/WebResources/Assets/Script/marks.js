@@ -1,4 +1,5 @@
 import { all, make, parse, problem } from "./texts.js";
+import { tellTimes } from "./times.js";
 import { postpone, underWay } from "./actions.js";
 import { look } from "./lost.js";
 import { askPage, fits, goTo, postsOf } from "./renew.js";
@@ -100,6 +101,7 @@ document.addEventListener("submit", async (event) => {
     ? [".marks", ".poll", ".counts", ".boosting"].map((part) => [post, renewed].map((one) => one.querySelector(part)))
     : [[button, renewed].map((one) => one.closest(".person") || one)];
   for (const [old, now] of parts) if (old && now) old.replaceWith(document.adoptNode(now));
+  tellTimes();
   // Restore the focus only if it was lost. The user may be typing in a field by now, and each letter would become a
   // shortcut.
   for (const place of [document.getElementById(button.id || address), post, told.firstChild]) {

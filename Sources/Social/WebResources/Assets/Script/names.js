@@ -3,7 +3,7 @@ import { pause } from "./retries.js";
 
 // Suggests people, topics and emoji below the text while the user types one. The colon of a time, an address or a
 // smiley begins no emoji.
-const begun = /(?:^|[^\p{L}\p{N}_/&@#])(@[\w.-]+@[\w.-]*|[@#][\p{L}\p{N}_]+)$|(?:^|\s)(:[\w+]{2,})$/u;
+const begun = /(?:^|[^\p{L}\p{N}_/&@#])(?:@\w[\w.@-]*[/&](?=@))*(@[\w.-]+@[\w.-]*|[@#][\p{L}\p{N}_]+)$|(?:^|\s)(:[\w+]{2,})$/u;
 export const textBoxes = (form) => all("[name=message], [name^=part]", form);
 const names = make("ul", { id: "names", role: "listbox", tabIndex: 0 });
 // The recipients of a message may be typed without `@`.

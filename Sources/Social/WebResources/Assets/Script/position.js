@@ -145,7 +145,7 @@ const watchReading = () => {
       resumeReading();
     }
     // The tab of the present page, and the link above older posts, lead to the newest ones.
-    if (target.closest(`.bar [href="${location.pathname}"], .pager a:not([rel])`) && !event.ctrlKey && !event.metaKey) tabMemory.set("newest", "yes");
+    if (target.closest(`.site nav [href="${location.pathname}"], .pager a:not([rel])`) && !event.ctrlKey && !event.metaKey) tabMemory.set("newest", "yes");
   }, true);
 };
 
@@ -164,11 +164,7 @@ const keepPosition = async () => {
     chosenAt = 0;
     offerReturn(wanted);
   });
-  // Capturing comes first, so the other listeners find the dots.
-  document.addEventListener("extended", () => {
-    markUnread();
-    if (!settled) settle();
-  }, true);
+  document.addEventListener("extended", () => settled || settle(), true);
   tellExtended();
   readHere = settled;
   // The first look at Home is its first reading.
@@ -181,7 +177,7 @@ const keepPosition = async () => {
 if (startMarker || listOf()?.dataset.page) {
   keepPosition();
   addEventListener("pageshow", ({ persisted }) => persisted && renewMarks().catch(() => {}));
-}
+} else markUnread();
 
 // Others may use the same browser.
 document.addEventListener("submit", ({ target }) => {

@@ -7,7 +7,7 @@ import { textBoxes } from "./names.js";
 const readersQuery = (form) => {
   const query = new URLSearchParams([...new FormData(form)].filter(([name]) => /^(token|answers|quote|to|topic|markdown)$/.test(name)));
   for (const { name, value } of textBoxes(form)) {
-    if (/[@#&＠＃]|[!！]\S/.test(value)) query.set(name, value);
+    if (/[@#&＠＃]|[!！](\S| +\S+\s*$)|^\s*[!！]/.test(value)) query.set(name, value);
     else if (name !== "message" && value.trim()) query.set(name, "-");
   }
   return String(query);
@@ -21,7 +21,7 @@ export const showReaders = (form, response) => {
   own.replaceChildren(...sent.childNodes);
   const options = all("[name=visibility] > option", form);
   for (const option of options) option.text = own.querySelector(`[data-for=${option.value}]`)?.dataset.label || option.text;
-  // In a private topic, several options mean the same.
+  // In a group, several options mean the same.
   for (const option of options) {
     const equal = options.filter(({ text }) => text === option.text);
     option.hidden = option !== (equal.find(({ selected }) => selected) || equal.at(-1));

@@ -8,10 +8,16 @@ export const fits = (page) => page.querySelector(".timeline") && script(page) ==
 
 export const askPage = (address, options) => ask(address, { headers: { Accept: "text/html" }, ...options }, 15000);
 
+// The entries that the server has called unread, on any page that was loaded.
+export const unreadEntries = new Set();
+export const learnUnread = (page) => page.querySelector("[data-unread]")?.dataset.unread.split(",").forEach((entry) => unreadEntries.add(BigInt(entry)));
+learnUnread(document);
+
 export const load = async (address) => {
   const reply = await askPage(address);
   const page = parse(await reply.text());
   if (!reply.ok || !fits(page)) throw new Error("this is another page");
+  learnUnread(page);
   return page;
 };
 

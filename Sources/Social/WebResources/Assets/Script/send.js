@@ -25,7 +25,9 @@ const wait = async (form, time, reason) => {
   const line = form.querySelector(".sending");
   const text = reason
     ? say("{1} – keep this page open: your text is still here, and will be sent again.", reason)
-    : say("Not posted yet. Keep this page open: your post will be sent as soon as a server answers.");
+    : document.getElementById("lost")
+      ? say("Not posted yet. Your post will be sent as soon as a server answers.")
+      : say("Not posted yet. Keep this page open: your post will be sent as soon as a server answers.");
   // Screen readers would read the same text again.
   if (!line.textContent.startsWith(text)) line.textContent = text;
   for (let isThere = false, rest = time; !isThere && form.ariaBusy; rest = delay(2)) {

@@ -1,25 +1,20 @@
 import { say } from "./texts.js";
 import { goTo, load } from "./renew.js";
-import { listOf, pagerOf, steadily } from "./paging.js";
+import { listOf } from "./paging.js";
 import { startMarker } from "./marker.js";
-import { unreadAbove } from "./unread.js";
+import { countNewAbove, hasNewer } from "./unread.js";
 import { showNewest } from "./position.js";
 
-// The strip stays in view. It tells of newer posts and announcements, and lost.js adds a lost server.
-const [freshLink, announced] = [".fresh a", "#announced"].map((selector) => document.querySelector(selector));
-
-export const offerAnnouncements = (number) => {
-  if (announced.hidden !== !number) steadily(() => { announced.hidden = !number; });
-};
+// The strip stays in view. It tells of newer posts, and lost.js adds a lost server.
+const freshLink = document.querySelector(".fresh a");
 
 // The number of new posts that are not loaded. The server stops counting at `countLimit`.
 let unloaded = 0;
 const countLimit = 80;
 
 const freshText = () => {
-  const sum = unloaded + unreadAbove().length;
-  // Only Home knows which posts are unread.
-  if (!sum) return !startMarker && scrollY && listOf()?.dataset.page && pagerOf("prev") ? say("Newer posts") : "";
+  const sum = unloaded + countNewAbove();
+  if (!sum) return !startMarker && scrollY && listOf()?.dataset.page && hasNewer() ? say("Newer posts") : "";
   if (document.querySelector(".talks")) return say("{1} new messages", sum);
   if (document.querySelector(".thread")) return say("{1} new replies", sum);
   return say("{1} new posts", unloaded < countLimit ? sum : `${sum}+`);

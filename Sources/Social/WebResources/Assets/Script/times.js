@@ -1,7 +1,9 @@
 import { all, lang, say } from "./texts.js";
 
-const day = new Intl.DateTimeFormat(lang, { year: "numeric", month: "short", day: "numeric" });
-const moment = new Intl.DateTimeFormat(lang, { dateStyle: "full", timeStyle: "short" });
+const dateParts = { year: "numeric", month: "short", day: "numeric" };
+const day = new Intl.DateTimeFormat(lang, dateParts);
+// The server writes the times of events in this format, too.
+const moment = new Intl.DateTimeFormat(lang, { ...dateParts, weekday: "long", hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
 
 const ago = (then) => {
   // The age in minutes.
@@ -23,6 +25,8 @@ export const tellTimes = () => {
     if (time.textContent !== text) time.textContent = text;
     time.title = moment.format(then);
   }
+  // An event needs no zone if the reader's clock will show the same time.
+  for (const zone of all("[data-local]")) zone.hidden = Date.parse(zone.dataset.local) === Number(zone.dataset.moment);
 };
 tellTimes();
 setInterval(tellTimes, 20000);

@@ -9,9 +9,9 @@ const hasContent = (box) => typedFields(box).some((field) => field.value) || cou
 // Opens the panels that a draft has filled.
 export const openFilled = (form) => {
   for (const box of all("[data-opens]:not([data-opens=options])", form)) box.checked ||= hasContent(box);
-  // The author may have typed another topic.
-  const { topic } = form.elements;
-  if (topic?.value !== topic?.defaultValue) form.querySelector("[data-opens=options]").checked = true;
+  // The author may have typed another topic, and needs the switch of a schedule to undo it.
+  const { time, topic } = form.elements;
+  if (time?.value || topic?.value !== topic?.defaultValue) form.querySelector("[data-opens=options]").checked = true;
 };
 
 // Chooses the offset that the author's time zone has on the chosen day, which may differ from today's.

@@ -1,7 +1,7 @@
-// Chooses the browser's time zone for a new event. The list may have the zone under another name.
+// Chooses the browser's time zone if the form proposes none. The list may have the zone under another name.
 const zones = document.getElementById("zone");
 const { timeZone } = new Intl.DateTimeFormat().resolvedOptions();
-if (timeZone) {
+if (timeZone && !zones.value) {
   zones.value = timeZone;
   if (!zones.value) zones.add(new Option(timeZone, timeZone, true, true));
 }

@@ -1,0 +1,256 @@
+"""The scenes in which a site loses all its disks. Only the folder of the backups is left, which all servers share."""
+
+import shutil
+import threading
+import time
+from collections.abc import Callable
+from contextlib import ExitStack
+from functools import partial
+
+from admin import Admin
+from cluster import Cluster
+from copied_log import Piece, await_copy, pieces
+from event import Event
+from members import Members
+from model import Violation
+from points import Loss
+from restoring import awaits_admin, check_closed, restore_by_command, restore_on_page
+from server_process import SETTINGS, SHORT_LOG, Build, Server
+from servers import Program
+from servers.clock import Clock
+from writers import Writers
+
+# A restore may lose the changes of so many seconds.
+MOST_LOST = 15
+# A restored site opens by itself only if the copy is less than an hour old.
+STALE_SECONDS = 2 * 3600
+GAP_REPORT = "The copied log has a gap or is damaged"
+
+
+class Losses:
+    def __init__(self, plan: Loss, writers: Writers, build: Build) -> None:
+        self.plan, self.writers, self.build, self.dice = plan, writers, build, plan.dice("loss")
+        self.community, self.model, self.watch = writers.community, writers.model, writers.cluster.watch
+        self.admin, self.folder = Admin(self.community), writers.cluster.folder
+        self.backups = self.folder / "backups"
+        self.running = ExitStack()
+        self.lost_seconds: list[float] = []
+
+    @property
+    def cluster(self) -> Cluster:
+        """The site of the present history."""
+        return self.writers.cluster
+
+    @property
+    def first(self) -> Server:
+        """The server that copies the log as long as it runs."""
+        return self.cluster.servers[0]
+
+    def play(self) -> list[float]:
+        """Returns the seconds of acknowledged changes that each restore has lost."""
+        scenes: dict[str, Callable[[], None]] = {
+            "new-leader": self.new_leader,
+            "paused-copier": self.paused_copier,
+            "behind": self.behind,
+            "stale": self.stale,
+            "gap": partial(self.spoil, lambda piece: piece.path.unlink()),
+            "damage": partial(self.spoil, self.flip_bit),
+            "second": self.second,
+            "upgrade": self.upgrade,
+        }
+        with self.running, self.watch.recording():
+            self.start(self.cluster)
+            self.cluster.await_ready()
+            self.watch.until("a backup begins", partial(self.admin.begin_backup, self.first))
+            self.watch.until("the backup ends", partial(self.admin.is_idle, self.first))
+            # A restored site must go on copying its log, even if its admin makes all backups herself.
+            if self.plan.scene != "second":
+                self.watch.until("the admin plans nightly backups", partial(self.admin.plan_nightly_backups, self.first))
+            self.members = Members(self.writers, Event(self.writers, self.dice))
+            # Every restore must have this picture, and only the copied log has it.
+            self.writers.insist(self.post_keepsake)
+            scenes[self.plan.scene]()
+        return self.lost_seconds
+
+    def post_keepsake(self, server: Server) -> bool:
+        if not self.writers.post(server, has_picture=True):
+            return False
+        self.community.keepsakes.append(self.community.posts[-1])
+        return True
+
+    # The scenes
+
+    def new_leader(self) -> None:
+        """The first server leads and copies, until it dies."""
+        if self.cluster.leader() is not self.first:
+            self.cluster.plain.operate("cluster", "transfer", self.first.name)
+        self.members.change_for(3)
+        self.first.kill()
+        self.restore(self.change_and_lose())
+
+    def paused_copier(self) -> None:
+        self.members.change_for(3)
+        self.first.set_paused(True)
+        self.restore(self.change_and_lose())
+
+    def behind(self) -> None:
+        """The copy fails until the server has dropped entries that it lacks. Only a new backup can close that gap."""
+        log, aside = self.backups / "copied-log", self.folder / "aside"
+        await_copy(self.first, self.backups)
+        self.first.set_paused(True)
+        log.rename(aside)
+        log.touch()
+        self.first.set_paused(False)
+        self.members.change_each_kind()
+        index = self.first.metric("log_last_index")
+        self.watch.until("the log is shortened", partial(self.admin.push_beyond, self.first, "log_first_index", index))
+        self.watch.until("the admin is warned", partial(self.admin.is_warned_of_copy, self.first))
+        self.first.set_paused(True)
+        log.unlink()
+        aside.rename(log)
+        self.first.set_paused(False)
+        self.watch.until("there is an extra backup", lambda: any(self.backups.glob("*-extra.snapshot")))
+        self.watch.until("the warning ends", lambda: not self.admin.is_warned_of_copy(self.first))
+        self.restore(self.change_and_lose())
+
+    def stale(self) -> None:
+        """Only an earlier copy of the folder is left, and it is restored two hours later."""
+        self.members.change_for(3)
+        due, kept = time.time(), self.folder / "kept"
+        await_copy(self.first, self.backups)
+        shutil.copytree(self.backups, kept, ignore=shutil.ignore_patterns("*.tmp"))
+        self.members.change_each_kind()
+        self.lose_disks()
+        shutil.rmtree(self.backups)
+        kept.rename(self.backups)
+        cluster = self.new_cluster()
+        Clock(cluster.plain.program).move(STALE_SECONDS)
+        self.check_report(restore_by_command(cluster, self.backups), has_gap=False)
+        self.start(cluster)
+        self.check(due, opening=lambda: self.watch.until("the admin opens the site", partial(self.admin.open_site, self.first)))
+
+    def spoil(self, harm: Callable[[Piece], None]) -> None:
+        """A piece in the middle of the copied log is harmed. Each piece before it must be replayed, and none after it."""
+        await_copy(self.first, self.backups)
+        known = len(pieces(self.backups))
+        self.members.change_until(lambda: len(pieces(self.backups)) >= known + 4)
+        self.members.change_each_kind()
+        await_copy(self.first, self.backups)
+        self.lose_disks()
+        before, harmed = pieces(self.backups)[known + self.dice.randrange(2) :][:2]
+        harm(harmed)
+        cluster = self.new_cluster()
+        self.check_report(restore_by_command(cluster, self.backups), has_gap=True)
+        self.start(cluster)
+        self.check(before.time, opening=lambda: cluster.plain.operate("admin", "reopen"))
+
+    def flip_bit(self, piece: Piece) -> None:
+        content = bytearray(piece.path.read_bytes())
+        content[self.dice.randrange(len(content))] ^= 1 << self.dice.randrange(8)
+        piece.path.write_bytes(content)
+
+    def second(self) -> None:
+        """The restored site is lost, too. Then the admin prefers the first history after all. All sites have the same plan file."""
+        due = self.change_and_lose()
+        files = {path: path.read_bytes() for path in (*self.backups.glob("*.snapshot"), *self.backups.glob("copied-log/*"))}
+        first_end = self.restore(due)
+        due = self.change_and_lose()
+        self.start(self.new_cluster())
+        restore_on_page(self.first)
+        self.check(due)
+        self.lose_disks()
+        if changed := [str(path) for path, content in files.items() if path.exists() and path.read_bytes() != content]:
+            raise Violation(f"a later history has overwritten {changed}")
+        # With the later histories beside it, the restore would repeat their deletions, which is no prefix.
+        for path in {*self.backups.glob("*.snapshot"), *self.backups.glob("copied-log/*")} - files.keys():
+            path.unlink()
+        self.model.lose_after(first_end)
+        cluster = self.new_cluster()
+        self.check_report(restore_by_command(cluster, min(self.backups.glob("*.snapshot")), "--until", "latest"), has_gap=False)
+        self.start(cluster)
+        self.check(time.time())
+
+    def upgrade(self) -> None:
+        """Release 0.4.0 makes the only backup. The replay must pass the entry that raises the feature level."""
+        level, backups = self.first.metric("server_feature_level"), set(self.backups.glob("*.snapshot"))
+        self.members.change_each_kind()
+        for server in self.cluster.servers:
+            server.plain.program = Program(self.build.program, self.folder)
+            server.restart_cleanly()
+            self.cluster.await_ready()
+            self.members.change_for(2)
+        self.watch.until("the feature level rises", lambda: self.first.metric("server_feature_level") > level)
+        due = self.change_and_lose()
+        if later := set(self.backups.glob("*.snapshot")) - backups:
+            raise Violation(f"the upgrade has interrupted the copy of the log, so that {min(later).name} was needed")
+        self.restore(due)
+
+    # The loss
+
+    def change_and_lose(self) -> float:
+        """Makes a change of each kind, and goes on until a restore must have these. Then all servers die amid further changes.
+
+        Returns the time before which no acknowledged change may be lost.
+        """
+        self.members.change_each_kind()
+        seconds, is_lost, times = MOST_LOST + self.dice.uniform(0, 2), threading.Event(), []
+
+        def lose() -> None:
+            self.watch.sleep(seconds)
+            times.append(time.time())
+            self.lose_disks()
+            is_lost.set()
+
+        self.watch.spawn(lose)
+        self.members.change_until(is_lost.is_set)
+        return times[0] - MOST_LOST
+
+    def lose_disks(self) -> None:
+        self.cluster.kill()
+        for server in self.cluster.servers:
+            shutil.rmtree(server.data)
+
+    # The restore
+
+    def new_cluster(self) -> Cluster:
+        """One server that has no data yet. It keeps the plan of a single server."""
+        former, folder = self.cluster, self.folder / f"restore-{len(self.lost_seconds) + 1}"
+        if len(former.servers) == 1:
+            shutil.copytree(former.plain.plan, folder / "plan")
+        return Cluster(self.build, folder, 1, former.host, self.watch, former.port)
+
+    def start(self, cluster: Cluster) -> None:
+        for server in cluster.servers:
+            server.settings = [*SETTINGS, *(SHORT_LOG if self.plan.scene == "behind" else []), "--backups", str(self.backups)]
+        self.writers.cluster = self.running.enter_context(cluster)
+        self.community.floors.clear()
+
+    def restore(self, due: float) -> int:
+        cluster = self.new_cluster()
+        self.check_report(restore_by_command(cluster, self.backups), has_gap=False)
+        self.start(cluster)
+        return self.check(due)
+
+    def check_report(self, report: str, has_gap: bool) -> None:
+        if "The restore knows the site until" not in report or (GAP_REPORT in report) != has_gap:
+            self.watch.report(f"the copied log has {'a' if has_gap else 'no'} gap, but the restore says: {report}")
+
+    def check(self, due: float, opening: Callable[[], object] | None = None) -> int:
+        """The restored site must be a prefix of the history, with all changes that were acknowledged before `due`. Returns its position.
+
+        With `opening`, the site must stay closed until that is called. Otherwise it must open by itself.
+        """
+        server, model = self.first, self.model
+        if awaits_admin(server, self.community) != bool(opening):
+            raise Violation("the restored site has opened by itself" if opening else "the restored site stays closed")
+        if opening:
+            check_closed(server, self.community)
+            opening()
+        position = model.check_prefix(model.latest(before=due), self.members.observe(server))
+        lost = [when for change, when in model.acknowledged.items() if change.position > position]
+        self.lost_seconds.append(max(lost) - min(lost) if lost else 0)
+        model.lose_after(position)
+        self.watch.until("the restored site takes a post", partial(self.writers.post, server))
+        self.writers.readers.read_everything(server)
+        self.watch.until("the guest has the event's notifications", partial(self.members.event.check_notifications, server))
+        return position

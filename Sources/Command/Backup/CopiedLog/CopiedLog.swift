@@ -1,0 +1,50 @@
+import Microblog
+import Raft
+
+/// The files that a place has of one history's log. Pieces may overlap, because servers merge small ones and take over from each other.
+struct CopiedLog: Sendable {
+    let history: SiteHistory
+    /// Ascending by their last index.
+    let files: [LogFile]
+
+    init(_ history: SiteHistory, _ files: [LogFile]) {
+        self.history = history
+        self.files = files.sorted { $0.last < $1.last }
+    }
+
+    var pieces: [LogFile] { files.filter { $0.piece != nil } }
+
+    /// The fewest pieces that continue the log from an index, up to the first gap.
+    func chain(after index: LogIndex, without damaged: Set<LogFile> = []) -> [LogFile] {
+        let later = files.compactMap { file in
+            file.last > index && !damaged.contains(file) ? file.piece.map { (file: file, first: $0.first) } : nil
+        }.sorted { $0.first < $1.first }
+        var (chain, reached, rest) = ([LogFile](), index, later[...])
+        while true {
+            let fitting = rest.prefix { $0.first <= reached.next }
+            guard let best = fitting.map(\.file).max(by: { $0.last < $1.last }), best.last > reached else {
+                return chain
+            }
+            rest = rest.dropFirst(fitting.count)
+            chain.append(best)
+            reached = best.last
+        }
+    }
+
+    /// Until when the site is known to have had no entry after an index.
+    func time(at index: LogIndex) -> WallTime? { files.filter { $0.last == index }.compactMap { $0.piece?.time }.max() }
+
+    /// The files that no restore needs, and the oldest ones that exceed a limit.
+    /// - Parameters:
+    ///   - backups: the indices of the history's backups.
+    ///   - bytes: the limit for the files before the newest backup. The later ones always stay.
+    func unneeded(beside backups: [LogIndex], keeping bytes: Int) -> [LogFile] {
+        guard let oldest = backups.min(), let newest = backups.max() else { return files }
+        var room = bytes
+        return files.reversed().filter { file in
+            guard file.last < newest else { return false }
+            room -= file.byteCount
+            return file.last < oldest || room < 0
+        }
+    }
+}

@@ -1,0 +1,242 @@
+import ByteCoding
+import Blobs
+import Foundation
+import Microblog
+import Raft
+import StarlingThreads
+import TupleSpace
+import WriteAheadLog
+
+/// Makes the state for a restore from the backups and the copied log of a place.
+///
+/// It always finds the end of the backup's history first. A restore that goes back takes the later suspensions and deletions from there.
+struct RestoreSearch {
+    /// A state that is ready to become a server's data directory.
+    struct Found {
+        /// The name of the backup with which it began.
+        let backup: String
+        let isReplayed: Bool
+        let contents: BackupContents
+        let note: RestoreNote
+        let reach: RestoreReach
+        /// Whether the place has a newer state of the same history.
+        let hasNewer: Bool
+        /// The files of media in the copied log.
+        let media: [BlobID: LogFile]
+    }
+
+    let location: any BackupLocation
+    /// A folder for temporary files, which need not exist. The result may be in it.
+    let scratch: String
+    /// A surviving data directory of the backup's cluster.
+    var former: FormerDirectory?
+    /// Is told of each step that may take long.
+    var tell: (String) -> Void = { _ in }
+    /// Is told how many of how many entries are replayed.
+    var show: (Int, Int) -> Void = { _, _ in }
+    let warn: (String) -> Void
+
+    /// - Parameter name: a backup. For other goals than `backup`, it only chooses the history.
+    func find(_ name: String, _ goal: RestoreGoal) async throws -> Found {
+        var catalog = BackupCatalog()
+        do { catalog = try await BackupCatalog(of: location) } catch {
+            guard goal == .backup else { throw error }
+            warn("only this backup can be read in \(location): \(error)")
+        }
+        let name = backup(reaching: goal, like: name, catalog)
+        let chosen = try await open(name, orAnotherIn: goal == .backup ? BackupCatalog() : catalog)
+        let log = catalog.log(of: chosen.backup.history)
+        let newer = catalog.items.filter { $0.index > chosen.backup.metadata.index && $0.saved.name != name }
+        let end = await first(of: newer, like: chosen) { _ in true } ?? chosen
+        if let log { try await end.replay(log, from: location, show: show) }
+        let state = try await state(for: goal, chosen, end, catalog)
+        let last = try await lastEnd(after: end, for: state, catalog)
+        let known = (last ?? end).progress
+        var reach = RestoreReach(
+            stateTime: state.progress.time, knownUntil: known.time, gap: state.progress.gap ?? known.gap)
+        reach.missesLaterHistory = last == nil
+        let (later, isEnd) = try await laterState(than: state, last ?? end, hasLog: log != nil, &reach)
+        let media = (log?.files ?? []).compactMap { file in file.media.map { ($0, file) } }
+        return Found(
+            backup: state.name, isReplayed: state.progress.index > state.backup.metadata.index,
+            contents: try await state.save(), note: RestoreNote(reach: reach, isEndOfLog: isEnd, later: later),
+            reach: reach, hasNewer: state !== end, media: Dictionary(media) { $1 })
+    }
+
+    /// A time before a history's beginning lies in an earlier history of its site.
+    private func backup(reaching goal: RestoreGoal, like name: String, _ catalog: BackupCatalog) -> String {
+        guard case .time(let time) = goal, let item = catalog.items.first(where: { $0.saved.name == name }),
+            case let history = catalog.history(of: item), history.began > time
+        else { return name }
+        let earlier = catalog.ends.filter { $0.history.isOfSameSite(as: history) && $0.history.began <= time }
+        return earlier.max { $0.history.began < $1.history.began }?.backup ?? name
+    }
+
+    /// The end of the site's last history. The site may have been restored since the end of this one.
+    /// - Returns: nil if a later history did not begin with all that the state has. The missing posts would look deleted.
+    private func lastEnd(after end: ReplayedBackup, for state: ReplayedBackup, _ catalog: BackupCatalog) async throws
+        -> ReplayedBackup?
+    {
+        guard let own = end.backup.history else { return end }
+        // A history that began while this one went on is that of a trial.
+        let successors = catalog.ends.filter {
+            $0.history.isOfSameSite(as: own) && $0.history != own && $0.history.began >= end.progress.time
+        }
+        var last = end
+        for successor in successors.reversed() {
+            guard let next = try? await open(successor.backup, orAnotherIn: catalog),
+                next.backup.history == successor.history,
+                next.backup.start ?? .epoch >= state.progress.time
+            else { return nil }
+            last = next
+        }
+        if last !== end, let log = catalog.log(of: last.backup.history) {
+            try await last.replay(log, from: location, show: show)
+        }
+        return last
+    }
+
+    private func state(
+        for goal: RestoreGoal, _ chosen: ReplayedBackup, _ end: ReplayedBackup, _ catalog: BackupCatalog
+    ) async throws -> ReplayedBackup {
+        switch goal {
+        case .latest: return end
+        case .backup:
+            guard chosen.backup.metadata.index < end.progress.index else { return end }
+            return ReplayedBackup(chosen.name, chosen.backup, scratch: temporary())
+        case .time(let time):
+            guard time <= end.progress.time else {
+                let (wanted, known) = (Decision.text(ofTime: time), Decision.text(ofTime: end.progress.time))
+                throw CLIError(
+                    .notFound,
+                    "the log ends at \(known), before \(wanted): choose an earlier time, or restore everything")
+            }
+            // A server's backup is never older than its name.
+            let earlier = catalog.items.filter { SavedBackup.time(ofName: $0.saved.name) ?? .epoch <= time }
+            guard let state = await first(of: earlier, like: chosen, where: { $0.time <= time }) else {
+                let text = Decision.text(ofTime: time)
+                throw CLIError(.notFound, "\(location) has no sound backup from before \(text): choose a later time")
+            }
+            if let log = catalog.log(of: chosen.backup.history) {
+                try await state.replay(log, from: location, until: time, show: show)
+            }
+            return state
+        }
+    }
+
+    // MARK: - The later state
+
+    /// The newest of three: the end of the log, a surviving data directory, and the file that servers of earlier releases wrote.
+    private func laterState(
+        than state: ReplayedBackup, _ end: ReplayedBackup, hasLog: Bool, _ reach: inout RestoreReach
+    ) async throws -> (bytes: [UInt8], isEnd: Bool) {
+        var newest: (machine: StateMachine?, index: LogIndex) = (nil, end.progress.index)
+        var isKnown = hasLog
+        if let survivor = try await former?.state(of: end.backup.history, scratch: temporary(), warn: warn),
+            survivor.appliedIndex >= newest.index.rawValue
+        {
+            (newest, isKnown) = ((survivor, LogIndex(survivor.appliedIndex)), true)
+            reach.knownUntil = max(reach.knownUntil, WallTime(milliseconds: survivor.wallStamp))
+        }
+        let files = [try await location.latestState(of: state.backup.cluster), try former?.latestState()]
+        let file = files.compactMap { $0 }.filter { !LatestStateStamp($0).isOfHistory(after: end.backup.time) }
+            .max { LatestStateStamp($0) < LatestStateStamp($1) }
+        if let file, case let stamp = LatestStateStamp(file),
+            stamp.logIndex > 0 ? stamp.logIndex > newest.index.rawValue : stamp.time > reach.knownUntil
+        {
+            reach.knownUntil = max(reach.knownUntil, stamp.time)
+            return (file, false)
+        }
+        guard newest.index > state.progress.index else { return (isKnown ? [] : file ?? [], isKnown) }
+        tell("reading the later suspensions and deletions")
+        let (machine, folder) = (newest.machine, temporary())
+        try PosixFileSystem().createDirectory(folder)
+        let later = if let machine { machine } else { try await end.machine() }
+        return (
+            try await EndState.read(later, at: reach.knownUntil, forRestoreTo: reach.stateTime, directory: folder),
+            false
+        )
+    }
+
+    // MARK: - Opening backups
+
+    /// If the backup is damaged, an earlier one and the log may reach the same state.
+    private func open(_ name: String, orAnotherIn catalog: BackupCatalog) async throws -> ReplayedBackup {
+        do { return try await open(name) } catch {
+            guard let history = catalog.items.first(where: { $0.saved.name == name }).map(catalog.history) else {
+                throw error
+            }
+            for item in catalog.items where item.saved.name != name && catalog.history(of: item) == history {
+                guard let other = try? await open(item.saved.name) else { continue }
+                warn("the backup \(name) cannot be used: \(error)")
+                return other
+            }
+            throw error
+        }
+    }
+
+    /// The first sound backup that has the same history as another.
+    private func first(
+        of items: [BackupCatalog.Item], like chosen: ReplayedBackup, where fits: (BackupContents) -> Bool
+    ) async -> ReplayedBackup? {
+        guard let history = chosen.backup.history else { return nil }
+        for item in items where item.mayBelong(to: history) {
+            do {
+                let name = item.saved.name
+                let found =
+                    name == chosen.name
+                    ? ReplayedBackup(name, chosen.backup, scratch: temporary()) : try await open(name)
+                if found.backup.history == history, fits(found.backup) { return found }
+                if found.backup.file.hasPrefix(scratch), name != chosen.name { unlink(found.backup.file) }
+            } catch { warn("the backup \(item.saved.name) cannot be used: \(error)") }
+        }
+        return nil
+    }
+
+    private func open(_ name: String) async throws -> ReplayedBackup {
+        tell("reading the backup \(name)")
+        let file = (location as? BackupFolder).map { "\($0.path)/\(name)" } ?? temporary()
+        if !(location is BackupFolder) {
+            try PosixFileSystem().createDirectory(scratch)
+            try await location.fetch(name, to: file)
+        }
+        return ReplayedBackup(
+            name, try await blocking { () throws in try BackupContents(of: file) }, scratch: temporary())
+    }
+
+    private func temporary() -> String { "\(scratch)/\(UInt64.random(in: 0 ... .max))" }
+}
+
+extension RestoreSearch.Found {
+    /// Copies the state's pictures to the data directory of a new server.
+    /// - Returns: those that are missing or damaged.
+    func restorePictures(
+        from location: any BackupLocation, to data: String, show: (Int) -> Void = { _ in }
+    ) async throws -> [BlobID] {
+        let path = LogDirectory<PosixFileSystem>.blobs(in: data)
+        var missing: [BlobID] = []
+        for (number, id) in contents.pictures.sorted().enumerated() {
+            defer { show(number + 1) }
+            var content = try await location.picture(id)
+            if content == nil, let file = media[id] { content = try await location.content(of: file) }
+            guard let content, BlobID(of: content) == id else {
+                missing.append(id)
+                continue
+            }
+            try await blocking { () throws in
+                var blobs = BlobDirectory(path, files: PosixFileSystem())
+                try blobs.add(content, as: id)
+            }
+        }
+        return missing
+    }
+
+    /// Makes the state the only server of a new history. Restore the pictures first, so that no server ever exists without them.
+    func restore(to data: String, cluster: ClusterID, own: Member, holder: String) async throws {
+        let (file, later) = (contents.file, note.encoded)
+        try await blocking { () throws in
+            try SnapshotRestoration(file, files: PosixFileSystem()).restore(
+                to: data, cluster: cluster, own: own, at: MachineClock.wallMilliseconds, later: later, holder: holder)
+        }
+    }
+}

@@ -1,0 +1,52 @@
+import BlogIndexing
+import BlogModel
+import BlogStore
+import Localization
+import TupleSpace
+
+/// The right to look after a post. Its author has it, and so do the owners of its group.
+struct PostRight {
+    /// Nil for the author.
+    private(set) var group: GroupID?
+    /// The role that the transaction must check.
+    private(set) var role = Account.Role.user
+    /// These steps fail if the right has ended.
+    private(set) var checks: [Transaction.Step] = []
+
+    var isAuthor: Bool { group == nil }
+
+    static let author = PostRight()
+    static let refusal = BlogError(.notAllowed, "Only the author and the group’s owners can do that.")
+
+    private init() {}
+
+    /// - Parameter post: it may be deleted.
+    init?(of user: SignedInUser, to post: Post, in index: BlogIndex) {
+        if post.user == user.name {
+            self.init()
+        } else {
+            guard !post.visibility.isClosed, !post.user.isRemote, let id = index.read({ $0.groups.id(of: post) }) else {
+                return nil
+            }
+            self.init(of: user, owning: id, in: index)
+        }
+    }
+
+    init?(of user: SignedInUser, owning id: GroupID, in index: BlogIndex) {
+        guard let state = index.read({ $0.groups[id] }), let ownership = state.ownership(of: user.account) else {
+            return nil
+        }
+        let steps = GroupSteps(state)
+        group = id
+        checks = [steps.require(.deleted, nil, false)]
+        if id != .everybody { checks.append(steps.require(owner: user.name)) }
+        guard case .asAdmin = ownership else { return }
+        guard user.role == .admin, user.mayModeratePosts else { return nil }
+        role = .admin
+    }
+}
+
+extension SignedInUser {
+    /// Apps moderate only through the routes for moderators.
+    var mayModeratePosts: Bool { role >= .moderator && (session.kind != .application || isModerating) }
+}

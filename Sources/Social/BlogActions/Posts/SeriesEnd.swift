@@ -1,0 +1,44 @@
+import BlogIndexing
+import BlogModel
+import BlogStore
+import TupleSpace
+
+/// The notice that a weekly event no longer repeats, for its author and the owners of its group.
+struct SeriesEnd: BlogService {
+    /// So many notices fit into one transaction.
+    private static let mostPeople = 100
+
+    let database: BlogDatabase
+    private let author: AccountName
+    private let names: [AccountName]
+    /// It follows from the author and the time, so that an app's re-draft withdraws the notice of its deletion.
+    private let key: TupleID
+    private let detail: String
+
+    /// Nil unless the index has the post as the newest date of a series.
+    init?(of id: TupleID, _ database: BlogDatabase) {
+        guard let plan = database.index.read({ $0.details(of: id)?.event }), plan.occasion.isWeekly,
+            let author = database.index.read({ state in state.author(ofPost: id).map { state.author($0) } })
+        else { return nil }
+        (self.database, self.author) = (database, author.name)
+        names = Array(database.index.read { $0.events.organizers(of: id) }.prefix(Self.mostPeople))
+        key = TupleID(author.id.rawValue ^ plan.start.moment.milliseconds)
+        detail = "\(plan.start.localText.replacing("T", with: " ")) (@\(author.name))"
+    }
+
+    func steps(except actor: AccountName? = nil) -> [Transaction.Step] {
+        names.filter { $0 != actor }.flatMap { AccountEvent.seriesEnded.steps(toTell: $0, key: key, detail) }
+    }
+
+    func tell(except actor: AccountName? = nil) async { await commit(steps(except: actor)) }
+
+    /// The series goes on after all.
+    func withdraw() async { await commit(names.map { AccountEvent.seriesEnded.withdrawal(from: $0, key: key) }) }
+
+    private func commit(_ steps: [Transaction.Step]) async {
+        await log.attempt(to: "notify the organizers of a weekly event") {
+            try await database.commitUnlessChanged(
+                BlogTransaction(steps, federating: .nothing).charged(to: author).essential)
+        }
+    }
+}

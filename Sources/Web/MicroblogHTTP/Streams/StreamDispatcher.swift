@@ -1,0 +1,53 @@
+import Microblog
+import StarlingCollections
+
+/// The open streams of one kind of client: pages, or apps.
+package protocol StreamRecipient: Sendable {
+    /// Passes a change to the streams that it concerns. It must not wait for a client.
+    func tell(_ change: BlogChange) async
+
+    /// Ends all streams. Their clients connect again, and ask for the current state.
+    func endAll()
+}
+
+/// The only listener to the microblog's changes on behalf of open streams. So a stream wakes only for a change that concerns it.
+package struct StreamDispatcher: Sendable {
+    private let view: BlogView
+    private let recipients: [any StreamRecipient]
+
+    package init(view: BlogView, recipients: [any StreamRecipient]) {
+        self.view = view
+        self.recipients = recipients
+    }
+
+    /// Runs until the task is cancelled.
+    package func run() async {
+        var feed = view.changes()
+        while true {
+            var pace = Pace()
+            for await changes in feed {
+                for change in changes {
+                    for recipient in recipients { await recipient.tell(change) }
+                    await pace.step()
+                }
+            }
+            guard !Task.isCancelled else { return }
+            // This server missed some changes. Listen again first, so that the streams that replace the old ones miss none.
+            feed = view.changes()
+            for recipient in recipients { recipient.endAll() }
+        }
+    }
+
+    /// Lets other tasks run during a loop over many streams, because the dispatcher shares its threads with writes.
+    package struct Pace {
+        private static let stepsPerTurn = 32
+        private var steps = 0
+
+        package init() {}
+
+        package mutating func step() async {
+            steps += 1
+            if steps.isMultiple(of: Self.stepsPerTurn) { await Task.yield() }
+        }
+    }
+}

@@ -1,0 +1,1 @@
+"""A seeded test of who hears a club's news: see README.md."""

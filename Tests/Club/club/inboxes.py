@@ -1,0 +1,115 @@
+"""Collects what the members have heard, on every channel."""
+
+import re
+from datetime import UTC, datetime
+
+from servers import Failed
+from servers.mail_server import Mail
+
+from .model import Channel, Event, Hearing, Kind, Member
+from .site import Site, links, reader
+
+WORD = re.compile(r"zq\d+qz")
+# The first match counts. News in the wrong language looks like a second copy of the post.
+HEADLINES = {
+    "en": {
+        Kind.REINSTATED: "No longer cancelled: ",
+        Kind.CANCELLED: "Cancelled: ",
+        Kind.MOVED: "Moved: ",
+        Kind.REMINDER: "[Rr]emind",
+        Kind.GONE: "no longer on this site",
+        Kind.EDITED: "changed an event|edited a post",
+    },
+    "de": {
+        Kind.REINSTATED: "Findet doch statt: ",
+        Kind.CANCELLED: "Abgesagt: ",
+        Kind.MOVED: "Verlegt: ",
+        Kind.REMINDER: "Erinnerung",
+        Kind.GONE: "nicht mehr auf dieser Website",
+    },
+}
+# More than the notifications between two looks.
+LISTED = 8
+
+
+def stop_link(mail: Mail) -> str:
+    """The link behind a mail program's button for unsubscribing (RFC 8058), or an empty string."""
+    is_one_click = mail.message["List-Unsubscribe-Post"] == "List-Unsubscribe=One-Click"
+    return str(mail.message.get("List-Unsubscribe", "")).strip("<> ") if is_one_click else ""
+
+
+def names_day(text: str, event: Event) -> bool:
+    """As in 2027-01-05, Jan 5 or 5. Jan."""
+    start = datetime.fromtimestamp(event.start, UTC)
+    return bool(re.search(rf"{start:%Y-%m-%d}|{start:%b}\w* {start.day}\b|, {start.day}\. ", text))
+
+
+class Inboxes:
+    def __init__(self, site: Site, members: dict[str, Member]) -> None:
+        self.site, self.members = site, members
+        self.heard: set[Hearing] = set()
+        self.mails: dict[Hearing, Mail] = {}  # in the order of arrival
+        # The words of vanished events, by their times. A notice has no title.
+        self.vanished: dict[str, str] = {}
+        # The dates of each series, by the word in their title.
+        self.series: dict[str, list[Event]] = {}
+        self.faults: list[str] = []
+        self.read_mails, self.read_pushes = len(site.mail.accepted), 0
+
+    def dated(self, word: str, source: str) -> str:
+        """Tells the dates of a series apart. The latest day counts, because a post also shows when it was written."""
+        if word not in self.series:
+            return word
+        dates = self.series[word]
+        # A page shows each post once. Its other notifications have only a title and a link.
+        if link := re.search(r'class="said" href="[^"]*/(\d+)"', source):
+            found = [date for date in dates if self.site.ids.get(date.word) == link[1]]
+        else:
+            found = [date for date in dates if names_day(source, date)]
+        return found[-1].word if found else f"{word} without a date"
+
+    def hearings(self, member: Member, channel: Channel, source: str) -> set[Hearing]:
+        text = re.sub("<[^>]*>", "", source) if channel == Channel.PAGE else source
+        kind = next((kind for kind, words in HEADLINES[member.language].items() if re.search(words, text)), Kind.POST)
+        words = [self.dated(word, source) for word in WORD.findall(text)]
+        if kind == Kind.GONE and not words:
+            words = [word for time, word in self.vanished.items() if time in text] or ["an unknown event"]
+        return {Hearing(word, kind, member.name, channel) for word in words}
+
+    def receive(self) -> None:
+        for mail in self.site.mail.accepted[self.read_mails :]:
+            self.read_mails += 1
+            self.read_mail(mail)
+        for push in self.site.push.accepted[self.read_pushes :]:
+            self.read_pushes += 1
+            member, message = self.members[push.phone], push.message
+            if member.app and (member.app.shows_any_push or message["notification_type"] in member.app.types):
+                self.heard |= self.hearings(member, Channel.PUSH, f"{message['title']} {message['body']}")
+
+    def read_mail(self, mail: Mail) -> None:
+        for hearing in self.hearings(self.members[reader(mail)], Channel.MAIL, f"{mail.message['Subject']} {mail.text}"):
+            self.heard.add(hearing)
+            # A server that dies may repeat a mail, but mail programs hide a copy with the same id.
+            if self.mails.setdefault(hearing, mail).message["Message-ID"] != mail.message["Message-ID"]:
+                self.faults.append(f"TWICE: {hearing.name} has two mails with {hearing.kind} {hearing.word}")
+            if not stop_link(mail):
+                self.faults.append(f"WRONG: {hearing.name} cannot unsubscribe from {hearing.kind} {hearing.word} with one click")
+
+    def scan(self, mail: Mail) -> None:
+        """Opens every link, as a mail scanner does."""
+        for link in sorted({*links(mail), stop_link(mail)}):
+            if (status := self.site.visitor().get(link).status) >= 500:
+                raise Failed(f"{link} was answered {status}")
+
+    def look(self, member: Member) -> None:
+        """The member opens the list of notifications."""
+        person = self.site.people[member.name]
+        if member.uses_pages:
+            rows = person.open("/notifications").html.partition('class="posts notifications"')[2].partition("</main>")[0]
+            for row in re.split(r'<article|<div class="summary"', rows):
+                self.heard |= self.hearings(member, Channel.PAGE, row)
+        if member.app:
+            listed = person.api("GET", f"/api/v1/notifications?limit={LISTED}")
+            known = [one for one in listed if one["type"] in member.app.types]
+            for one in [] if member.app.is_brittle and known != listed else known:
+                self.heard |= self.hearings(member, Channel.APP, f"{one.get('reason')} {(one.get('status') or {}).get('content')}")

@@ -1,0 +1,64 @@
+"""Plays each seed's month on a new site, or measures one cancellation."""
+
+import argparse
+import tempfile
+from random import Random
+
+from servers import BROKEN, PATIENCE, Failed, Program, finish, tail
+from servers.clock import Clock
+
+from . import cancellation, month
+from .driver import Driver
+from .model import Model
+from .site import new_site
+
+MEMBERS, CANCELLATION_SECONDS = 79, 120
+
+
+def play(options: argparse.Namespace, seed: int) -> tuple[int, int]:
+    """Returns the numbers of required deliveries that happened, and of faults."""
+    with tempfile.TemporaryDirectory() as folder:
+        program, random = Program(options.program, folder), Random(seed)
+        clock, model = Clock(program), Model(month.draw_members(random))
+        with new_site(program) as site:
+            club = Driver(site, clock, model, random, options.patience)
+            try:
+                month.play(club)
+                for process in site.cluster.processes.values():
+                    process.require_alive()
+            except (Failed, *BROKEN) as error:
+                club.fault(f"STOPPED: {error}; server {site.server.name} said: {tail(site.server.log)}")
+    steps = club.log if club.faults or options.verbose else []
+    print(f"{'FAILED' if club.faults else 'passed'}: seed {seed}", *steps, sep="\n    ", flush=True)
+    if club.faults:
+        print(f"repeat: Tests/Club/run {options.program} --start {seed}")
+    return len(model.required - club.reported & club.inboxes.heard), club.faults
+
+
+def measure(options: argparse.Namespace) -> tuple[int, int]:
+    with tempfile.TemporaryDirectory() as folder:
+        result = cancellation.measure(Program(options.program, folder), MEMBERS, options.patience)
+    rows = cancellation.figures(result, CANCELLATION_SECONDS)
+    for what, measured, required, is_met in rows:
+        print(f"{'passed' if is_met else 'FAILED'}: {what}: {measured}; required: {required}")
+    passed = sum(is_met for *_, is_met in rows)
+    return passed, len(rows) - passed
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog="Tests/Club/run", description=__doc__)
+    parser.add_argument("program")
+    parser.add_argument("--start", type=int, default=1, help="the first seed")
+    parser.add_argument("--seeds", type=int, default=1, help="the number of seeds")
+    parser.add_argument("--part", choices=("month", "cancellation"), default="month")
+    parser.add_argument("--patience", type=float, default=PATIENCE, help="the seconds after which news counts as lost")
+    parser.add_argument("--verbose", action="store_true", help="also print the steps of a month that passes")
+    options = parser.parse_args()
+    if options.part == "cancellation":
+        finish(*measure(options))
+    results = [play(options, seed) for seed in range(options.start, options.start + options.seeds)]
+    finish(sum(passed for passed, _ in results), sum(failed for _, failed in results))
+
+
+if __name__ == "__main__":
+    main()

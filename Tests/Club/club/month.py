@@ -1,0 +1,179 @@
+"""The club's members, and the stories of its month. A story yields at the end of each of its days."""
+
+from collections.abc import Iterator
+from itertools import chain, repeat
+from random import Random
+from statistics import median
+
+from .apps import APPS, PHONES
+from .driver import Driver
+from .model import ADMIN, ALL_MEMBERS, BOARD, CHOIR, DAY, HOUR, OWNER, OWNERS, Channel, Event, Kind, Member
+
+Story = Iterator[None]
+DAYS, LONGEST_STORY, MORNING = 28, 6, 8 * HOUR
+WITHOUT_MAIL = set(Channel) - {Channel.MAIL}
+
+
+def draw_members(random: Random) -> list[Member]:
+    def connected(name: str, choice: str = "all", muted: tuple[str, ...] = (), mutes_replies: bool = False) -> Member:
+        member = Member(name, app=random.choice(PHONES), gets_mail=True, muted=muted, mutes_replies=mutes_replies)
+        member.groups[CHOIR] = choice
+        return member
+
+    members = [
+        Member("pages", uses_pages=True),
+        *(Member(name, app=app) for name, app in APPS.items()),
+        Member("mail_only", gets_mail=True),
+        Member("german", gets_mail=True, language="de", answers=False),
+        Member("silent", app=random.choice(PHONES), gets_mail=True, answers=False),
+        Member("outsider", uses_pages=True, groups={ALL_MEMBERS: "owners"}),
+        connected("mutes_group", "none"),
+        connected("mutes_chatter", "owners"),
+        connected("mutes_otto", muted=(OWNER,)),
+        connected("mutes_replies", mutes_replies=True),
+        connected("removed"),
+        connected("unsubscribed"),
+    ]
+    for member in random.sample(members, len(members) // 2):
+        member.groups[BOARD] = "all"
+    return members
+
+
+def rehearsal(club: Driver, days: int, group: str = CHOIR) -> Event:
+    event = club.invite(ADMIN if group == ALL_MEMBERS else club.random.choice(OWNERS), group, days)
+    club.collect_answers(event)
+    return event
+
+
+def talk(club: Driver) -> Story:
+    club.post(OWNER, CHOIR)
+    club.post(club.random.choice(sorted(APPS)), CHOIR)
+    yield
+    club.post(ADMIN, ALL_MEMBERS)
+
+
+def cancelled_after_the_reminder(club: Driver) -> Story:
+    event = rehearsal(club, 2)
+    yield from repeat(None, 2)
+    club.set_cancelled(event)
+    club.lose_server(is_leader=True)
+
+
+def postponed(club: Driver) -> Story:
+    event = rehearsal(club, 3)
+    yield
+    club.move(event, DAY)
+    club.lose_server(is_leader=club.random.random() < 0.5)
+    club.collect_answers(event, Kind.MOVED)
+
+
+def undecided(club: Driver) -> Story:
+    event = rehearsal(club, 5, club.random.choice([CHOIR, ALL_MEMBERS]))
+    yield
+    club.move(event, HOUR)
+    yield
+    club.set_cancelled(event)
+    yield
+    club.set_cancelled(event, False)
+    club.check_answers(event)
+
+
+def deleted(club: Driver) -> Story:
+    event = rehearsal(club, 3, club.random.choice([CHOIR, ALL_MEMBERS]))
+    yield
+    club.delete(event)
+
+
+def dissolved(club: Driver) -> Story:
+    club.post(club.random.choice(OWNERS), BOARD)
+    rehearsal(club, 3, BOARD)
+    event = rehearsal(club, 4, BOARD)
+    yield
+    club.set_cancelled(event)
+    club.settle()
+    club.dissolve(BOARD)
+
+
+def limited_mail(club: Driver) -> Story:
+    event = rehearsal(club, 3)
+    yield
+    club.limit_mail()
+    first = len(club.inboxes.mails)
+    for _ in range(3):
+        club.post(ADMIN, CHOIR)
+    club.set_cancelled(event)
+    club.settle(WITHOUT_MAIL)
+    club.await_refusal()
+    club.clock.move(HOUR)
+    club.site.mail.is_busy = False
+    club.settle(hurry=10)
+    # Several mails are under way at once, so single ones may overtake others.
+    order = list(club.inboxes.mails)[first:]
+    places = [place for place, hearing in enumerate(order) if hearing.kind == Kind.CANCELLED]
+    if places and median(places) > len(order) / 2:
+        club.fault(f"WRONG: the cancellations had the places {places} among {len(order)} mails")
+
+
+def departures(club: Driver) -> Story:
+    club.share_minutes(OWNER, CHOIR)
+    event = rehearsal(club, 2)
+    yield
+    club.limit_mail()
+    post = club.post(ADMIN, CHOIR)
+    club.settle(WITHOUT_MAIL)
+    club.await_refusal()
+    club.remove("removed", CHOIR)
+    club.check_files()
+    club.unsubscribe("unsubscribed")
+    for name in ("removed", "unsubscribed"):
+        club.model.withdraw(name, [post])
+    # This also ends the attempts that began while both still had a right to their mails.
+    club.note("all servers are killed, and return an hour later with the mail server")
+    club.site.cluster.kill()
+    club.clock.move(HOUR)
+    club.site.mail.is_busy = False
+    club.site.revive()
+    yield
+    club.set_cancelled(event)
+
+
+def weekly(club: Driver) -> Story:
+    """It lasts most of the month, so it begins on the first day."""
+    author, other = club.random.sample(OWNERS, 2)
+    dates = club.inboxes.series[club.invite(author, CHOIR, 2, is_weekly=True).word]
+    club.collect_answers(dates[0])
+    yield from repeat(None, 7)
+    club.collect_answers(dates[1])
+    club.set_cancelled(dates[1])
+    yield from repeat(None, 7)
+    club.collect_answers(dates[2])
+    club.end_series(other, dates[2])
+
+
+STORIES = (talk, talk, cancelled_after_the_reminder, postponed, undecided, deleted, dissolved, limited_mail, departures)
+
+
+def play(club: Driver) -> None:
+    """The stories begin on random days, so they overlap."""
+    for group in (CHOIR, BOARD):
+        club.found(group)
+    for member in club.members:
+        for other in member.muted:
+            club.site.mute(member.name, other)
+    stories = [weekly(club), *(chain(repeat(None, club.random.randrange(DAYS - LONGEST_STORY)), story(club)) for story in STORIES)]
+    today = club.clock.now() // DAY
+    for day in range(today + 1, today + 1 + DAYS):
+        club.pass_time(day * DAY + MORNING)
+        club.site.use(club.site.cluster.servers[club.random.choice(club.site.cluster.names)])
+        for story in stories:
+            steps = len(club.log)
+            next(story, None)
+            if len(club.log) > steps:
+                club.settle()
+    # Unwanted mails and pushes have time to arrive before this post does.
+    club.post(ADMIN, CHOIR)
+    club.settle()
+    for server in club.site.living:
+        club.site.use(server)
+        club.check_series()
+        club.check_files()
