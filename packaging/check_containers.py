@@ -41,7 +41,7 @@ def blocks(page: str) -> dict[tuple[str, int], str]:
     return found
 
 
-BLOCKS = blocks(MANUAL) | blocks("docs/administration/archive-and-container.md")
+BLOCKS = blocks(MANUAL) | blocks("docs/administration/upgrade.md")
 untried = set(BLOCKS)
 
 
@@ -116,7 +116,7 @@ def check_container() -> None:
     podman("run", "--rm", "--user", "root", *volume, "starling", "sh", "-c", f"touch old && chown -R {FORMER_USER} .")
     said = shell(f"! podman run --rm {' '.join(volume)} starling")
     require("chown -R 10001:10001" in said, f"the image does not say why it cannot use a volume of 0.2.0:\n{said}")
-    shell(block("Container"))
+    shell(block("Upgrade a single container"))
     podman("run", "--detach", "--name", "starling", "-p", "7480:7480", *volume, "starling")
     open_setup_link("podman logs starling")
     print("  it refused a volume of 0.2.0, started after the manual's command, and printed a link that works")
@@ -143,6 +143,9 @@ def check_compose() -> None:
     require_links(servers)
     print("  one server grew to three, whose links work from the host")
 
+    # Without any copied log, the restored site would wait for its admin.
+    listing = "docker compose exec -T starling-a ls -R /var/backups/starling"
+    wait("the log is copied beside the backup", lambda: ".log" in shell(listing))
     shell(block("Copy backups out of Compose"))
     require_private_copy()
     shell("docker compose down && docker volume rm starling_a starling_backups")

@@ -47,6 +47,8 @@ def report(way: str, calls: list[Call]) -> None:
 
 
 def check_silence(way: str, internet: Internet, silent: Machine, others: list[Machine]) -> None:
+    # The site serves visitors only once it has an admin.
+    silent.run("echo 'correct horse battery' | starling admin user create ada --role admin")
     before = common_serial(internet.machine, [silent, *others])
     report(way, internet.visit_without(silent))
     wait_for_renewal(internet.machine, others, before)

@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from authority import NAME, common_serial, start_authority, wait_for_renewal
-from machines import Machine, start_machines
+from machines import Machine, expect, start_machines
 
 # Asks one server without a pause, until a file exists: over new connections, over one that stays open, and by writes.
 LOAD = """
@@ -87,9 +87,19 @@ def set_up(authority: Machine, machines: list[Machine]) -> None:
     link = re.search(rf"https://{NAME}/setup\?secret=(\S+)", first)
     if not link:
         sys.exit(f"it printed no way to the first account:\n{first}")
+    check_strangers(authority, machines)
     create_accounts(authority, machines, link[1])
     watch.note("an admin's account, and one by invitation")
     print(f"three machines from nothing to https://{NAME}/ with accounts in {watch.latest - watch.began:.0f} s", flush=True)
+
+
+def check_strangers(stranger: Machine, machines: list[Machine]) -> None:
+    """No server accepts a stranger's write before the site has an admin."""
+    for machine in machines:
+        curl = f"curl -s --cacert /roots.pem --resolve {NAME}:443:{machine.address}"
+        expect(stranger, f"""{curl} --json '{{"tuple": [1]}}' https://{NAME}/v1/spaces/notes/tuples""", "awaits-admin")
+        write = f"starling tuple write notes '[1]' --client-file /etc/starling/client.json --servers {machine.address}:7460"
+        expect(machine, f"! runuser -u nobody -- env STARLING_REQUEST_TIMEOUT=2 {write}", "first account")
 
 
 def create_accounts(authority: Machine, machines: list[Machine], secret: str) -> None:
@@ -165,7 +175,7 @@ def check_upgrade(authority: Machine, machine: Machine) -> None:
 
 def check_removal(machine: Machine) -> None:
     machine.run("apt-get purge -y starling")
-    machine.run("test -e /etc/starling/c.yaml && test -d /var/lib/starling/c && ! pgrep -x starling")
+    machine.run("test -e /etc/starling/c.yaml && test -d /var/lib/starling/c && test -d /var/backups/starling && ! pgrep -x starling")
     machine.run("dpkg -i /root/starling_*.deb && starling setup --yes")
     # Setup may have asked another server. This one hears of the leader a moment after its start.
     machine.wait("starling cluster status")

@@ -6,6 +6,7 @@ A slow removal of old snapshots holds each server in the dangerous moment. The f
 """
 
 import json
+import re
 import shutil
 import subprocess
 import sys
@@ -19,6 +20,7 @@ from debian_package import comes_along
 from earlier_releases import earlier_program
 from isolation import SCRATCH, run
 from machines import Machine, expect, join_lines, require, start_machines
+from visitor import ADMIN, PASSWORD, Visitor
 
 COMMIT = "8c4b1786"
 UPGRADE = "dpkg -i /root/starling_check.deb"
@@ -69,7 +71,8 @@ def make_old_package(package: Path, program: Path) -> None:
 
 def install_old(machine: Machine) -> None:
     """Removes the former scene's servers, and installs 0.3.0."""
-    machine.run("systemctl kill -s KILL 'starling*'; dpkg --purge starling; rm -rf /etc/starling /var/lib/starling /srv/* /root/.config")
+    machine.run("systemctl kill -s KILL 'starling*'; dpkg --purge starling")
+    machine.run("rm -rf /etc/starling /var/lib/starling /var/backups/starling /srv/* /root/.config")
     for name in ("old.deb", "slow.so"):
         install(SCRATCH / name, machine.root / "opt" / name)
     variables = " ".join(f"STARLING_{key.upper().replace('-', '_')}={value}" for key, value in SMALL.items())
@@ -202,8 +205,32 @@ def cluster(a: Machine, b: Machine, c: Machine) -> None:
     a.wait("curl -sf localhost:7480/stopz")
 
 
+def backups(a: Machine, *_: Machine) -> None:
+    """The package moves the backups out of the data directory. They outlast a reset and a purge, and restore the site."""
+    install_old(a)
+    a.run(f"starling setup --yes && echo '{PASSWORD}' | starling admin user create {ADMIN} --role admin")
+    admin = Visitor(f"{a.address}:7480")
+    admin.sign_in()
+    admin.post("kept")
+    name = admin.back_up()
+    a.run(f"test -s /var/lib/starling/a/backups/{name}")
+    expect(a, UPGRADE, "The backups have moved")
+    a.run("grep -x 'backups: /var/backups/starling' /etc/starling/a.yaml && test $(stat -c %U:%a /var/backups/starling) = starling:700")
+    a.wait("curl -sf localhost:7480/writez")
+    require(f"/var/backups/starling/{name}" in admin.page("/admin/backups"), "the site has lost its last backup")
+    a.run("! journalctl -u starling@a | grep 'is gone'")
+    name = admin.back_up()
+    expect(a, "starling setup --reset --yes", "The backups stay in /var/backups/starling")
+    a.run(f"rm -r /var/lib/starling/a.before-* && dpkg --purge starling && {UPGRADE}")
+    said = expect(a, "starling setup --yes", "There are backups in /var/backups/starling")
+    expect(a, """curl -s --json '{"tuple": ["ada", "chat", "forged"]}' localhost:7480/v1/spaces/blog/tuples""", "awaits-restore")
+    admin.restore(re.findall(r"/setup/restore\?secret=(\S+)", said)[0], name)
+    admin.require_posts("kept")
+    expect(a, "starling setup --yes && starling admin user list", ADMIN)
+
+
 def main() -> None:
-    scenes: list[Callable[..., None]] = [plain_stop, package, setup, supervised, read_only, cluster]
+    scenes: list[Callable[..., None]] = [plain_stop, package, setup, supervised, read_only, cluster, backups]
     require(len(sys.argv) > 1 and set(sys.argv[2:]) <= {scene.__name__ for scene in scenes}, __doc__)
     if not (program := earlier_program(COMMIT, "check_upgrade")):
         return

@@ -29,6 +29,10 @@ echo force-unsafe-io >/etc/dpkg/dpkg.cfg.d/check
 """
 UPDATE = "apt-get update -q --error-on=any"
 TOOLS = "systemd systemd-sysv iproute2 procps sudo curl ca-certificates openssl python3"
+DESKTOP = (
+    "xvfb xdotool openbox scrot dbus-daemon gnome-keyring at-spi2-core python3-gi gir1.2-atspi-2.0 "
+    "glib-networking ca-certificates librsvg2-common fonts-cantarell fonts-noto-color-emoji"
+)
 # These units would use the host's console, change its kernel's settings, or start work in the middle of a check.
 MASKED = "getty.target console-getty.service systemd-sysctl.service systemd-binfmt.service apt-daily.timer apt-daily-upgrade.timer"
 
@@ -137,3 +141,8 @@ def with_dependencies(layers: Layers, package: Path, then: str = "") -> Layers:
     """Adds the package's dependencies, and runs the commands `then`. All builds with the same dependencies share the layer."""
     depends = output("dpkg-deb", "--field", package, "Depends").strip()
     return extended(layers, "dependencies", f"{UPDATE}; apt-get satisfy -y -q '{depends}'; {then}")
+
+
+def with_tuba() -> Layers:
+    """Debian 12 does not have this app."""
+    return extended(minimal("trixie"), "tuba", f"{UPDATE}; apt-get install -y -q tuba {DESKTOP}; apt-get clean; useradd -m member")

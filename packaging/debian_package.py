@@ -40,6 +40,7 @@ def build(program: Program, out: Path) -> Path:
     for library in (*beside.glob("libre2.*"), *beside.glob("libabsl_*")):
         # The program's search path does not apply to the dependencies of its libraries.
         output("patchelf", "--set-rpath", "$ORIGIN", library)
+    install(Path("packaging/move-backups"), tree / "usr/share/starling/move-backups", 0o755)
     (tree / "DEBIAN").mkdir()
     control(tree, program.version, architecture, ", ".join([*dependencies.of(tree, beside, dependencies.loaded_later()), *DEPENDS]))
     output("dpkg-deb", "--build", "--root-owner-group", "-Zzstd", "-z9", tree, f"{tree}.new")

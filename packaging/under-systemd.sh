@@ -31,7 +31,7 @@ chown -R root:starling /etc/starling
 chmod -R u=rwX,g=rX,o= /etc/starling
 export STARLING_SERVERS=127.0.0.1:7460 STARLING_CLIENT_FILE=/etc/starling/plan/client.json
 systemctl start starling@s || fail "starling@s does not start"
-[ "$(state starling@s StatusText)" = "server s serves" ] || fail "starling@s does not say that it serves"
+[ "$(state starling@s StatusText)" = "server s runs" ] || fail "starling@s does not say that it runs"
 starling tuple write blog '["alice", "systemd", "kept"]' > /dev/null
 echo "starling@s serves in its sandbox"
 systemctl kill -s KILL starling@s
