@@ -25,6 +25,7 @@ struct options {
     long requests, warm_up;
     size_t payload;
     bool curve, zero_filled, json;
+    double seconds; // of the run, if no number of requests is given
     int timeout; // seconds
     const char *directory;
     struct key_pair server, client; // unused without curve

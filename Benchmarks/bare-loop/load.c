@@ -2,6 +2,7 @@
 #include "bare.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,30 +17,43 @@ struct load {
         int64_t sent;
         uint32_t sequence;
     } *sessions;
-    long sent, answered;
+    long sent, answered, limit;
+    int64_t end;        // no request is sent after this time
     int64_t *latencies; // nanoseconds, of the measured requests in the order of their answers
+    long capacity;      // of `latencies`
     int64_t deadline;
 };
 
-static void send_request(struct load *load, int session, long limit) {
-    if (load->sent >= limit) return;
+static void send_request(struct load *load, int session) {
+    int64_t now = now_ns();
+    if (now >= load->end) load->limit = load->sent;
+    if (load->sent >= load->limit) return;
     load->sent += 1;
     struct session *s = &load->sessions[session];
     struct head head = {.session = (uint32_t)session, .sequence = ++s->sequence};
     memcpy(load->request, &head, sizeof head);
     void *socket = load->connections[session % load->options->connections].socket;
-    s->sent = now_ns();
+    s->sent = now;
     check(zmq_send(socket, load->request, sizeof head + load->options->payload, 0) >= 0, "send a request");
 }
 
-static void receive_answers(struct load *load, void *socket, long limit) {
+static void record(struct load *load, int64_t latency) {
+    if (load->answered == load->capacity) {
+        load->capacity = 2 * load->capacity + 4096;
+        load->latencies = realloc(load->latencies, (size_t)load->capacity * sizeof *load->latencies);
+        check(load->latencies != NULL, "room for the latencies");
+    }
+    load->latencies[load->answered++] = latency;
+}
+
+static void receive_answers(struct load *load, void *socket) {
     struct head head;
     while (zmq_recv(socket, &head, sizeof head, ZMQ_DONTWAIT) == sizeof head) {
         check(head.session < (uint32_t)load->options->sessions, "answer to an unknown session");
         struct session *s = &load->sessions[head.session];
         check(head.sequence == s->sequence, "answer to another request");
-        load->latencies[load->answered++] = now_ns() - s->sent;
-        send_request(load, (int)head.session, limit);
+        record(load, now_ns() - s->sent);
+        send_request(load, (int)head.session);
     }
 }
 
@@ -53,17 +67,19 @@ static void expect_progress(const struct load *load) {
     exit(1);
 }
 
-// Sends `limit` requests, waits for all answers and returns the nanoseconds it took.
-static int64_t drive(struct load *load, long limit) {
+// Sends `requests` requests, or sends for `seconds` if that is above 0. Returns the nanoseconds until the last answer.
+static int64_t drive(struct load *load, long requests, double seconds) {
     const struct options *o = load->options;
     load->sent = load->answered = 0;
     int64_t start = now_ns();
-    for (int i = 0; i < o->sessions; i++) send_request(load, i, limit);
-    for (unsigned round = 0; load->answered < limit; round++) {
+    load->limit = seconds > 0 ? LONG_MAX : requests;
+    load->end = seconds > 0 ? start + (int64_t)(seconds * 1e9) : INT64_MAX;
+    for (int i = 0; i < o->sessions; i++) send_request(load, i);
+    for (unsigned round = 0; load->answered < load->limit; round++) {
         int ready = zmq_poll(load->connections, o->connections, 1000);
         check(ready >= 0 || errno == EINTR, "poll");
         for (int i = 0; i < o->connections && ready > 0; i++)
-            if (load->connections[i].revents) receive_answers(load, load->connections[i].socket, limit);
+            if (load->connections[i].revents) receive_answers(load, load->connections[i].socket);
         if (ready == 0 || round % 4096 == 0) expect_progress(load);
     }
     return now_ns() - start;
@@ -86,15 +102,13 @@ struct result run_load(const struct options *o, const char *leader) {
     load.sessions = allocate((size_t)o->sessions * sizeof *load.sessions);
     load.request = allocate(sizeof(struct head) + o->payload);
     memset(load.request + sizeof(struct head), 'x', o->payload);
-    long most = o->requests > o->warm_up ? o->requests : o->warm_up;
-    load.latencies = allocate((size_t)most * sizeof *load.latencies);
     void *context = zmq_ctx_new();
     for (int i = 0; i < o->connections; i++) {
         load.connections[i].socket = connected_dealer(context, o, 0, leader);
         load.connections[i].events = ZMQ_POLLIN;
     }
-    drive(&load, o->warm_up);
-    int64_t elapsed = drive(&load, o->requests);
+    drive(&load, o->warm_up, 0);
+    int64_t elapsed = drive(&load, o->requests, o->seconds);
     qsort(load.latencies, (size_t)load.answered, sizeof *load.latencies, ascending);
     return (struct result){
         .requests = load.answered,

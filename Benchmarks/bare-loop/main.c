@@ -16,9 +16,9 @@
 #include <zmq.h>
 
 static const char usage[] =
-    "usage: bare-loop --data DIR --requests N [--sessions N] [--connections N] [--size BYTES] [--warm-up N]\n"
-    "                 [--curve | --no-curve] [--zero-filled yes|no] [--timeout SECONDS] [--json]\n"
-    "Starts a leader and two followers, writes N records through them, and prints the rate. DIR must exist.\n"
+    "usage: bare-loop --data DIR (--requests N | --seconds N) [--sessions N] [--connections N] [--size BYTES]\n"
+    "                 [--warm-up N] [--curve | --no-curve] [--zero-filled yes|no] [--timeout SECONDS] [--json]\n"
+    "Starts a leader and two followers, writes records through them, and prints the rate. DIR must exist.\n"
     "Defaults: 64 sessions, 8 connections, 256 bytes, CURVE, a zero-filled log, 60 seconds, no more warm-up than\n"
     "four requests a session.\n";
 
@@ -41,12 +41,13 @@ static bool yes_or_no(const char *text) {
 }
 
 static struct options parse(int count, char **arguments) {
-    enum { SESSIONS = 1, CONNECTIONS, REQUESTS, WARM_UP, SIZE, CURVE, NO_CURVE, ZERO, TIMEOUT, DATA, JSON, HELP };
+    enum { SESSIONS = 1, CONNECTIONS, REQUESTS, SECONDS, WARM_UP, SIZE, CURVE, NO_CURVE, ZERO, TIMEOUT, DATA, JSON, HELP };
     static const struct option known[] = {
         {"sessions", 1, 0, SESSIONS}, {"connections", 1, 0, CONNECTIONS}, {"requests", 1, 0, REQUESTS},
         {"warm-up", 1, 0, WARM_UP},   {"size", 1, 0, SIZE},               {"curve", 0, 0, CURVE},
         {"no-curve", 0, 0, NO_CURVE}, {"zero-filled", 1, 0, ZERO},        {"timeout", 1, 0, TIMEOUT},
-        {"data", 1, 0, DATA},         {"json", 0, 0, JSON},               {"help", 0, 0, HELP}, {0, 0, 0, 0},
+        {"data", 1, 0, DATA},         {"json", 0, 0, JSON},               {"help", 0, 0, HELP},
+        {"seconds", 1, 0, SECONDS},   {0, 0, 0, 0},
     };
     struct options o = {
         .sessions = 64, .connections = 8, .payload = 256, .warm_up = -1,
@@ -56,6 +57,7 @@ static struct options parse(int count, char **arguments) {
         case SESSIONS: o.sessions = (int)number(optarg, 1, MAX_SESSIONS); break;
         case CONNECTIONS: o.connections = (int)number(optarg, 1, 1000); break;
         case REQUESTS: o.requests = number(optarg, 1, 1000000000); break;
+        case SECONDS: o.seconds = strtod(optarg, NULL); break;
         case WARM_UP: o.warm_up = number(optarg, 0, 1000000000); break;
         case SIZE: o.payload = (size_t)number(optarg, 1, MAX_PAYLOAD); break;
         case CURVE: o.curve = true; break;
@@ -67,7 +69,8 @@ static struct options parse(int count, char **arguments) {
         case HELP: fputs(usage, stdout); exit(0);
         default: misuse("an option is unknown or incomplete");
         }
-    if (optind != count || !o.directory || o.requests == 0) misuse("--data and --requests are needed, and no more");
+    if (optind != count || !o.directory || (o.requests > 0) == (o.seconds > 0))
+        misuse("--data and either --requests or --seconds are needed, and no more");
     if (o.connections > o.sessions) misuse("more connections than sessions");
     if ((size_t)o.sessions * o.payload > SEGMENT_BYTES / 64) misuse("sessions times size is at most a mebibyte");
     if (o.warm_up < 0) o.warm_up = 4L * o.sessions;

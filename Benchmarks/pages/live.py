@@ -38,7 +38,7 @@ with sync_playwright() as playwright:
     second.goto(f"{THERE}/")
     second.wait_for_timeout(1000)
     second.evaluate(WATCH)
-    first.goto(f"{HERE}/")
+    first.goto(f"{HERE}/latest")
     late = []
     for number in range(POSTS):
         pressed = first.evaluate(PRESS, number)

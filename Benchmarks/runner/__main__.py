@@ -23,6 +23,7 @@ import live
 import machine
 import microblog
 import mix
+import open_pages
 import options as command_line
 import pages
 import paired
@@ -33,6 +34,7 @@ import publish
 import readers
 import report
 import requirements
+import restore
 import search
 import storage
 import storage_options
@@ -132,8 +134,10 @@ MODES: dict[str, tuple[Parse, Run]] = {
     "first-clients": (first_clients.parse, first_clients.run),
     "microblog": (microblog.parse, microblog.run),
     "live": (live.parse, live.run),
+    "open-pages": (open_pages.parse, open_pages.run),
     "mix": (mix.parse, mix.run),
     "large": (large.parse, large.run),
+    "restore": (restore.parse, restore.run),
     "pages": (pages.parse, pages.run),
     "readers": (readers.parse, readers.run),
     "timelines": (timelines.parse, timelines.run),

@@ -1,4 +1,4 @@
-"""script/bench groups: what a post to a large group costs, and Home with many groups."""
+"""script/bench groups: what a post to a large group costs, Home with many groups, and how soon a cancellation arrives."""
 
 import argparse
 import datetime
@@ -16,14 +16,17 @@ import bars
 import machine
 import report
 import timelines
+from club import cancellation
 from failure import Failure
 from group_site import AUTHORS, FOLLOWS, LONER, MEMBER, OWNER, GroupSite
 from options import add_usual, positive
 from paired import fingerprint
 from processes import Processes, Say
+from servers import Program
 
 DESCRIPTION = """Compares the processor time of three servers for a post to a group of 2,000 with that for a post to 2,000 followers who
-asked to be notified. Also compares Home with 20 groups and without, as a page and in an app. Takes a minute."""
+asked to be notified. Also compares Home with 20 groups and without, as a page and in an app. Then cancels an event of 2,000 members,
+kills the leader, and waits for the last mail or push. Takes five minutes."""
 MEMBERS, GROUPS = 2000, 20
 POST, PAGE, APP = f"a post to {MEMBERS:,}", "Home, the page", "Home in an app"
 WITH, WITHOUT = "with groups", "without"
@@ -31,6 +34,7 @@ HIGHEST_RATIOS = {POST: 2.0, PAGE: 1.2, APP: 1.2}
 # A virtual machine's speed can halve from one second to the next. So runs are short, and there are many.
 POSTS_PER_RUN, READS_PER_CONNECTION = 5, 3
 POSTS_FOR_ENTRIES = 100
+CANCELLATION_SECONDS = 600
 
 Costs = dict[str, list[float]]  # microseconds for one request in each run, with groups and without
 
@@ -38,6 +42,7 @@ Costs = dict[str, list[float]]  # microseconds for one request in each run, with
 class Page(report.Page):
     costs: dict[str, Costs]
     entries: float  # in the log, for each post to the group
+    cancellation: cancellation.Result
 
 
 def parse(arguments: Sequence[str]) -> argparse.Namespace:
@@ -111,14 +116,14 @@ def measure_posts(site: GroupSite, repeats: int) -> tuple[Costs, float]:
     return compare(site, repeats, post), entries
 
 
-def figures(costs: dict[str, Costs], entries: float) -> list[report.Figure]:
+def figures(costs: dict[str, Costs], entries: float, cancelled: cancellation.Result) -> list[report.Figure]:
     # The servers' background work may add a few entries.
     rows = [("log entries for a post to the group", f"{entries:.2f}", "1", 1 <= entries < 1.1)]
     for what, sides in costs.items():
         ratio = statistics.median(one / other for one, other in zip(sides[WITH], sides[WITHOUT], strict=True))
         times = " against ".join(f"{statistics.median(sides[side]):,.0f}" for side in (WITH, WITHOUT))
         rows.append((what, f"{ratio:.2f} times ({times} µs)", f"at most {HIGHEST_RATIOS[what]:g} times", ratio <= HIGHEST_RATIOS[what]))
-    return rows
+    return rows + cancellation.figures(cancelled, CANCELLATION_SECONDS)
 
 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
@@ -130,6 +135,9 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     costs = measure_homes(site, options)
     say(f"posting to {MEMBERS:,} members, and to as many followers")
     costs[POST], entries = measure_posts(site, options.repeats)
+    site.cluster.stop()
+    say(f"cancelling an event of {MEMBERS:,} members, and killing the leader")
+    cancelled = cancellation.measure(Program(options.starling, work / "club"), MEMBERS, CANCELLATION_SECONDS)
     page: Page = {
         "title": "Groups",
         "what": options.what,
@@ -139,8 +147,9 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         "versions": {"starling": fingerprint(options.starling)},
         "costs": costs,
         "entries": entries,
+        "cancellation": cancelled,
     }
-    rows = figures(costs, entries)
+    rows = figures(costs, entries, cancelled)
     for what, measured, asked, _ in rows:
         say(f"{what:36} {measured}; asked: {asked}")
     say(f"written: {write(page, options.out)}")
@@ -155,9 +164,9 @@ def markdown(page: Page, image: str) -> str:
             f"{page['date']}. The processor time of all three servers for one request, with groups and without. A post notifies "
             f"{MEMBERS:,} members of a group, or as many followers. Both readers of Home follow {FOLLOWS} people. One is also in {GROUPS} "
             "groups, whose posts fill half of the page, and has 200 unread notifications of them. "
-            "The ratio is the median of the pairs' ratios.",
+            "The ratio is the median of the pairs' ratios. The leader is killed just after the cancellation.",
             "",
-            *report.figures_table(figures(page["costs"], page["entries"])),
+            *report.figures_table(figures(page["costs"], page["entries"], page["cancellation"])),
             "",
             f"![Microseconds for a request]({image})",
             "",

@@ -19,14 +19,15 @@ from failure import Failure
 from microblog import account, ask, sign_in
 from options import add_usual, positive
 from paired import fingerprint
-from processes import Processes, Say
+from peer_etcd import Etcd
+from processes import Process, Processes, Say
 from report import exit_status, footer, table, write_files
 
 DESCRIPTION = """Starts three servers with accounts and open pages, and measures the processor time and the wake-ups of their threads while
-nobody does anything. With --before a second program runs at the same time, and both are measured in the same seconds. Takes a minute."""
-BEFORE, AFTER = "before", "after"
+nobody does anything. Three servers of etcd, without TLS or clients, are measured in the same seconds, and so is the program in --before.
+Takes a minute."""
+BEFORE, AFTER, ETCD = "before", "after", "etcd"
 ALL = "all threads"
-MOST_PERCENT = 2
 
 Thread = tuple[str, int, int]  # name, nanoseconds on a core, how often it has slept
 Use = dict[str, tuple[float, float]]  # by thread name: percent of a core, wake-ups a second
@@ -46,7 +47,7 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     add("--rest", type=positive(float), default=8, help="seconds before the first measurement (8)")
     add("--seconds", type=positive(float), default=10, help="how long a measurement lasts (10)")
     add("--repeats", type=positive(int), default=3, help="measurements (3)")
-    add("--require", action="store_true", help=f"exit 1 if the servers use more than {MOST_PERCENT} %% of a core")
+    add("--require", action="store_true", help="exit 1 if the servers use more processor time than those of etcd")
     add_usual(add, "idle")
     return parser.parse_args(arguments)
 
@@ -64,9 +65,6 @@ class Side:
         for number in range(10):
             ask(f"{url}/api/v1/statuses", {"status": f"Good morning, number {number}"}, token)
         self.pages = [open_page(port, sign_in(port, "alice") if number % 2 else None) for port in ports for number in range(options.pages)]
-
-    def threads(self) -> list[dict[int, Thread]]:
-        return [threads(process.pid) for process in self.cluster.servers.values()]
 
     def close(self) -> None:
         for page in self.pages:
@@ -95,6 +93,10 @@ def threads(pid: int) -> dict[int, Thread]:
     return found
 
 
+def all_threads(servers: Sequence[Process]) -> list[dict[int, Thread]]:
+    return [threads(server.pid) for server in servers]
+
+
 def thread(name: str, schedstat: str, status: str) -> Thread:
     """From the three files of /proc. Threads that differ only by a number get the same name."""
     slept = re.search(r"^voluntary_ctxt_switches:\s*(\d+)", status, re.MULTILINE)
@@ -119,14 +121,17 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     described = machine.describe(work)
     programs = {AFTER: options.starling} | ({BEFORE: options.before} if options.before else {})
     sides = {name: Side(options, processes, work / name, program, say) for name, program in programs.items()}
+    etcd = Etcd(options, processes, work)
+    etcd.start()
+    systems = {name: list(side.cluster.servers.values()) for name, side in sides.items()} | {ETCD: etcd.servers}
     time.sleep(options.rest)
-    uses: dict[str, list[Use]] = {name: [] for name in sides}
+    uses: dict[str, list[Use]] = {name: [] for name in systems}
     for _ in range(options.repeats):
-        before = {name: (time.monotonic(), side.threads()) for name, side in sides.items()}
+        before = {name: (time.monotonic(), all_threads(servers)) for name, servers in systems.items()}
         time.sleep(options.seconds)
-        for name, side in sides.items():
+        for name, servers in systems.items():
             since, threads_then = before[name]
-            threads_now = side.threads()
+            threads_now = all_threads(servers)
             uses[name].append(use(threads_then, threads_now, time.monotonic() - since))
         latest = {name: measured[-1][ALL] for name, measured in uses.items()}
         say("; ".join(f"{name} {percent:.2f} %, {wakeups:,.0f} wake-ups a second" for name, (percent, wakeups) in latest.items()))
@@ -141,7 +146,7 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         "seconds": options.seconds,
         "pages": options.pages,
         "uses": uses,
-        "versions": {name: fingerprint(program) for name, program in programs.items()},
+        "versions": {name: fingerprint(program) for name, program in programs.items()} | {ETCD: etcd.version()},
     }
     say(f"written: {write(page, options.out)}")
     return exit_status(missed(page), options.require)
@@ -155,8 +160,8 @@ def medians(uses: Sequence[Use]) -> Use:
 
 
 def missed(page: Page) -> list[str]:
-    percent = medians(page["uses"][AFTER])[ALL][0]
-    return [f"the servers use {percent:.1f} % of a core, {MOST_PERCENT} are allowed"] if percent > MOST_PERCENT else []
+    ours, theirs = (medians(page["uses"][name])[ALL][0] for name in (AFTER, ETCD))
+    return [f"the servers use {ours:.2f} % of a core, and those of etcd only {theirs:.2f} %"] if ours > theirs else []
 
 
 def rows(page: Page) -> Iterator[tuple[str, ...]]:
@@ -170,6 +175,7 @@ def rows(page: Page) -> Iterator[tuple[str, ...]]:
 
 def markdown(page: Page, image: str) -> str:
     head = ("threads", "% of a core before", "wake-ups a second before", "% of a core after", "wake-ups after")
+    percent, wakeups = medians(page["uses"][ETCD])[ALL]
     return "\n".join(
         [
             f"# {page['title']}",
@@ -178,6 +184,8 @@ def markdown(page: Page, image: str) -> str:
             f"three. Medians of {len(page['uses'][AFTER])} measurements of {page['seconds']:g} seconds.",
             "",
             *table(head, rows(page)),
+            "",
+            f"Three servers of etcd use {percent:.2f} % of a core, with {wakeups:,.0f} wake-ups a second.",
             "",
             f"![Percent of a core]({image})",
             "",

@@ -1,67 +1,65 @@
 """script/bench live: how many members three servers carry, if all of them use the site at the same time."""
 
 import argparse
-import asyncio
 import datetime
-import gc
-import math
-import random
-import resource
 import shlex
+import signal
 import sys
-import time
-from collections.abc import Awaitable, Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from pathlib import Path
-from typing import TypedDict
 
 import bars
 import machine
-import mix
 import report
 from cluster import Cluster
 from failure import Failure
-from live_members import ACTIONS, FOLLOWS, Member
-from microblog import account, load
+from live_club import POSTS_FOR_ALL, SECTION, SECTION_POSTS, TEAM, TEAM_POSTS
+from live_members import FOLLOWS
+from live_round import PAUSE_SECONDS, Round, measure
+from live_site import LiveSite
 from options import add_usual, positive
 from paired import fingerprint
 from processes import Processes, Say
-from samples import percentile
+from servers import tail
 
-PAUSE_SECONDS, WARM_SECONDS, PATIENCE_SECONDS, MOST_MILLISECONDS = 10, 2, 5, 100
+MOST_MILLISECONDS = 100
 # The search ends when the next number of members that failed is at most this many times the result.
 PRECISION = 1.15
 DESCRIPTION = f"""Finds how many members three servers carry while 99 in 100 requests take under {MOST_MILLISECONDS} ms, and none fails.
 Half of the members use the pages, and half an app. Each follows {FOLLOWS} others, has a stream open, and acts every {PAUSE_SECONDS} seconds
-on average: reads, likes, posts or moves the marker. Takes about three minutes."""
-REQUEST_ERRORS = (Failure, OSError, EOFError)
-
-
-class Round(TypedDict):
-    members: int
-    rate: float  # requests a second
-    median: float  # milliseconds
-    p99: float
-    failures: int
-    server_cores: float
-    load_cores: float
+on average: reads, likes, posts or moves the marker. The search tries the numbers in --members until one fails, and doubles the last
+if none does. Then it halves the gap. Takes about five minutes for each program."""
+CLUB = f"""a club's load: of ten new posts, {TEAM_POSTS} go to a group of {TEAM}, {SECTION_POSTS} to a group of {SECTION}, and
+{POSTS_FOR_ALL} to all members"""
 
 
 class Page(report.Page):
     rounds: list[Round]
+    rounds_before: list[Round]
+
+
+def member_counts(text: str) -> list[int]:
+    counts = sorted(map(int, text.split(",")))
+    if counts[0] <= FOLLOWS:
+        raise argparse.ArgumentTypeError(f"a round needs more than {FOLLOWS} members, because each follows so many")
+    return counts
 
 
 def parse(arguments: Sequence[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="script/bench live", description=DESCRIPTION)
     add = parser.add_argument
-    add("--members", type=positive(int), default=500, help="members in the first round (500)")
-    add("--rounds", type=positive(int), default=8, help="the most rounds (8)")
+    add("--members", type=member_counts, default=[500], metavar="LIST", help="members in the first rounds, as in 500,1500,2000 (500)")
+    add("--before", metavar="PATH", help="the program that is compared with; its search comes first")
+    add("--before-members", type=member_counts, default=[500], metavar="LIST", help="members in the first rounds of that program (500)")
+    add("--club", action="store_true", help=CLUB)
+    add("--rounds", type=positive(int), default=8, help="the most rounds for each program (8)")
     add("--seconds", type=positive(int), default=20, help="how long a round is measured (20)")
     add("--posts", type=positive(int), default=20_000, help="older posts by other people (20000)")
+    add("--profile", metavar="FILE", help="add a round that does not count, and let perf write the servers' samples to this file")
+    add("--profile-members", type=positive(int), metavar="N", help="members in that round (the most that were carried)")
     add_usual(add, "live")
-    options = parser.parse_args(arguments)
-    if options.members <= FOLLOWS:
-        parser.error(f"--members must be more than {FOLLOWS}, because each follows so many")
-    return options
+    return parser.parse_args(arguments)
 
 
 def is_carried(one: Round) -> bool:
@@ -72,105 +70,34 @@ def carried(rounds: Sequence[Round]) -> int:
     return max((one["members"] for one in rounds if is_carried(one)), default=0)
 
 
-def next_size(rounds: Sequence[Round]) -> int | None:
-    """Doubles the members until a round fails, and then halves the gap. None if the result is known."""
+def next_size(rounds: Sequence[Round], first_sizes: Sequence[int]) -> int | None:
+    """None if the result is known."""
     good, bad = carried(rounds), min((one["members"] for one in rounds if not is_carried(one)), default=0)
     if not bad:
-        return 2 * good
-    return None if bad <= max(good * PRECISION, FOLLOWS) else (good + bad) // 2
+        return next((size for size in first_sizes if size > good), 2 * good)
+    size = (good + bad) // 2
+    return None if bad <= good * PRECISION or size <= FOLLOWS else size
 
 
-def schedule(members: int, seconds: float) -> Iterator[tuple[float, int, str]]:
-    """The second, the member and the kind of each action. They do not depend on responses, so a slow server gets no less load."""
-    source, due = random.Random(members), 0.0
-    while (due := due + source.expovariate(members / PAUSE_SECONDS)) < seconds:
-        yield due, source.randrange(members), source.choices(list(ACTIONS), list(ACTIONS.values()))[0]
+def search(site: LiveSite, first_sizes: Sequence[int], options: argparse.Namespace, say: Say) -> list[Round]:
+    rounds: list[Round] = []
+    say("\n".join(table([])))
+    while len(rounds) < options.rounds and (size := next_size(rounds, first_sizes)):
+        rounds.append(measure(site, size, options.seconds))
+        say(table(rounds)[-1])
+    return rounds
 
 
-async def for_each(members: Sequence[Member], step: Callable[[Member], Awaitable[None]]) -> None:
-    waiting = iter(members)
-
-    async def work() -> None:
-        for member in waiting:
-            await step(member)
-
-    await asyncio.gather(*(work() for _ in range(12)))
-
-
-class Load:
-    """The streams and the actions of one round."""
-
-    def __init__(self) -> None:
-        self.milliseconds: list[float] = []
-        self.failures: list[str] = []
-        self.streams: list[asyncio.Task[None]] = []
-
-    async def open_stream(self, member: Member) -> None:
-        try:
-            _, reader, writer = await member.send(member.stream_path())
-            self.streams.append(asyncio.create_task(self.listen(reader, writer)))
-        except REQUEST_ERRORS as error:
-            self.failures.append(f"stream: {error!r}")
-
-    async def listen(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        try:
-            while (part := await reader.read(1 << 16)) and not part.endswith(b"0\r\n\r\n"):
-                pass
-            self.failures.append("a stream has ended")
-        except OSError as error:
-            self.failures.append(f"stream: {error!r}")
-        finally:
-            writer.close()
-
-    async def act(self, member: Member, action: str, due: float, is_measured: bool) -> None:
-        """The time counts from when the action was due, even if this program was late."""
-        try:
-            ends = await asyncio.wait_for(member.act(action), PATIENCE_SECONDS)
-        except REQUEST_ERRORS as error:
-            self.failures.append(f"{action}: {error!r}")
-            ends = [time.monotonic()]
-        if is_measured:
-            self.milliseconds += [1000 * (end - start) for start, end in zip([due, *ends], ends, strict=False)]
-
-    async def play(self, members: Sequence[Member], seconds: float) -> None:
-        began = time.monotonic()
-        async with asyncio.TaskGroup() as group:
-            for due, number, action in schedule(len(members), WARM_SECONDS + seconds):
-                if (rest := began + due - time.monotonic()) > 0:
-                    await asyncio.sleep(rest)
-                group.create_task(self.act(members[number], action, began + due, due >= WARM_SECONDS))
-
-
-async def measure(cluster: Cluster, members: list[Member], size: int, seconds: float, say: Say) -> Round:
-    """Adds the members that are missing, and lets the first `size` of them use the site."""
-
-    def clocks() -> list[float]:
-        return [time.monotonic(), sum(server.processor_seconds() for server in cluster.servers.values()), time.process_time()]
-
-    ports = [cluster.http_port(name) for name in cluster.servers]
-    new = [Member(number, ports[number % len(ports)]) for number in range(len(members), size)]
-    members += new
-    await for_each(new, Member.sign_up)
-    await for_each(new, lambda member: member.follow(members))
-    playing = Load()
-    await for_each(members[:size], playing.open_stream)
-    # A collection of all these objects would count as the servers' delay.
-    gc.freeze()
-    before = clocks()
-    await playing.play(members[:size], seconds)
-    took, servers, own = (end - start for start, end in zip(before, clocks(), strict=True))
-    if playing.failures:
-        say(f"  first failure: {playing.failures[0]}")
-    times = sorted(playing.milliseconds) or [math.inf]
-    return Round(
-        members=size,
-        rate=len(times) / seconds,
-        median=percentile(times, 0.5),
-        p99=percentile(times, 0.99),
-        failures=len(playing.failures),
-        server_cores=servers / took,
-        load_cores=own / took,
-    )
+@contextmanager
+def sampling(cluster: Cluster, file: str) -> Iterator[None]:
+    pids = ",".join(str(server.pid) for server in cluster.servers.values())
+    recording = cluster.processes.start(["perf", "record", "-g", "-F", "999", "-p", pids, "-o", file], cluster.directory / "perf.log")
+    yield
+    if recording.poll() is not None:
+        raise Failure(f"perf cannot sample the servers: {tail(recording.log)}")
+    recording.send_signal(signal.SIGINT)
+    recording.wait()
+    cluster.processes.stop([recording])
 
 
 def verdict(rounds: Sequence[Round]) -> str:
@@ -179,53 +106,71 @@ def verdict(rounds: Sequence[Round]) -> str:
     return f"Three servers carry {'at least ' if all(map(is_carried, rounds)) else ''}{carried(rounds):,} active members."
 
 
+def comparison(rounds: Sequence[Round], before: Sequence[Round]) -> str:
+    ratio = f" The ratio is {carried(rounds) / carried(before):.2f}." if carried(before) else ""
+    return f"Before: {verdict(before)}{ratio}"
+
+
+def member_microseconds(one: Round) -> float:
+    """The processor time that all servers spend on one member in a second."""
+    return 1e6 * one["server_cores"] / one["members"]
+
+
 def table(rounds: Sequence[Round]) -> list[str]:
-    cells = ("{members:,}", "{rate:,.0f}", "{median:.1f}", "{p99:.0f}", "{failures}", "{server_cores:.2f}", "{load_cores:.2f}")
-    head = ("members", "requests a second", "p50, ms", "p99, ms", "failures", "cores of the servers", "cores of the load")
-    return report.table(head, [[cell.format_map(one) for cell in cells] for one in rounds])
+    cells = {
+        "members": "{members:,}",
+        "requests a second": "{rate:,.0f}",
+        "p50, ms": "{median:.1f}",
+        "p99, ms": "{p99:.0f}",
+        "failures": "{failures}",
+        "cores of the servers": "{server_cores:.2f}",
+        "their µs a second for each member": "{each:.0f}",
+        "cores of the load": "{load_cores:.2f}",
+    }
+    return report.table(list(cells), [[cell.format(**one, each=member_microseconds(one)) for cell in cells.values()] for one in rounds])
 
 
 def write(page: Page, directory: str) -> Path:
-    rounds = sorted(page["rounds"], key=lambda one: one["members"])
+    rounds, before = (sorted(some, key=lambda one: one["members"]) for some in (page["rounds"], page["rounds_before"]))
     lines = [f"# {page['title']}", "", f"{page['date']}. {verdict(rounds)}", "", *table(rounds), ""]
+    if before:
+        lines += [comparison(rounds, before), "", *table(before), ""]
     rows = [(f"{one['members']:,} members", "p99", one["p99"], one["median"], one["p99"]) for one in rounds]
     image = bars.plot(f"{page['title']}, {page['date']}", "ms", rows)
     return report.write_files(page, directory, lambda name: "\n".join([*lines, f"![p99]({name})", "", *report.footer(page)]), image)
 
 
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
+    def start(name: str, program: str) -> LiveSite:
+        say(f"starting {program}")
+        return LiveSite(Cluster(program, processes, work / name, say), options.posts, options.club)
+
     if options.build:
         processes.build("starling")
-    described = machine.describe(work)
-    _, most_files = resource.getrlimit(resource.RLIMIT_NOFILE)
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
-    cluster = Cluster(options.starling, processes, work, say)
-    cluster.start(flags=["--no-request-limits", "--password-rounds", "10"])
-    cluster.wait_ready()
-    load(options, processes, cluster, options.posts)
-    account(options, cluster, f"http://127.0.0.1:{cluster.http_port(cluster.leader())}")
-    cluster.planned.operate("admin", "sign-up", "open")
-    mix.settled(cluster)
-    members: list[Member] = []
-    rounds: list[Round] = []
-    size = options.members
-    say("\n".join(table([])))
-    while size and len(rounds) < options.rounds:
-        # The end of `run` closes the streams.
-        rounds.append(asyncio.run(measure(cluster, members, size, options.seconds, say)))
-        cluster.check()
-        say(table(rounds)[-1])
-        mix.settled(cluster)
-        size = next_size(rounds)
+    described, before = machine.describe(work), []
+    versions = {"starling": fingerprint(options.starling)}
+    if options.before:
+        versions["before"] = fingerprint(options.before)
+        before = search(start("before", options.before), options.before_members, options, say)
+        processes.stop()
+    site = start("after", options.starling)
+    rounds = search(site, options.members, options, say)
     say(verdict(rounds))
+    if before:
+        say(comparison(rounds, before))
     page: Page = {
-        "title": "A site in use",
+        "title": "A club's site in use" if options.club else "A site in use",
         "what": options.what,
         "date": datetime.date.today().isoformat(),
         "command": shlex.join(["script/bench", *sys.argv[1:]]),
         "machine": described,
-        "versions": {"starling": fingerprint(options.starling)},
+        "versions": versions,
         "rounds": rounds,
+        "rounds_before": before,
     }
     say(f"written: {write(page, options.out)}")
+    if options.profile:
+        size = options.profile_members or carried(rounds) or rounds[-1]["members"]
+        say(table([measure(site, size, options.seconds, lambda: sampling(site.cluster, options.profile))])[-1])
+        say(f"read the profile with: perf report --stdio -i {shlex.quote(options.profile)} | swift demangle --simplified")
     return 0 if carried(rounds) else 1

@@ -1,17 +1,17 @@
 """The members of script/bench live: what they do in a browser or an app, and the requests that this takes."""
 
-import asyncio
-import gzip
 import json
 import random
 import re
+import socket
 import time
 import urllib.parse
 from collections.abc import Mapping
-from dataclasses import dataclass
+from typing import NamedTuple
 
 import mix_steps
 from failure import Failure
+from live_connections import Reply, connect, exchange
 from microblog import PASSWORD
 
 # Of a hundred actions.
@@ -19,30 +19,26 @@ ACTIONS = {"home": 30, "marker": 25, "thread": 12, "like": 12, "notifications": 
 FOLLOWS = 50
 
 
-@dataclass(frozen=True)
-class Reply:
-    head: str
-    body: bytes
-
-    def headers(self, name: str) -> list[str]:
-        return re.findall(rf"(?im)^{name}: *([^\r]*)", self.head)
-
-    def text(self) -> str:
-        return (gzip.decompress(self.body) if self.headers("content-encoding") else self.body).decode()
+class Audience(NamedTuple):
+    word: str  # that begins an app's post
+    option: str  # in the form's menu of readers
 
 
 class Member:
     """Stays at one server. Each has a loopback address of its own, because a server lets addresses take turns."""
 
-    def __init__(self, number: int, port: int) -> None:
-        self.name, self.port, self.has_app = f"member{number}", port, number % 2 == 1
+    def __init__(self, number: int, port: int, has_app: bool) -> None:
+        self.name, self.port, self.has_app = f"member{number}", port, has_app
         self.address = f"127.1.{number // 250}.{number % 250 + 1}"
         self.random = random.Random(number)
-        self.followed: list[Member] = []
+        # The people whose posts the member opens, likes and replies to.
+        self.neighbours: list[Member] = []
+        # Each new post goes to one of these. Without any, it is public.
+        self.audiences: list[Audience] = []
         self.cookie = self.form_token = self.key = self.account = self.newest_post = ""
 
-    async def send(self, path: str, body: str | None = None) -> tuple[Reply, asyncio.StreamReader, asyncio.StreamWriter]:
-        """Makes a request on a new connection, and reads the response's head. A body makes it a POST."""
+    async def send(self, connection: socket.socket, path: str, body: str | None = None) -> Reply:
+        """A body makes the request a POST."""
         lines = [f"{'GET' if body is None else 'POST'} {path} HTTP/1.1", f"Host: 127.0.0.1:{self.port}", "Accept-Encoding: gzip"]
         if not path.startswith(("/api/", "/v1/")):
             lines += [f"Cookie: {self.cookie}", "Accept: text/html", "Sec-Fetch-Site: same-origin"]
@@ -51,28 +47,27 @@ class Member:
         if body is not None:
             kind = "json" if body.startswith("{") else "x-www-form-urlencoded"
             lines += [f"Content-Type: application/{kind}", f"Content-Length: {len(body)}"]
-        reader, writer = await asyncio.open_connection("127.0.0.1", self.port, local_addr=(self.address, 0))
-        try:
-            writer.write("\r\n".join([*lines, "", body or ""]).encode())
-            reply = Reply((await reader.readuntil(b"\r\n\r\n")).decode(), b"")
-            status = reply.head.split()[1]
-            # A redirect is a success only for a form, and not if it asks the member to sign in.
-            is_led_on = status == "303" and body is not None and not reply.headers("location")[0].startswith("/login")
-            # Mastodon's API responds in this way when two markers of one member overlap.
-            is_overtaken = status == "409" and path == "/api/v1/markers"
-            if not status.startswith("2") and not is_led_on and not is_overtaken:
-                raise Failure(f"{lines[0]} got {status}")
-        except BaseException:
-            writer.close()
-            raise
-        return reply, reader, writer
+        reply = await exchange(connection, "\r\n".join([*lines, "", body or ""]).encode())
+        # A redirect is a success only for a form, and not if it asks the member to sign in.
+        is_led_on = reply.status == "303" and body is not None and not reply.headers("location")[0].startswith("/login")
+        # Two markers of one member have overlapped. Apps and the page's script ignore that.
+        is_overtaken = reply.status == "409" and path in ("/api/v1/markers", "/home/marker")
+        if not reply.status.startswith("2") and not is_led_on and not is_overtaken:
+            raise Failure(f"{lines[0]} got {reply.status}")
+        return reply
 
     async def ask(self, path: str, body: Mapping[str, str] | str | None = None) -> Reply:
-        reply, reader, writer = await self.send(path, urllib.parse.urlencode(body) if isinstance(body, Mapping) else body)
+        with connect(self.address, self.port) as connection:
+            return await self.send(connection, path, urllib.parse.urlencode(body) if isinstance(body, Mapping) else body)
+
+    async def open_stream(self) -> socket.socket:
+        connection = connect(self.address, self.port)
         try:
-            return Reply(reply.head, await reader.readexactly(sum(map(int, reply.headers("content-length")))))
-        finally:
-            writer.close()
+            await self.send(connection, "/api/v1/streaming/user" if self.has_app else f"/live?list=home&from={self.newest_at_home()}")
+        except BaseException:
+            connection.close()
+            raise
+        return connection
 
     async def sign_up(self) -> None:
         login = {"name": self.name, "password": PASSWORD}
@@ -87,29 +82,28 @@ class Member:
     async def follow(self, members: list["Member"]) -> None:
         """One transaction saves the time of fifty requests."""
         chosen = self.random.sample(members, min(len(members), FOLLOWS + 1))
-        self.followed = [other for other in chosen if other is not self][:FOLLOWS]
-        steps = [{"write": {"space": "relations", "tuple": ["follow", self.name, other.name]}} for other in self.followed]
+        self.neighbours = [other for other in chosen if other is not self][:FOLLOWS]
+        steps = [{"write": {"space": "relations", "tuple": ["follow", self.name, other.name]}} for other in self.neighbours]
         await self.ask("/v1/statements", json.dumps({"alternatives": [{"steps": steps}]}))
 
     def newest_at_home(self) -> str:
-        return max((other.newest_post for other in self.followed), key=int)
+        return max((other.newest_post for other in self.neighbours), key=int)
 
     def post_page(self) -> str:
         return f"/@{self.name}/{self.newest_post}"
-
-    def stream_path(self) -> str:
-        return "/api/v1/streaming/user" if self.has_app else f"/live?list=home&from={self.newest_at_home()}"
 
     def message(self) -> str:
         return " ".join(self.random.choices(mix_steps.WORDS, k=22))
 
     async def post_by_app(self, more: Mapping[str, str]) -> None:
-        status = json.loads((await self.ask("/api/v1/statuses", {"status": self.message(), **more})).text())
+        # A reply stays in its group by itself.
+        word = f"{self.random.choice(self.audiences).word} " if self.audiences and not more else ""
+        status = json.loads((await self.ask("/api/v1/statuses", {"status": word + self.message(), **more})).text())
         self.newest_post, self.account = status["id"], status["account"]["id"]
 
     async def act(self, action: str) -> list[float]:
         """Returns the times at which the action's requests ended."""
-        other, word = self.random.choice(self.followed), self.random.choice(mix_steps.WORDS)
+        other, word = self.random.choice(self.neighbours), self.random.choice(mix_steps.WORDS)
         reads = {
             "home": ("/home", "/api/v1/timelines/home?limit=40"),
             "thread": (other.post_page(), f"/api/v1/statuses/{other.newest_post}/context"),
@@ -144,7 +138,10 @@ class Member:
             path, fields = f"/posts/{post}/favourite", {"set": "1", "back": "/home"}
         else:
             path, fields = "/posts", {"message": self.message(), "key": self.random.randbytes(16).hex(), "back": "/home"}
-            fields |= {"answers": post, "back": other.post_page()} if action == "reply" else {}
+            if action == "reply":
+                fields |= {"answers": post, "back": other.post_page()}
+            elif self.audiences:
+                fields["visibility"] = self.random.choice(self.audiences).option
         page, _, anchor = "".join((await self.ask(path, {"token": self.form_token, **fields})).headers("location")).partition("#")
         if path == "/posts" and anchor.startswith("post-"):
             self.newest_post = anchor.removeprefix("post-")

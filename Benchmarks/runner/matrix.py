@@ -31,6 +31,9 @@ class Cell(NamedTuple):
     system: str
 
 
+Length = tuple[str, str]  # of a run, as a driver's option: --seconds or --requests, and the number
+
+
 class Peer(Protocol):
     """A system that is measured."""
 
@@ -41,7 +44,7 @@ class Peer(Protocol):
     def build(self) -> None: ...
     def versions(self) -> dict[str, str]: ...
     def start(self) -> None: ...
-    def command(self, operation: str, window: Window, requests: int) -> list[str]:
+    def command(self, operation: str, window: Window, length: Length) -> list[str]:
         """What drives it, and prints a `Result`."""
 
 
@@ -115,7 +118,7 @@ class Matrix:
 
     def measure(self) -> None:
         for cell in self.cells:
-            self.estimate(cell)
+            self.warm_up(cell)
         for repeat in range(self.options.repeats):
             for cell in self.cells:
                 if time.monotonic() > self.deadline:
@@ -130,19 +133,24 @@ class Matrix:
         self.runs = [run for run in self.runs if run["repeat"] < self.repeats]
         self.say(f"stopped after {self.repeats} repetitions: {self.options.limit} minutes are over (--limit)")
 
-    def estimate(self, cell: Cell) -> None:
-        """Warms a system up and learns its rate, so that each run lasts about as long as was asked."""
+    def warm_up(self, cell: Cell) -> None:
         if self.options.requests:
             return
-        self.rates[cell] = self.run(cell, max(200, 10 * cell.window.sessions))["rate"]
-        self.rates[cell] = self.run(cell, self.count(cell, self.options.seconds / 2))["rate"]
+        if cell.operation == "queue":
+            self.rates[cell] = self.run(cell, ("--requests", str(max(200, 10 * cell.window.sessions))))["rate"]
+        self.rates[cell] = self.run(cell, self.length(cell, min(1, self.options.seconds)))["rate"]
 
-    def count(self, cell: Cell, seconds: float) -> int:
-        return self.options.requests or max(10 * cell.window.sessions, round(self.rates[cell] * seconds))
+    def length(self, cell: Cell, seconds: float) -> Length:
+        if self.options.requests:
+            return "--requests", str(self.options.requests)
+        if cell.operation == "queue":
+            # A queue's run ends when all jobs are taken. The further fifth allows for a rate that rises.
+            return "--requests", str(max(10 * cell.window.sessions, round(1.2 * self.rates[cell] * seconds)))
+        return "--seconds", f"{seconds:g}"
 
     def record(self, cell: Cell, repeat: int) -> None:
         share = BusyShare(self.processes.core_seconds)
-        result = self.run(cell, self.count(cell, self.options.seconds))
+        result = self.run(cell, self.length(cell, self.options.seconds))
         others = share.read()
         self.rates[cell] = result["rate"]
         self.runs.append(
@@ -154,8 +162,8 @@ class Matrix:
             f"p50 {result['p50_ms']:8.3f} ms  p99 {result['p99_ms']:8.3f} ms  others {100 * others:3.0f} %"
         )
 
-    def run(self, cell: Cell, requests: int) -> Result:
-        command = self.peers[cell.system].command(cell.operation, cell.window, requests)
+    def run(self, cell: Cell, length: Length) -> Result:
+        command = self.peers[cell.system].command(cell.operation, cell.window, length)
         return parse_result(self.processes.run(command, 60 + 10 * self.options.seconds), cell)
 
 

@@ -12,7 +12,7 @@ from requirements import LEVELS
 SYSTEMS = ("starling", "etcd", "etcd-tls", "bare")
 OPERATIONS = ("write", "read")
 QUICK = {"seconds": 1.0, "repeats": 1, "limit": 5}
-FULL = {"seconds": 2.0, "repeats": 9, "limit": 30}
+FULL = {"seconds": 5.0, "repeats": 5, "limit": 30}
 OUT = ".build/benchmarks/reports"
 DESCRIPTION = """Measures Starling against etcd and against the bare loop, in turn, on this machine, with the same
 loads, and writes a page with a plot and the raw results. Needs Linux and Debian's packages, which it installs."""
@@ -44,6 +44,10 @@ def add_usual(add: Callable[..., argparse.Action], what: str) -> None:
     """Where the page goes, and which program is measured."""
     add("--out", default=OUT, help=f"where the page goes ({OUT})")
     add("--what", type=page_name, default=what, help=f"name of the page after its date ({what})")
+    add_program(add)
+
+
+def add_program(add: Callable[..., argparse.Action]) -> None:
     add("--starling", default=".build/release/starling", metavar="PATH", help="the program to measure")
     add("--no-build", dest="build", action="store_false", help="do not build the release first")
     add("--keep", action="store_true", help="keep the servers' data and logs")
@@ -91,9 +95,9 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
         help="loads as SESSIONSxCONNECTIONS (1x1,64x8,512x32)",
     )
     length = parser.add_mutually_exclusive_group()
-    length.add_argument("--seconds", type=positive(float), help="about how long a run lasts (2; 1 with --quick)")
+    length.add_argument("--seconds", type=positive(float), help="how long a run lasts (5; 1 with --quick)")
     length.add_argument("--requests", type=positive(int), help="requests a run, the same for all systems")
-    add("--repeats", type=positive(int), help="repetitions of the whole matrix (9; 1 with --quick)")
+    add("--repeats", type=positive(int), help="repetitions of the whole matrix (5; 1 with --quick)")
     add("--size", type=positive(int), default=256, help="bytes a write (256)")
     add("--quick", action="store_true", help="a look at the state of things: a second a run, once")
     add("--zero-filled", choices=("yes", "no"), default="yes", help="preallocate the bare loop's log (yes)")

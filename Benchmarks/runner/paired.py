@@ -70,7 +70,7 @@ def add_common(parser: argparse.ArgumentParser, what: str) -> None:
         metavar="LIST",
         help="loads as SESSIONSxCONNECTIONS (1x1,64x8,512x32)",
     )
-    add("--seconds", type=positive(float), default=5.0, help="about how long a run lasts (5)")
+    add("--seconds", type=positive(float), default=5.0, help="how long a run lasts (5)")
     add("--repeats", type=positive(int), default=5, help="pairs of runs of each load (5)")
     add("--size", type=positive(int), default=256, help="bytes a write (256)")
     add("--curve", choices=("yes", "no"), default="yes", help="encrypt (yes)")

@@ -3,7 +3,7 @@
 import argparse
 from pathlib import Path
 
-from matrix import Window
+from matrix import Length, Window
 from processes import Processes
 
 PROGRAM = ".build/benchmarks/bare-loop"
@@ -30,15 +30,14 @@ class Bare:
     def start(self) -> None:
         pass
 
-    def command(self, operation: str, window: Window, requests: int) -> list[str]:
+    def command(self, operation: str, window: Window, length: Length) -> list[str]:
         return [
             PROGRAM,
             "--sessions",
             str(window.sessions),
             "--connections",
             str(window.connections),
-            "--requests",
-            str(requests),
+            *length,
             "--size",
             str(self.options.size),
             "--json",

@@ -3,7 +3,7 @@
 import argparse
 from pathlib import Path
 
-from matrix import Window
+from matrix import Length, Window
 from processes import Processes
 
 PROGRAM = ".build/benchmarks/peer-driver"
@@ -18,7 +18,7 @@ def go_version(processes: Processes) -> str:
     return processes.run(["go", "version"], 10).split()[2]
 
 
-def command(system: str, addresses: list[str], operation: str, window: Window, requests: int, options: argparse.Namespace) -> list[str]:
+def command(system: str, addresses: list[str], operation: str, window: Window, length: Length, options: argparse.Namespace) -> list[str]:
     return [
         PROGRAM,
         "--system",
@@ -29,8 +29,7 @@ def command(system: str, addresses: list[str], operation: str, window: Window, r
         str(window.sessions),
         "--connections",
         str(window.connections),
-        "--requests",
-        str(requests),
+        *length,
         "--size",
         str(options.size),
         "--json",

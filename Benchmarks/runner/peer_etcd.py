@@ -1,13 +1,19 @@
-"""Three etcd servers with default settings but for their names, ports and a quiet log."""
+"""Three servers of Debian 13's etcd. They serve HTTP on ports of its own, as etcd's makers advise for production.
+
+On a shared port with TLS, gRPC passes through Go's HTTP server, which is much slower. All other settings are the defaults."""
 
 import argparse
 import json
 from pathlib import Path
 
 import peer_driver
-from matrix import Window
-from processes import Processes, http, wait_until
+from failure import Failure
+from matrix import Length, Window
+from processes import Process, Processes, http, wait_until
 from servers import free_ports
+
+# script/bootstrap puts it there.
+PROGRAM = ".build/etcd/etcd"
 
 
 class Etcd:
@@ -23,69 +29,61 @@ class Etcd:
     def build(self) -> None:
         peer_driver.build(self.processes)
 
+    def version(self) -> str:
+        return self.processes.run([PROGRAM, "--version"], 10).splitlines()[0].split()[-1]
+
     def versions(self) -> dict[str, str]:
-        etcd = self.processes.run(["etcd", "--version"], 10).splitlines()
-        return {"etcd": etcd[0].split()[-1], "etcd driver": f"clientv3 of the same package, {peer_driver.go_version(self.processes)}"}
+        return {"etcd": self.version(), "etcd driver": f"Debian's clientv3, {peer_driver.go_version(self.processes)}"}
 
     def start(self) -> None:
         base = free_ports()
-        peers = [f"{self.scheme}://127.0.0.1:{base + i}" for i in range(3)]
+        self.peer_urls = [f"{self.scheme}://127.0.0.1:{base + i}" for i in range(3)]
         self.addresses = [f"127.0.0.1:{base + 3 + i}" for i in range(3)]
-        cluster = ",".join(f"n{i}={peer}" for i, peer in enumerate(peers))
-        servers = [
-            self.processes.start(
-                [
-                    "etcd",
-                    "--name",
-                    f"n{i}",
-                    "--data-dir",
-                    f"{self.directory}/n{i}",
-                    "--listen-peer-urls",
-                    peers[i],
-                    "--initial-advertise-peer-urls",
-                    peers[i],
-                    "--listen-client-urls",
-                    f"{self.scheme}://{self.addresses[i]}",
-                    "--advertise-client-urls",
-                    f"{self.scheme}://{self.addresses[i]}",
-                    "--initial-cluster",
-                    cluster,
-                    "--initial-cluster-state",
-                    "new",
-                    "--logger",
-                    "zap",
-                    "--log-level",
-                    "error",
-                    *self.encryption(),
-                ],
-                self.directory / f"n{i}.log",
-            )
-            for i in range(3)
-        ]
-        wait_until(self.is_healthy, servers, "etcd becomes healthy")
+        self.http_urls = [f"{self.scheme}://127.0.0.1:{base + 6 + i}" for i in range(3)]
+        self.servers = [self.start_server(number) for number in range(3)]
+        wait_until(self.is_healthy, self.servers, "etcd becomes healthy")
+
+    def start_server(self, number: int) -> Process:
+        grpc_url = f"{self.scheme}://{self.addresses[number]}"
+        settings = {
+            "name": f"n{number}",
+            "data-dir": f"{self.directory}/n{number}",
+            "listen-peer-urls": self.peer_urls[number],
+            "initial-advertise-peer-urls": self.peer_urls[number],
+            "listen-client-urls": grpc_url,
+            "advertise-client-urls": grpc_url,
+            "listen-client-http-urls": self.http_urls[number],
+            "initial-cluster": ",".join(f"n{i}={url}" for i, url in enumerate(self.peer_urls)),
+            "log-level": "error",
+        }
+        flags = [f"--{name}={value}" for name, value in settings.items()]
+        return self.processes.start([PROGRAM, *flags, *self.encryption()], self.directory / f"n{number}.log")
 
     def encryption(self) -> list[str]:
         """What the servers are told of certificates."""
         return []
 
-    def ask(self, address: str, path: str, body: bytes | None = None) -> bytes | None:
-        return http(f"{self.scheme}://{address}{path}", body, authority=self.certificate or None)
+    def ask(self, url: str, body: bytes | None = None) -> bytes | None:
+        return http(url, body, authority=self.certificate or None)
 
     def is_healthy(self) -> bool:
-        answers = [self.ask(address, "/health") for address in self.addresses]
+        answers = [self.ask(f"{url}/health") for url in self.http_urls]
         return all(answer and json.loads(answer).get("health") == "true" for answer in answers)
 
     def leader(self) -> str:
         """The address of the leader, where connections go: one hop less than anywhere else, for all systems alike."""
 
-        def is_leader(address: str) -> bool:
-            status = json.loads(self.ask(address, "/v3/maintenance/status", b"{}") or b"{}")
+        def is_leader(url: str) -> bool:
+            status = json.loads(self.ask(f"{url}/v3/maintenance/status", b"{}") or b"{}")
             return "leader" in status and status["leader"] == status.get("header", {}).get("member_id")
 
-        return next(filter(is_leader, self.addresses), self.addresses[0])
+        for address, url in zip(self.addresses, self.http_urls, strict=True):
+            if is_leader(url):
+                return address
+        raise Failure(f"no server of {self.name} says that it leads")
 
-    def command(self, operation: str, window: Window, requests: int) -> list[str]:
-        driver = peer_driver.command("etcd", [self.leader()], operation, window, requests, self.options)
+    def command(self, operation: str, window: Window, length: Length) -> list[str]:
+        driver = peer_driver.command("etcd", [self.leader()], operation, window, length, self.options)
         return [*driver, "--claim", self.claim]
 
 
@@ -140,5 +138,5 @@ class EncryptedEtcd(Etcd):
             self.certificate,
         ]
 
-    def command(self, operation: str, window: Window, requests: int) -> list[str]:
-        return [*super().command(operation, window, requests), "--authority", self.certificate]
+    def command(self, operation: str, window: Window, length: Length) -> list[str]:
+        return [*super().command(operation, window, length), "--authority", self.certificate]

@@ -4,7 +4,7 @@ import argparse
 from pathlib import Path
 
 import peer_driver
-from matrix import Window
+from matrix import Length, Window
 from processes import Processes, http, wait_until
 from servers import free_ports
 
@@ -58,6 +58,6 @@ class NATS:
         ]
         wait_until(lambda: all(http(f"{monitor}/healthz") is not None for monitor in monitors), servers, "nats becomes healthy")
 
-    def command(self, operation: str, window: Window, requests: int) -> list[str]:
+    def command(self, operation: str, window: Window, length: Length) -> list[str]:
         """The driver looks for the leader among the servers, because it makes the stream that has one."""
-        return peer_driver.command(self.name, self.addresses, operation, window, requests, self.options)
+        return peer_driver.command(self.name, self.addresses, operation, window, length, self.options)

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from cluster import Cluster
 from failure import Failure
-from matrix import Window
+from matrix import Length, Window
 from processes import Processes
 
 
@@ -48,7 +48,7 @@ class Starling:
 
         return self.cluster.client_addresses(self.cluster.wait(leading, f"a server of {self.name} leads", 10))[0]
 
-    def command(self, operation: str, window: Window, requests: int) -> list[str]:
+    def command(self, operation: str, window: Window, length: Length) -> list[str]:
         return [
             self.program,
             "bench",
@@ -57,8 +57,7 @@ class Starling:
             str(window.sessions),
             "--connections",
             str(window.connections),
-            "--requests",
-            str(requests),
+            *length,
             "--size",
             str(self.options.size),
             "--json",

@@ -102,6 +102,14 @@ def pin(process: Process, cores: set[int]) -> None:
         os.sched_setaffinity(int(thread.name), cores)
 
 
+def exact_processor_seconds(process: Process) -> float:
+    """Unlike `Process.processor_seconds`, this is not rounded to hundredths."""
+    clock = ctypes.c_int()
+    if libc.clock_getcpuclockid(process.pid, ctypes.byref(clock)):
+        raise Failure(f"process {process.pid} has ended")
+    return time.clock_gettime(clock.value)
+
+
 def communicate(process: Process, timeout: float, tick: Callable[[], None] | None) -> tuple[str, str]:
     deadline = time.monotonic() + timeout
     while True:

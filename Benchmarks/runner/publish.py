@@ -4,6 +4,7 @@ import argparse
 import datetime
 import json
 import os
+import shlex
 import sys
 import time
 from collections.abc import Sequence
@@ -21,7 +22,7 @@ from publish_parts import PARTS
 QUIET = 0.1
 DESCRIPTION = f"""Measures the figures of the benchmark page and the README, part by part. After each part, it stores them in {RESULTS},
 and rewrites the tables and plots. Other parts keep their figures. Exits with 1 if a part has failed, or if other programs used more than
-{100 * QUIET:.0f} % of the machine meanwhile. Takes 10 to 15 minutes."""
+{100 * QUIET:.0f} % of the machine meanwhile. Takes about half an hour."""
 
 
 def parse(arguments: Sequence[str]) -> argparse.Namespace:
@@ -31,16 +32,32 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     choice("--redraw", action="store_true", help="measure nothing: rewrite the tables and plots from the stored figures")
     add("--starling", default=".build/release/starling", metavar="PATH", help="the program to measure")
     add("--clients", default=".build/release/chaos-clients", metavar="PATH", help="the writers of the part failover")
+    add(
+        "--live",
+        type=shlex.split,
+        default=[],
+        metavar="OPTIONS",
+        help="further options of the part live, as in --live='--members 500,2000'",
+    )
     add("--no-build", dest="build", action="store_false", help="do not build the release first")
     add("--keep", action="store_true", help="keep each command's full report")
     return parser.parse_args(arguments)
+
+
+def own_options(further: Sequence[str]) -> list[str]:
+    """Leaves out the options for the old program and the profile. They change no figure of the page, and name local files."""
+    parser = argparse.ArgumentParser()
+    for option in ("--before", "--before-members", "--profile", "--profile-members"):
+        parser.add_argument(option)
+    return parser.parse_known_args(further)[1]
 
 
 def measure(name: str, options: argparse.Namespace, processes: Processes, work: Path) -> Result:
     """Runs the very command that the page names."""
     part, described, others = PARTS[name], machine.describe(work), machine.BusyShare(processes.core_seconds)
     programs = ["--no-build", "--starling", options.starling, *(["--clients", options.clients] if name == "failover" else [])]
-    command = [sys.executable, str(Path(__file__).parent), *part.arguments.split(), *programs, "--out", str(work / name)]
+    further = options.live if name == "live" else []
+    command = [sys.executable, str(Path(__file__).parent), *part.arguments.split(), *further, *programs, "--out", str(work / name)]
     process = processes.start(command, Path(os.devnull), stdout=None, stderr=None)
     status = process.wait()
     processes.stop([process])
@@ -53,12 +70,12 @@ def measure(name: str, options: argparse.Namespace, processes: Processes, work: 
         for place, table in part.tables(report).items()
     }
     return Result(
-        command=f"script/bench {part.arguments}",
+        command=shlex.join(["script/bench", *part.arguments.split(), *own_options(further)]),
         program=processes.run([options.starling, "version"], 60).strip(),
         date=datetime.date.today().isoformat(),
         machine=described,
         # `program` names Starling's version. The reports name the checkout or the program's path.
-        versions={system: version for system, version in versions.items() if system not in ("starling", "after")},
+        versions={system: version for system, version in versions.items() if system not in ("starling", "before", "after")},
         others=round(others.read(), 3),
         tables=tables,
     )

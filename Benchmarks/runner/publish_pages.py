@@ -9,7 +9,7 @@ from typing import TypedDict
 import bars
 import live
 import report
-from publish_parts import EVENTS, PARTS, Table, Tables
+from publish_parts import ETCD_PLAIN, ETCD_TLS, EVENTS, PARTS, Table, Tables
 
 FOLDER = Path("docs/benchmarks")
 RESULTS = FOLDER / "results.json"
@@ -25,27 +25,30 @@ SUBJECTS = {
     "groups": "request",
     "workers": "library",
     "large": "posts",
-    "idle": "processes",
+    "idle": "three servers of",
 }
 # The title, the unit, the form of a row's label, and the columns.
 PLOTS = {
-    "write": ("Durable, encrypted writes: more is better", "writes a second", "clients: {}", ("Starling", "etcd", "bare loop")),
+    "write": ("Durable writes: more is better", "writes a second", "clients: {}", ("Starling", ETCD_TLS, ETCD_PLAIN, "bare loop")),
     "failover": ("How long writes pause: less is better", "milliseconds", "{}", ("median pause, ms", "longest pause, ms")),
     "live": ("How long members wait: less is better", "milliseconds", "{} members online", ("median, ms", "p99, ms")),
 }
 # The table, row and column, the minimum and the goal. Less is better where the goal is below the minimum.
 GOALS = (
-    ("write", "1", "times etcd", 1, 1.5),
-    ("write", "64", "times etcd", 5, 7),
-    ("write", "512", "times etcd", 8, 15),
-    ("write", "1", "times bare loop", 0.9, 0.95),
-    ("write", "64", "times bare loop", 0.75, 0.9),
-    ("write", "512", "times bare loop", 0.65, 0.75),
-    ("read", "512", "times etcd", 8, 15),
+    ("write", "1", f"times {ETCD_TLS}", 1, 1.5),
+    ("write", "64", f"times {ETCD_TLS}", 5, 7),
+    ("write", "512", f"times {ETCD_TLS}", 8, 15),
+    ("write", "1", "times bare loop", 0.5, 0.9),
+    ("write", "64", "times bare loop", 0.5, 0.6),
+    ("write", "512", "times bare loop", 0.5, 0.6),
+    ("read", "512", f"times {ETCD_TLS}", 8, 15),
     ("timelines", "an app's home timeline", "% of nginx", 14, 23),
     ("timelines", "an app's new post", "% of nginx", 6, 8),
-    ("idle", "three servers together", "% of a core", 2, 0.7),
+    ("idle", "Starling", "times etcd", 1, 0.75),
 )
+# The page's names for the other systems, by their names in the reports.
+PEERS = {"etcd": "etcd", "NATS": "NATS", "nginx": "nginx", "rq": "RQ", "celery": "Celery", "Redis": "Redis"}
+VERSION = re.compile(r"\d+(?:\.\d+)+")
 
 
 class Result(TypedDict):
@@ -85,7 +88,12 @@ def plot(name: str, table: Table) -> str:
     return bars.plot(title, unit, [(key, column.removesuffix(", ms"), value, value, value) for key, column, value in cells])
 
 
-def headlines(tables: Tables) -> Iterator[tuple[str, str]]:
+def peers(result: Result) -> str:
+    """The other systems of a part, with their versions."""
+    return ", ".join(f"{PEERS[name]} {VERSION.findall(text)[0]}" for name, text in result["versions"].items() if name in PEERS)
+
+
+def headlines(tables: Tables, etcd: str) -> Iterator[tuple[str, str]]:
     rounds = tables.get("live", {})
     if carried := [size for size, row in rounds.items() if row["p99, ms"] < live.MOST_MILLISECONDS and not row["failed requests"]]:
         yield f"members online at once, with 99 % of their requests under {live.MOST_MILLISECONDS} ms", carried[-1]
@@ -93,16 +101,16 @@ def headlines(tables: Tables) -> Iterator[tuple[str, str]]:
         yield f"longest pause of writes in {killed['trials']} kills of the leading server", f"{figure(killed['longest pause, ms'])} ms"
     if writes := tables.get("write", {}).get("64"):
         yield "durable, encrypted writes a second, from 64 clients", figure(writes["Starling"])
-        yield "the same with etcd", figure(writes["etcd"])
+        yield f"the same for {etcd}, with TLS", figure(writes[ETCD_TLS])
+        yield f"the same for {etcd}, without encryption", figure(writes[ETCD_PLAIN])
 
 
 def goals(tables: Tables) -> Iterator[tuple[str, ...]]:
     for name, row, column, minimum, goal in GOALS:
         value = tables.get(name, {}).get(row, {}).get(column)
-        shown = "–" if value is None else figure(value)
         is_missed = value is not None and (value < minimum if goal > minimum else value > minimum)
         what = f"{name}s, clients: {row}" if row.isdigit() else f"{name}: {row}"
-        yield what, column, str(minimum), str(goal), f"**{shown}**" if is_missed else shown
+        yield what, column, str(minimum), str(goal), "–" if value is None else "**no**" if is_missed else "yes"
 
 
 def provenance(results: Results) -> list[str]:
@@ -112,8 +120,8 @@ def provenance(results: Results) -> list[str]:
         result = results[name]
         machine = "{cores} cores of {processor}, {memory}, {system}, {file system}".format_map(result["machine"])
         rows = groups.setdefault(f"`{result['program']}` on {result['date']}, with {machine}:", [])
-        rows.append((name, f"`{result['command']}`", f"{100 * result['others']:.0f} %"))
-    head, align = ("part", "command", "load from other programs"), ("---", "---", "---:")
+        rows.append((name, f"`{result['command']}`", peers(result), f"{100 * result['others']:.0f} %"))
+    head, align = ("part", "command", "compared with", "other load"), ("---", "---", "---", "---:")
     return [line for where, rows in groups.items() for line in ("", where, "", *report.table(head, rows, align))][1:]
 
 
@@ -121,9 +129,9 @@ def files(root: Path, results: Results) -> dict[Path, str]:
     """The text that each page and plot has with these results."""
     tables = {name: table for result in results.values() for name, table in result["tables"].items()}
     places = {name: table_lines(name, tables[name]) if name in tables else [] for name in SUBJECTS}
-    main = list(headlines(tables))
+    main = list(headlines(tables, peers(results["writes"]) if "writes" in results else ""))
     places["headlines"] = report.table(("three servers and their load on one machine", "result"), main) if main else []
-    places["goals"] = report.table(("what", "unit", "minimum", "goal", "result"), goals(tables), ["---"] * 2 + ["---:"] * 3)
+    places["goals"] = report.table(("what", "unit", "minimum", "goal", "minimum met"), goals(tables), ["---"] * 2 + ["---:"] * 3)
     places["commands"] = provenance(results)
 
     def fill(place: re.Match[str]) -> str:

@@ -6,12 +6,14 @@ from typing import Any, NamedTuple
 
 import groups
 import idle
+import live
 import timelines
 from matrix import ratios, summarize
 
 Table = dict[str, dict[str, float]]  # by row and column
 Tables = dict[str, Table]  # by the name of their place on the page
-SYSTEMS = {"starling": "Starling", "etcd-tls": "etcd", "bare": "bare loop", "nats": "NATS"}
+ETCD_TLS, ETCD_PLAIN = "etcd with TLS", "etcd without TLS"
+SYSTEMS = {"starling": "Starling", "etcd": ETCD_PLAIN, "etcd-tls": ETCD_TLS, "bare": "bare loop", "nats": "NATS"}
 WORKERS = {"python": "Starling, Python", "javascript": "Starling, JavaScript", "celery": "Celery", "rq": "RQ"}
 EVENTS = {"kill": "the leader is killed", "transfer": "the leader hands over", "restart": "all servers restart in turn"}
 REQUESTS = {
@@ -65,7 +67,11 @@ def failover_tables(report: Any) -> Tables:
 def live_tables(report: Any) -> Tables:
     columns = {"rate": "requests a second", "median": "median, ms", "p99": "p99, ms", "failures": "failed requests"}
     rounds = sorted(report["rounds"], key=lambda one: one["members"])
-    return {"live": {f"{one['members']:,}": {column: one[key] for key, column in columns.items()} for one in rounds}}
+    table: Table = {}
+    for one in rounds:
+        row = table[f"{one['members']:,}"] = {column: one[key] for key, column in columns.items()}
+        row |= {"servers' µs a second for each member": live.member_microseconds(one), "cores of the load": one["load_cores"]}
+    return {"live": table}
 
 
 def timeline_tables(report: Any) -> Tables:
@@ -99,18 +105,18 @@ def large_tables(report: Any) -> Tables:
 
 
 def idle_tables(report: Any) -> Tables:
-    percent = statistics.median(use[idle.ALL][0] for use in report["uses"][idle.AFTER])
-    return {"idle": {"three servers together": {"% of a core": percent}}}
+    ours, theirs = (idle.medians(report["uses"][name])[idle.ALL][0] for name in (idle.AFTER, idle.ETCD))
+    return {"idle": {"Starling": {"% of a core": ours, "times etcd": ours / theirs}, "etcd": {"% of a core": theirs}}}
 
 
 PARTS = {
-    "writes": Part("--only starling,etcd-tls,bare --seconds 1 --repeats 3", matrix_tables),
+    "writes": Part("--seconds 5 --repeats 3", matrix_tables),
     "failover": Part("failover --kills 10 --transfers 10 --restarts 2", failover_tables),
-    "live": Part("live --rounds 4", live_tables),
-    "timelines": Part("timelines --nginx --seconds 2 --repeats 3", timeline_tables),
+    "live": Part("live", live_tables),
+    "timelines": Part("timelines --nginx --seconds 5 --repeats 3", timeline_tables),
     "groups": Part("groups", group_tables),
-    "queue": Part("queue --only starling,nats --windows 2x1,32x4,128x16 --seconds 1 --repeats 3", matrix_tables),
-    "idle": Part("idle --seconds 8 --repeats 1", idle_tables),
-    "workers": Part(f"workers --only {','.join(WORKERS)} --jobs 1000 --repeats 1", worker_tables),
+    "queue": Part("queue --only starling,nats --windows 2x1,32x4,128x16 --seconds 5 --repeats 3", matrix_tables),
+    "idle": Part("idle --seconds 8 --repeats 3", idle_tables),
+    "workers": Part(f"workers --only {','.join(WORKERS)} --jobs 3000 --repeats 1", worker_tables),
     "large": Part("large --posts 300000 --memory-limit 2048 --seconds 1", large_tables),
 }

@@ -43,7 +43,7 @@ def bench():
             {
                 "operation": sys.argv[2],
                 "sessions": sessions,
-                "requests": int(option("--requests")),
+                "requests": round(1000 * sessions * float(option("--seconds"))),
                 "errors": 0,
                 "rate": 1000.0 * sessions,
                 "p50_ms": 1.0,

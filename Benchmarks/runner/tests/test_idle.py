@@ -27,6 +27,7 @@ class IdleTest(unittest.TestCase):
 
     def test_compares_two_programs(self):
         uses = {
+            "etcd": [{idle.ALL: (1.9, 1100.0)}],
             "before": [{idle.ALL: (9.0, 900.0), "replica": (8.0, 700.0)}],
             "after": [{idle.ALL: (share, 300.0), "replica": (1.0, 200.0), "idle": (0.0, 0.0)} for share in (1.5, 1.9, 7.0)],
         }
@@ -38,8 +39,8 @@ class IdleTest(unittest.TestCase):
         self.assertNotIn("| idle |", text)
 
     def test_tells_what_is_missed(self):
-        page = {**PAGE, "uses": {"after": [{idle.ALL: (2.4, 300.0)}]}}
-        self.assertEqual(idle.missed(page), ["the servers use 2.4 % of a core, 2 are allowed"])
+        page = {**PAGE, "uses": {"after": [{idle.ALL: (2.4, 300.0)}], "etcd": [{idle.ALL: (2.3, 1100.0)}]}}
+        self.assertEqual(idle.missed(page), ["the servers use 2.40 % of a core, and those of etcd only 2.30 %"])
         self.assertIn("| all threads |  |  | 2.40 | 300.0 |", idle.markdown(page, "idle.svg"))
 
 

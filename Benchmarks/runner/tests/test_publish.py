@@ -22,14 +22,27 @@ class PublishTest(unittest.TestCase):
 
     def test_the_headline_counts_no_round_that_was_slow_or_had_a_failure(self):
         measured = ((2000, 100, 0), (1000, 99, 0), (500, 20, 0), (1500, 50, 1))
-        rounds = [{"members": members, "rate": 1, "median": 1, "p99": p99, "failures": failures} for members, p99, failures in measured]
+        usual = {"rate": 1, "median": 1, "server_cores": 1, "load_cores": 0.1}
+        rounds = [{**usual, "members": members, "p99": p99, "failures": failures} for members, p99, failures in measured]
         tables = publish_parts.live_tables({"rounds": rounds})
-        self.assertEqual([figure for _, figure in publish_pages.headlines(tables)], ["1,000"])
+        self.assertEqual([figure for _, figure in publish_pages.headlines(tables, "")], ["1,000"])
 
-    def test_a_missed_minimum_is_bold_in_either_direction(self):
-        writes = {"1": {"times etcd": 0.5}, "64": {"times etcd": 6.0}}
-        tables = {"write": writes, "idle": {"three servers together": {"% of a core": 3.0}}}
-        self.assertEqual([row[-1] for row in publish_pages.goals(tables) if row[-1] != "–"], ["**0.50**", "6.0", "**3.0**"])
+    def test_the_headline_shows_etcd_with_and_without_tls(self):
+        tables = {"write": {"64": {"Starling": 900.0, "etcd with TLS": 200.0, "etcd without TLS": 300.0}}}
+        etcd = publish_pages.peers({"versions": {"Swift": "6.3.1", "etcd": "3.5.16", "etcd driver": "go1.19.8"}})
+        self.assertEqual(
+            list(publish_pages.headlines(tables, etcd))[1:],
+            [("the same for etcd 3.5.16, with TLS", "200"), ("the same for etcd 3.5.16, without encryption", "300")],
+        )
+
+    def test_the_page_names_no_local_file_of_a_run(self):
+        options = publish.parse(["--live=--before /old --before-members 750 --members 500,2000 --profile /perf.data"])
+        self.assertEqual(publish.own_options(options.live), ["--members", "500,2000"])
+
+    def test_a_minimum_can_be_missed_in_either_direction(self):
+        writes = {"1": {"times etcd with TLS": 0.5}, "64": {"times etcd with TLS": 6.0}}
+        tables = {"write": writes, "idle": {"Starling": {"times etcd": 1.1}}}
+        self.assertEqual([row[-1] for row in publish_pages.goals(tables) if row[-1] != "–"], ["**no**", "yes", "**no**"])
 
     def test_a_failed_part_keeps_its_figures_and_a_disturbed_one_is_named(self):
         options, said = publish.parse(["--only", "writes,live,idle", "--no-build", "--starling", sys.executable]), []

@@ -59,5 +59,5 @@ class Servers(unittest.TestCase):
 
         self.assertEqual(told("--addr"), 3 * ["127.0.0.1"])
         self.assertEqual(told("--routes"), 3 * [",".join(told("--cluster"))])
-        driver = peer.command("queue", Window(32, 4), 500)
+        driver = peer.command("queue", Window(32, 4), ("--requests", "500"))
         self.assertEqual(driver[driver.index("--endpoints") + 1], ",".join(f"127.0.0.1:{port}" for port in told("--port")))

@@ -30,7 +30,7 @@ class Requirements(unittest.TestCase):
 
     def test_what_was_not_measured_is_not_met(self):
         self.assertEqual(
-            misses("must", rows((1, 5, 8), (0.7, 0.7, 0.3)), False),
+            misses("must", rows((1, 5, 8), (0.5, 0.5, 0.5)), False),
             ["reads at 512 sessions: starling / etcd was not measured, 8 is required"],
         )
 

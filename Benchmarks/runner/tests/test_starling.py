@@ -68,7 +68,7 @@ class Run(unittest.TestCase):
         peer = self.peer()
         peer.build()
         peer.start()
-        self.assertIn("--no-curve", peer.command("write", Window(2, 1), 10))
+        self.assertIn("--no-curve", peer.command("write", Window(2, 1), ("--seconds", "1")))
         self.assertTrue(all("--no-curve" in server.args for server in self.processes.running))
 
 
