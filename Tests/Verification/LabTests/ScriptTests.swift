@@ -103,6 +103,7 @@ struct ScriptTests {
 
     @Test("the list has each rule once, and begins with those for a class") func rules() {
         #expect(RuleList.all.map(\.name).sorted() == KnownMutation.all.map(\.name).sorted())
+        #expect(RuleList.all.allSatisfy { KnownMutation.Layer(rawValue: $0.summary) != nil })
         #expect(RuleList.text.split(separator: "\n")[1].hasPrefix("  voteTwice "))
         #expect(KnownMutation.all.allSatisfy { RuleList.text.contains($0.name) })
     }

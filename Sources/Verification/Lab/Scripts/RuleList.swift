@@ -16,9 +16,10 @@ package enum RuleList {
 
     private static let others = KnownMutation.all.filter { rule in !forClasses.contains { $0.name == rule.name } }
 
-    /// The summary of a rule that does not suit a class is its layer.
+    /// Scripts read the layer as a rule's summary.
     package static var all: [(name: String, summary: String)] {
-        forClasses + others.map { ($0.name, $0.layer.rawValue) }
+        let first = forClasses.flatMap { rule in KnownMutation.all.filter { $0.name == rule.name } }
+        return (first + others).map { ($0.name, $0.layer.rawValue) }
     }
 
     package static var text: String {
