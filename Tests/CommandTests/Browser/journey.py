@@ -590,9 +590,13 @@ def journey(browser):
     # Somebody else who used this browser left a draft, which is not for her.
     alice.evaluate("localStorage.setItem('draft /@aaron ', JSON.stringify([['message', 'Not hers']]))")
     os.kill(PID, signal.SIGKILL)
+    banner = alice.get_by_text("does not answer any more")
+    expect(banner).to_be_visible()
     alice.get_by_role("button", name="Post", exact=True).click()
-    expect(alice.get_by_text("does not answer any more")).to_be_visible()
+    # The form's message replaces the banner, so that the page has only one way on.
+    expect(alice.locator(".sending")).to_contain_text("Not posted yet")
     expect(alice.locator(".sending").get_by_role("link").first).to_be_visible()
+    expect(banner).to_be_hidden()
     goes_on(alice, alice.locator(".sending").get_by_role("link").first).close()
     # The browser's own page for a server that is gone has the same links.
     alice.goto(f"{HERE}/latest")
