@@ -18,14 +18,13 @@ final class JobPlanner: JobDraft {
     private(set) var planner: TransactionPlanner
     private(set) var changes = JobChanges()
     var room = JobRoom.usual
-    private let shared: TransactionPlanner.Shared
+    private let machine: StateMachine
     private let caller: Caller
     private let session: UInt64
-    private var machine: StateMachine { _read { yield shared.machine } }
 
     init(_ machine: StateMachine, caller: Caller, session: UInt64, _ allowance: WorkAllowance) {
-        planner = TransactionPlanner(machine: machine, caller: caller, alternative: 0, allowance)
-        shared = planner.shared
+        planner = TransactionPlanner(after: machine.lastTupleID, caller: caller, alternative: 0, allowance)
+        self.machine = machine
         self.caller = caller
         self.session = session
     }
@@ -180,14 +179,17 @@ final class JobPlanner: JobDraft {
         let lease = lease.map(Timeout.milliseconds) ?? .forever
         planner.beginSteps()
         do {
-            try planner.add(.writeHidden(space: space, tuple, lease: lease, until: until ?? .after(milliseconds: 0)))
+            try planner.add(
+                .writeHidden(space: space, tuple, lease: lease, until: until ?? .after(milliseconds: 0)), machine)
         } catch { throw error.failure }
         return TupleID(planner.lastID)
     }
 
     func replace(_ id: TupleID, in space: String, with fields: [Value]) throws(Failure) {
         planner.beginSteps(after: id.rawValue)
-        do { try planner.add(.replace(step: 0, .init(fields.map { .value($0) }))) } catch { throw error.failure }
+        do { try planner.add(.replace(step: 0, .init(fields.map { .value($0) })), machine) } catch {
+            throw error.failure
+        }
     }
 
     func remove(_ id: TupleID, from space: String, makesRoom: Bool) throws(Failure) {
@@ -216,8 +218,8 @@ final class JobPlanner: JobDraft {
         if let failure = Transaction([.init(.always, steps)]).refusal { throw failure }
         planner.beginSteps()
         do {
-            for step in steps { try planner.add(step) }
-            try planner.checkRecords()
+            for step in steps { try planner.add(step, machine) }
+            try planner.checkRecords(machine)
         } catch { throw error.failure }
     }
 
@@ -228,7 +230,7 @@ final class JobPlanner: JobDraft {
     }
 
     func discard() {
-        planner = TransactionPlanner(machine: machine, caller: caller, alternative: 0, planner.allowance)
+        planner = TransactionPlanner(after: machine.lastTupleID, caller: caller, alternative: 0, planner.allowance)
         changes = JobChanges()
     }
 
@@ -243,12 +245,12 @@ final class JobPlanner: JobDraft {
 
     private func permission(in space: String, toTake: Bool) throws(Failure) -> Permission {
         guard machine.rights.hasPolicies else { return .everything }
-        do { return try planner.permission(toTake, in: space) } catch { throw error.failure }
+        do { return try planner.permission(toTake, in: space, machine) } catch { throw error.failure }
     }
 
     private func allows(_ permission: Permission, _ id: TupleID) throws(Failure) -> Bool {
         try spend(permission.price)
-        return permission.isEverything || planner.isAllowed(id.rawValue, permission)
+        return permission.isEverything || planner.isAllowed(id.rawValue, permission, machine)
     }
 
     private func spend(_ price: Int) throws(Failure) {

@@ -10,6 +10,12 @@ extension StateMachine {
         return end.overflow ? TupleTable.noLease - 1 : min(end.partialValue, TupleTable.noLease - 1)
     }
 
+    /// `map` would copy the state for its closure.
+    func leaseEnd(after lease: UInt64?) -> UInt64? {
+        guard let lease else { return nil }
+        return leaseEnd(after: lease) as UInt64
+    }
+
     mutating func renew(_ renewal: OperationView.Renewal, _ command: CommandView, into applied: inout Applied)
         -> Outcome
     {
@@ -22,7 +28,7 @@ extension StateMachine {
         if let failure = refusalToRenew(renewal, for: command.who) { return .failed(failure) }
         note(.leased, renewal.id)
         if !mutations.contains(.renewalsKeepTheEnd) {
-            tuples.setLeaseEnd(of: renewal.id, renewal.lease.map(leaseEnd))
+            tuples.setLeaseEnd(of: renewal.id, leaseEnd(after: renewal.lease))
         }
         if renewal.lease == 0 { endLease(renewal.id) }
         return .done

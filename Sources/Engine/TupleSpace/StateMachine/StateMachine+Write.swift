@@ -35,7 +35,7 @@ extension StateMachine {
         _ id: UInt64, _ write: OperationView.Write, in space: UInt16, keys: UnsafeBufferPointer<UInt64>,
         caller: Caller, into applied: inout Applied
     ) {
-        let end = write.lease.map(leaseEnd)
+        let end = leaseEnd(after: write.lease)
         let owner = owner(of: write.tuple, in: space, writtenBy: caller.name, payer: CallerCounts.owner(caller.payer))
         guard waiters.count > 0,
             let waiter = oldestWaiter(matching: write.tuple, in: write.space, keys: keys, after: 0, into: &applied)
@@ -77,9 +77,9 @@ extension StateMachine {
         let position = enter(id, space: space, tuple, lease: lease, caller: caller)
         if lease == 0 { return position }
         let owner = owner(of: tuple, in: number, writtenBy: caller, payer: payer)
+        let end = leaseEnd(after: lease)
         FieldKeys.with(tuple: tuple, space: space) { fields in
-            tuples.insert(
-                id, space: number, tuple: tuple, keys: fields, held: true, leaseEnd: lease.map(leaseEnd), owner: owner)
+            tuples.insert(id, space: number, tuple: tuple, keys: fields, held: true, leaseEnd: end, owner: owner)
         }
         return position
     }

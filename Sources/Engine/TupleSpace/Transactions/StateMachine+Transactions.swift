@@ -43,7 +43,8 @@ extension StateMachine {
             switch step {
             case .nothing: reply.write(ReplyCode.done)
             case .read(let id):
-                let found = tuples.with(id) { _, tuple in Self.found(id, lastPosition, tuple) }
+                let position = lastPosition
+                let found = tuples.with(id) { _, tuple in Self.found(id, position, tuple) }
                 reply.write(raw: found ?? [])
             // Change the state machine before the call of `encode`. As an argument of that call, the change would copy all tables.
             case .take(let id):

@@ -51,13 +51,13 @@ extension StateMachine {
         _ transaction: Transaction, alternative number: Int, for caller: Caller, candidate: UInt64?,
         _ allowance: inout WorkAllowance
     ) -> TransactionVerdict {
-        var planner = TransactionPlanner(machine: self, caller: caller, alternative: number, allowance)
+        var planner = TransactionPlanner(after: lastTupleID, caller: caller, alternative: number, allowance)
         defer { allowance = planner.allowance }
         let alternative = transaction.alternatives[number]
         do throws(TransactionPlanner.Stop) {
-            try planner.guarded(alternative.guarded, candidate)
-            for step in alternative.steps { try planner.add(step) }
-            try planner.checkRecords()
+            try planner.guarded(alternative.guarded, candidate, self)
+            for step in alternative.steps { try planner.add(step, self) }
+            try planner.checkRecords(self)
             return .planned(planner.plan)
         } catch {
             switch error {
@@ -70,6 +70,7 @@ extension StateMachine {
     }
 }
 
+/// Each call gets the same, unchanged state. A field would be a copy of it, with a reference count for each table.
 struct TransactionPlanner {
     enum Stop: Error {
         case noMatch
@@ -85,15 +86,6 @@ struct TransactionPlanner {
     /// Transactions that have found less than this need no precautions against their size.
     private static let few = (tuples: 4, bytes: 4_096)
 
-    /// As a field of the planner, the state would be copied for each step, with a reference count for each table.
-    final class Shared {
-        let machine: StateMachine
-
-        init(_ machine: StateMachine) { self.machine = machine }
-    }
-
-    let shared: Shared
-    private var machine: StateMachine { _read { yield shared.machine } }
     private let caller: Caller
     var plan: TransactionPlan
     var allowance: WorkAllowance
@@ -111,12 +103,12 @@ struct TransactionPlanner {
     private var hidden = 0
     private var writtenBytes = 0
 
-    init(machine: StateMachine, caller: Caller, alternative: Int, _ allowance: WorkAllowance) {
+    /// - Parameter lastID: the id of the state's newest tuple.
+    init(after lastID: UInt64, caller: Caller, alternative: Int, _ allowance: WorkAllowance) {
         self.allowance = allowance
-        shared = Shared(machine)
         self.caller = caller
         plan = TransactionPlan(alternative: alternative, payer: CallerCounts.owner(caller.payer))
-        lastID = machine.lastTupleID
+        self.lastID = lastID
     }
 
     private func failure(_ what: String) -> Stop {
@@ -143,7 +135,7 @@ struct TransactionPlanner {
         writtenBytes = 0
     }
 
-    mutating func guarded(_ guarded: Transaction.Guard, _ candidate: UInt64?) throws(Stop) {
+    mutating func guarded(_ guarded: Transaction.Guard, _ candidate: UInt64?, _ machine: StateMachine) throws(Stop) {
         let template: Transaction.TemplateExpression
         let space: String
         let step: (UInt64) -> TransactionPlan.Step
@@ -158,35 +150,36 @@ struct TransactionPlanner {
         }
         let found: UInt64
         if let candidate {
-            guard isAllowed(candidate, try permission(takes, in: space)) else { throw .noMatch }
+            guard isAllowed(candidate, try permission(takes, in: space, machine), machine) else { throw .noMatch }
             found = candidate
         } else {
-            guard let id = try oldest(template, space, takes: takes) else { throw .noMatch }
+            guard let id = try oldest(template, space, takes: takes, machine) else { throw .noMatch }
             found = id
         }
-        try use(found, template)
+        try use(found, template, machine)
         finish(step(found), found)
     }
 
-    mutating func add(_ step: Transaction.Step) throws(Stop) {
+    mutating func add(_ step: Transaction.Step, _ machine: StateMachine) throws(Stop) {
         switch step {
-        case .write(let space, let expression, let lease): try write(expression, to: space, lease, delay: 0)
+        case .write(let space, let expression, let lease): try write(expression, to: space, lease, delay: 0, machine)
         case .writeHidden(let space, let expression, let lease, let appearance):
             let isByClock = if case .at = appearance { machine.featureLevel >= FeatureLevels.timesOfDay } else { false }
-            try write(expression, to: space, lease, delay: try delay(until: appearance), isByClock: isByClock)
+            let delay = try delay(until: appearance, machine)
+            try write(expression, to: space, lease, delay: delay, isByClock: isByClock, machine)
         case .take(let space, let template):
-            let id = try find(template, space, takes: true)
+            let id = try find(template, space, takes: true, machine)
             finish(.take(id), id)
         case .read(let space, let template):
-            let id = try find(template, space, takes: false)
+            let id = try find(template, space, takes: false, machine)
             finish(.read(id), id)
         case .takeIfAny(let space, let template):
-            let id = try oldest(template, space, takes: true)
-            if let id { try use(id, template) }
+            let id = try oldest(template, space, takes: true, machine)
+            if let id { try use(id, template, machine) }
             finish(id.map { .take($0) } ?? .nothing, nil)
         case .absent(let space, let template):
             let isChecked = !machine.mutations.contains(.absenceIsNotChecked)
-            if isChecked, try oldest(template, space, takes: false) != nil {
+            if isChecked, try oldest(template, space, takes: false, machine) != nil {
                 throw failure("a tuple in space \(space) matches")
             }
             finish(.nothing, nil)
@@ -195,19 +188,19 @@ struct TransactionPlanner {
             let tuple = try encode(expression)
             let (space, old) =
                 machine.tuples.with(id) { (String(decoding: $0, as: UTF8.self), [UInt8]($1)) } ?? ("", [])
-            try requireRight(to: .take, old, in: space)
-            try requireRight(to: .write, tuple, in: space)
+            try requireRight(to: .take, old, in: space, machine)
+            try requireRight(to: .write, tuple, in: space, machine)
             finish(.replace(id, tuple: tuple), id)
         }
     }
 
     private mutating func write(
         _ expression: Transaction.TupleExpression, to space: String, _ lease: Timeout, delay: UInt64,
-        isByClock: Bool = false
+        isByClock: Bool = false, _ machine: StateMachine
     ) throws(Stop) {
         let tuple = try encode(expression)
-        try requireRight(to: .write, tuple, in: space)
-        try makeRoom(for: space)
+        try requireRight(to: .write, tuple, in: space, machine)
+        try makeRoom(for: space, machine)
         lastID = machine.tupleID(after: lastID)
         finish(
             .write(
@@ -216,7 +209,9 @@ struct TransactionPlanner {
     }
 
     /// The milliseconds for which to hide a tuple. Each hidden tuple needs a reservation.
-    private mutating func delay(until appearance: Transaction.Appearance) throws(Stop) -> UInt64 {
+    private mutating func delay(until appearance: Transaction.Appearance, _ machine: StateMachine) throws(Stop)
+        -> UInt64
+    {
         var (delay, limit) = (UInt64(0), Limits.leaseMilliseconds)
         switch appearance {
         case .after(let milliseconds): delay = milliseconds
@@ -234,21 +229,21 @@ struct TransactionPlanner {
     // MARK: - Finding
 
     private mutating func find(
-        _ template: Transaction.TemplateExpression, _ space: String, takes: Bool
+        _ template: Transaction.TemplateExpression, _ space: String, takes: Bool, _ machine: StateMachine
     ) throws(Stop) -> UInt64 {
-        guard let id = try oldest(template, space, takes: takes) else {
+        guard let id = try oldest(template, space, takes: takes, machine) else {
             throw failure("no tuple in space \(space) matches")
         }
-        try use(id, template)
+        try use(id, template, machine)
         return id
     }
 
     /// The oldest match that this transaction has not used yet.
     private mutating func oldest(
-        _ expression: Transaction.TemplateExpression, _ space: String, takes: Bool
+        _ expression: Transaction.TemplateExpression, _ space: String, takes: Bool, _ machine: StateMachine
     ) throws(Stop) -> UInt64? {
-        let permission = try permission(takes, in: space)
-        let template = try encode(expression)
+        let permission = try permission(takes, in: space, machine)
+        let template = try encode(expression, machine)
         let hasBudget = machine.work.terms.isEnforced
         if !hasBudget { allowance.missesLeft = machine.work.terms.misses }
         let search =
@@ -261,8 +256,8 @@ struct TransactionPlanner {
             name.withUTF8 { name in
                 machine.tuples.search(
                     template, in: UnsafeRawBufferPointer(name), bounds, within: &left, rightsPrice: permission.price
-                ) { [shared, caller] tuple in
-                    permission.isEverything || shared.machine.allows(permission, tuple, for: caller)
+                ) { [caller] tuple in
+                    permission.isEverything || machine.allows(permission, tuple, for: caller)
                 } _: { id, _ in
                     guard !used.contains(id) || machine.mutations.contains(.statementsFindTwice) else { return true }
                     found = id
@@ -278,7 +273,9 @@ struct TransactionPlanner {
         return found
     }
 
-    private mutating func encode(_ expression: Transaction.TemplateExpression) throws(Stop) -> [UInt8] {
+    private mutating func encode(_ expression: Transaction.TemplateExpression, _ machine: StateMachine) throws(Stop)
+        -> [UInt8]
+    {
         let knows = !machine.mutations.contains(.formalsMatchAnything)
         let template = expression.template { knows ? value($0) : nil }
         var writer = ByteWriter(reserving: 128)
@@ -296,7 +293,7 @@ struct TransactionPlanner {
     }
 
     /// - Throws: if the caller has no rights in the space.
-    func permission(_ takes: Bool, in space: String) throws(Stop) -> Permission {
+    func permission(_ takes: Bool, in space: String, _ machine: StateMachine) throws(Stop) -> Permission {
         var name = space
         let permission = name.withUTF8 { name in
             let name = UnsafeRawBufferPointer(name)
@@ -308,11 +305,12 @@ struct TransactionPlanner {
         return permission
     }
 
-    func isAllowed(_ id: UInt64, _ permission: Permission) -> Bool {
+    func isAllowed(_ id: UInt64, _ permission: Permission, _ machine: StateMachine) -> Bool {
         machine.tuples.with(id) { _, tuple in machine.allows(permission, tuple, for: caller) } ?? false
     }
 
-    private func requireRight(to right: Right, _ tuple: [UInt8], in space: String) throws(Stop) {
+    private func requireRight(to right: Right, _ tuple: [UInt8], in space: String, _ machine: StateMachine) throws(Stop)
+    {
         var name = space
         let failure = name.withUTF8 { name in
             tuple.withUnsafeBytes { machine.refusal(right, $0, in: UnsafeRawBufferPointer(name), for: caller) }
@@ -320,7 +318,9 @@ struct TransactionPlanner {
         if let failure { throw .failed(failure) }
     }
 
-    private mutating func use(_ id: UInt64, _ expression: Transaction.TemplateExpression) throws(Stop) {
+    private mutating func use(_ id: UInt64, _ expression: Transaction.TemplateExpression, _ machine: StateMachine)
+        throws(Stop)
+    {
         used.insert(id)
         let bytes = machine.tuples.with(id) { _, tuple in [UInt8](tuple) } ?? []
         plan.foundBytes += bytes.count
@@ -341,11 +341,11 @@ struct TransactionPlanner {
 
     // MARK: - Writing
 
-    mutating func checkRecords() throws(Stop) {
+    mutating func checkRecords(_ machine: StateMachine) throws(Stop) {
         if let failure = machine.refusal(ofRecordsIn: plan, for: caller, &allowance) { throw .failed(failure) }
     }
 
-    private mutating func makeRoom(for space: String) throws(Stop) {
+    private mutating func makeRoom(for space: String, _ machine: StateMachine) throws(Stop) {
         var name = space
         let number = name.withUTF8 { machine.tuples.spaces.number(of: UnsafeRawBufferPointer($0)) }
         // A space without tuples may lose its number to another of these new spaces, and then needs a place again.
