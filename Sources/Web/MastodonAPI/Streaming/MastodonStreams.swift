@@ -47,6 +47,8 @@ package final class MastodonStreams: ServiceUser, StreamRecipient {
         for listener in table.all.values.flatMap(\.values) { listener.outlet.finish() }
     }
 
+    package var isEmpty: Bool { table.isEmpty }
+
     package func tell(_ change: BlogChange) async {
         let listeners = table.all
         guard !listeners.isEmpty else { return }

@@ -3,6 +3,9 @@ import StarlingCollections
 
 /// The open streams of one kind of client: pages, or apps.
 package protocol StreamRecipient: Sendable {
+    /// Whether no stream is open. It must be quick, and must not read the index.
+    var isEmpty: Bool { get }
+
     /// Passes a change to the streams that it concerns. It must not wait for a client.
     func tell(_ change: BlogChange) async
 
@@ -22,7 +25,7 @@ package struct StreamDispatcher: Sendable {
 
     /// Runs until the task is cancelled.
     package func run() async {
-        var feed = view.changes()
+        var feed = changesWhileListenedTo()
         while true {
             var pace = Pace()
             for await changes in feed {
@@ -33,9 +36,14 @@ package struct StreamDispatcher: Sendable {
             }
             guard !Task.isCancelled else { return }
             // This server missed some changes. Listen again first, so that the streams that replace the old ones miss none.
-            feed = view.changes()
+            feed = changesWhileListenedTo()
             for recipient in recipients { recipient.endAll() }
         }
+    }
+
+    /// A stream begins after the changes that came before it, so a server without streams need not wake for any.
+    private func changesWhileListenedTo() -> BoundedStream<[BlogChange]> {
+        view.changes { [recipients] _ in recipients.contains { !$0.isEmpty } }
     }
 
     /// Lets other tasks run during a loop over many streams, because the dispatcher shares its threads with writes.

@@ -29,6 +29,8 @@ package final class StreamTable<Audience: StreamAudience, Listener: Sendable>: S
 
     package var all: Listeners { state.withLock { $0.listeners } }
 
+    package var isEmpty: Bool { state.withLock { $0.listeners.isEmpty } }
+
     package subscript(member: AccountName) -> Listeners {
         state.withLock { state in
             var found = Listeners()

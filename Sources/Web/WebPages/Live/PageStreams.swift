@@ -45,6 +45,8 @@ package final class PageStreams: StreamRecipient {
         }
     }
 
+    package var isEmpty: Bool { pages.isEmpty }
+
     package func endAll() {
         for page in pages.all.values.flatMap(\.values) { page.end() }
     }
