@@ -78,9 +78,10 @@ package struct WebSessions: Sendable {
 
     package func values(_ kind: String?, _ context: RequestContext, _ isSecure: Bool) async -> [String] {
         let name = await name(kind, isSecure)
-        return context.request.headers[values: .cookie].flatMap { $0.split(separator: ";") }.compactMap { pair in
-            let halves = pair.split(separator: "=", maxSplits: 1).map { $0.drop { $0 == " " } }
-            return halves.count == 2 && halves[0] == name ? String(halves[1]) : nil
+        let (space, equals, semicolon) = (UInt8(ascii: " "), UInt8(ascii: "="), UInt8(ascii: ";"))
+        return context.request.headers[values: .cookie].flatMap { $0.utf8.split(separator: semicolon) }.compactMap {
+            let halves = $0.split(separator: equals, maxSplits: 1).map { $0.drop { $0 == space } }
+            return halves.count == 2 && halves[0].elementsEqual(name.utf8) ? String(Substring(halves[1])) : nil
         }
     }
 

@@ -133,9 +133,10 @@ package struct PostFormView: Encodable, Sendable {
         question = viewer.say("What’s on your mind?")
         poll = PollFormView(PollDraft(), viewer.say)
         avatarURL = viewer.user.map { Avatar.url(of: $0.account) }
-        attachmentTypes = viewer.attachmentTypes + ",application/pdf"
+        let types = viewer.attachmentTypes
+        attachmentTypes = types + ",application/pdf"
         pictureFormats = viewer.pictureFormats
-        takesVideo = viewer.attachmentTypes != viewer.pictureTypes
+        takesVideo = types != viewer.pictureTypes
         isUpgrading = viewer.isUpgrading
         partsTakeFiles = viewer.uploads?.threadsTakeFiles ?? false
         hasOpenFollowers = viewer.isFederated && viewer.user != nil && !viewer.approvesFollowers
