@@ -11,14 +11,24 @@ package struct SearchTerms: Sendable {
 
     /// The pieces of a text, in order. A word is found if it begins with a term.
     package func divide(_ text: Substring) -> [(text: String, isFound: Bool)] {
-        let written = Array(text.unicodeScalars)
-        var (pieces, end) = ([(text: String, isFound: Bool)](), 0)
-        for range in ranges(in: written) {
-            pieces.append((String(scalars: written[end..<range.lowerBound]), false))
-            pieces.append((String(scalars: written[range]), true))
-            end = range.upperBound
+        var text = text
+        return text.withUTF8 { bytes in
+            let written =
+                bytes.allSatisfy { $0 < 0x80 }
+                ? bytes.map { Unicode.Scalar($0) } : Array(String(decoding: bytes, as: UTF8.self).unicodeScalars)
+            var (pieces, end, rest) = ([(text: String, isFound: Bool)](), 0, bytes)
+            func cut(upTo next: Int, isFound: Bool) {
+                let count = written[end..<next].reduce(0) { $0 + UTF8.width($1) }
+                pieces.append((String(decoding: rest.extracting(..<count), as: UTF8.self), isFound))
+                (end, rest) = (next, rest.extracting(count...))
+            }
+            for range in ranges(in: written) {
+                cut(upTo: range.lowerBound, isFound: false)
+                cut(upTo: range.upperBound, isFound: true)
+            }
+            cut(upTo: written.count, isFound: false)
+            return pieces
         }
-        return pieces + [(String(scalars: written[end...]), false)]
     }
 
     private func ranges(in text: [Unicode.Scalar]) -> [Range<Int>] {

@@ -81,12 +81,17 @@ extension TimelineService {
     /// A post without the oversized fields that a program may have stored. The reader's right was checked by the whole post.
     /// - Returns: nil if its author's name is oversized.
     private func shown(_ post: Post, isInList: Bool, for reader: Reader?, _ state: BlogIndex.State) -> Status? {
-        var post = post
-        let isLong = post.message.utf8.count > ResponseLimits.messageBytes
-        // This comes first, because finding the mentions of a long text would hold the index's lock.
-        if isLong {
-            post.message.shorten(toBytes: isInList ? ResponseLimits.excerptBytes : ResponseLimits.messageBytes)
+        guard post.message.utf8.count > ResponseLimits.messageBytes else {
+            return shown(post, isLong: false, for: reader, state)
         }
+        // This comes first, because finding the mentions of a long text would hold the index's lock.
+        var post = post
+        post.message.shorten(toBytes: isInList ? ResponseLimits.excerptBytes : ResponseLimits.messageBytes)
+        return shown(post, isLong: true, for: reader, state)
+    }
+
+    /// - Parameter isLong: whether its message was shortened.
+    private func shown(_ post: Post, isLong: Bool, for reader: Reader?, _ state: BlogIndex.State) -> Status? {
         let status =
             post.user.text.utf8.count > ResponseLimits.nameBytes ? nil : state.statuses.status(post, for: reader)
         if case .post(let content)? = status?.content, !content.details.hasOversizedField, !isLong,
@@ -314,7 +319,9 @@ extension TimelineService {
                 posts[$0] == nil && state.limited.tuple(of: ids[$0]) != limited[$0]
             }
             let isSignedOut = session.map { state.accounts.session(for: $0) == nil } ?? false
-            for place in posts.indices where posts[place].map(access.allows(fetched:)) == false { posts[place] = nil }
+            for place in posts.indices {
+                if let post = posts[place], !access.allows(fetched: post) { posts[place] = nil }
+            }
             return (hasMoved, isSignedOut)
         }
         if isSignedOut { throw BlogError.signedOut }

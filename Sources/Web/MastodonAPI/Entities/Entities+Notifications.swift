@@ -71,11 +71,19 @@ extension Entities {
     ) -> JSON {
         var (accounts, partial, statuses): ([JSON], [JSON], [JSON]) = ([], [], [])
         var seen: Set<TupleID> = []
-        for account in groups.compactMap(\.accounts.first) where seen.insert(account.id).inserted {
-            accounts.append(self.account(account))
+        // An account is large, so only its id is read until it proves to be new.
+        let people = groups.map { $0.accounts }
+        for group in people where !group.isEmpty && seen.insert(group[0].id).inserted {
+            accounts.append(account(group[0]))
         }
-        for account in groups.flatMap(\.accounts) where seen.insert(account.id).inserted {
-            if isPartial { partial.append(partialAccount(account)) } else { accounts.append(self.account(account)) }
+        for group in people {
+            for index in group.indices where seen.insert(group[index].id).inserted {
+                if isPartial {
+                    partial.append(partialAccount(group[index]))
+                } else {
+                    accounts.append(account(group[index]))
+                }
+            }
         }
         for status in groups.compactMap(\.status) where seen.insert(status.id).inserted {
             statuses.append(self.status(status))

@@ -123,9 +123,10 @@ struct NotificationPages: PageArea {
                     group, notifications, decisions, relationships, clock, back: back, viewer)
                 return row
             }
+            let (id, _, post) = status.original
             let surroundings = PostSource.Surroundings(
-                parent: status.original.post.parent.flatMap { parents[$0.post] }, hidesTopic: true,
-                cause: group.cause(viewer.say), replyURL: Self.adding("reply=\(status.original.id)", to: back))
+                parent: post.parent.flatMap { parents[$0.post] }, hidesTopic: true,
+                cause: group.cause(viewer.say), replyURL: Self.adding("reply=\(id)", to: back))
             row.post = postLists.html(of: status, back: back, viewer, in: .notifications, surroundings)
             return row
         }

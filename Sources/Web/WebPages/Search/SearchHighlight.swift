@@ -23,13 +23,16 @@ struct SearchHighlight {
         while let start = rest.firstIndex(where: { $0 == UInt8(ascii: "<") || $0 == UInt8(ascii: "&") }) {
             let closing = UInt8(ascii: rest[start] == UInt8(ascii: "<") ? ">" : ";")
             guard let end = rest[start...].firstIndex(of: closing) else { break }
-            result += marked(text: Substring(rest[..<start])) + Substring(rest[start...end])
+            append(Substring(rest[..<start]), to: &result)
+            result += Substring(rest[start...end])
             rest = rest[rest.index(after: end)...]
         }
-        return HTML(trusted: result + marked(text: Substring(rest)))
+        append(Substring(rest), to: &result)
+        return HTML(trusted: result)
     }
 
-    private func marked(text: Substring) -> String {
-        terms.divide(text).map { $0.isFound ? "<mark>\($0.text)</mark>" : $0.text }.joined()
+    private func append(_ text: Substring, to result: inout String) {
+        guard !text.isEmpty else { return }
+        for piece in terms.divide(text) { result += piece.isFound ? "<mark>\(piece.text)</mark>" : piece.text }
     }
 }

@@ -195,13 +195,10 @@ struct TimelinePages: PageArea {
         _ timeline: Timeline, isNewest: Bool, path: String, topics: [TimelineView.Entry], viewer: Viewer
     ) async -> PostFormView? {
         guard isNewest, viewer.user != nil || !viewer.hasAccounts else { return nil }
+        if case .user = timeline { return nil }
         var form = PostFormView(back: path, viewer: viewer)
         form.topicNames = topics.map(\.name)
-        switch timeline {
-        case .everyone: break
-        case .topic(let topic): form.topic = topic
-        case .user: return nil
-        }
+        if case .topic(let topic) = timeline { form.topic = topic }
         return await formReaders.added(to: form, viewer)
     }
 
