@@ -56,8 +56,8 @@ package struct TemplateLibrary: Sendable {
         } catch {
             throw TemplateError(name, "its view cannot be read: \(error)")
         }
-        var renderer = TemplateRenderer(view: value ?? .fields([]))
-        renderer.run(instructions)
+        var renderer = TemplateRenderer()
+        renderer.run(instructions, in: value ?? .fields([]))
         for path in renderer.mismatches { onMismatch(path.isEmpty ? "." : path.map(\.text).joined(separator: ".")) }
         return renderer.output
     }

@@ -20,12 +20,14 @@ enum ViewValue {
         case .text, .html, .fields: false
         }
     }
+}
 
+extension UnsafeBufferPointer<ViewValue.Field> {
     /// Views have few fields, so searching them is faster than building a dictionary.
-    func field(_ name: FieldName) -> ViewValue? {
-        guard case .fields(let fields) = self else { return nil }
-        for index in fields.indices where fields[index].name.hash == name.hash && fields[index].name.text == name.text {
-            return fields[index].value
+    @inline(__always)
+    func value(named name: FieldName) -> ViewValue? {
+        for index in indices where self[index].name.hash == name.hash && self[index].name.text == name.text {
+            return self[index].value
         }
         return nil
     }

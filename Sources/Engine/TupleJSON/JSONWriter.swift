@@ -29,18 +29,21 @@ extension JSON {
         case .array(let elements):
             var separator = UInt8(ascii: "[")
             if elements.isEmpty { bytes.append(separator) }
-            for element in elements {
+            // A span lends its elements. Iterating over the array would copy each.
+            let span = elements.span
+            for index in span.indices {
                 bytes.append(separator)
-                element.write(into: &bytes)
+                span[index].write(into: &bytes)
                 separator = UInt8(ascii: ",")
             }
             bytes.append(UInt8(ascii: "]"))
         case .object(let members):
             var separator = UInt8(ascii: "{")
             if members.isEmpty { bytes.append(separator) }
-            for member in members {
+            let span = members.span
+            for index in span.indices {
                 bytes.append(separator)
-                member.write(into: &bytes)
+                span[index].write(into: &bytes)
                 separator = UInt8(ascii: ",")
             }
             bytes.append(UInt8(ascii: "}"))
