@@ -77,12 +77,7 @@ package struct WebSessions: Sendable {
     }
 
     package func values(_ kind: String?, _ context: RequestContext, _ isSecure: Bool) async -> [String] {
-        let name = await name(kind, isSecure)
-        let (space, equals, semicolon) = (UInt8(ascii: " "), UInt8(ascii: "="), UInt8(ascii: ";"))
-        return context.request.headers[values: .cookie].flatMap { $0.utf8.split(separator: semicolon) }.compactMap {
-            let halves = $0.split(separator: equals, maxSplits: 1).map { $0.drop { $0 == space } }
-            return halves.count == 2 && halves[0].elementsEqual(name.utf8) ? String(Substring(halves[1])) : nil
-        }
+        context.cookies(named: await name(kind, isSecure))
     }
 
     /// Cookies ignore ports, so without TLS the name contains the site's id.
@@ -120,6 +115,17 @@ package struct WebSessions: Sendable {
             throw APIError(
                 .forbidden, "old-form",
                 "This form was made before you signed in. Go back, load the page anew and send it again.")
+        }
+    }
+}
+
+extension RequestContext {
+    /// The values of all cookies with this name.
+    package func cookies(named name: String) -> [String] {
+        let (space, equals, semicolon) = (UInt8(ascii: " "), UInt8(ascii: "="), UInt8(ascii: ";"))
+        return request.headers[values: .cookie].flatMap { $0.utf8.split(separator: semicolon) }.compactMap {
+            let halves = $0.split(separator: equals, maxSplits: 1).map { $0.drop { $0 == space } }
+            return halves.count == 2 && halves[0].elementsEqual(name.utf8) ? String(Substring(halves[1])) : nil
         }
     }
 }

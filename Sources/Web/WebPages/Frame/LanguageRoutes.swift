@@ -27,11 +27,7 @@ struct LanguageRoutes: PageArea {
 extension RequestContext {
     /// The language that the viewer chose in this browser, or the best one for the browser's own settings.
     package var language: Language {
-        let cookies = request.headers[values: .cookie].flatMap { $0.split(separator: ";") }
-        let chosen = cookies.lazy.compactMap { cookie -> Language? in
-            let halves = cookie.drop { $0 == " " }.split(separator: "=", maxSplits: 1)
-            return halves.count == 2 && halves[0] == LanguageRoutes.cookie ? Languages.named(halves[1]) : nil
-        }
+        let chosen = cookies(named: LanguageRoutes.cookie).compactMap { Languages.named($0) }
         return chosen.first ?? Languages.best(for: request.headers[.acceptLanguage] ?? "")
     }
 }
