@@ -143,6 +143,20 @@ struct RenderedPostTests {
         }
     }
 
+    @Test("readers who marked a reply's parent differently share the reply's entry")
+    func parents() async throws {
+        try await withPost { status, source in
+            let sources = [false, true].map { isLiked in
+                var reply = source(status, 1)
+                let parent = status.changed { $0.isFavourite = isLiked }
+                reply.surroundings.parent = .init(of: parent.original.post, reply.reader.say)
+                return reply
+            }
+            #expect(sources[0] == sources[1])
+            #expect(sources[0].surroundings.parent?.text == "~tea~ & <b>")
+        }
+    }
+
     @Test("show nothing of another page or search")
     func surroundings() async throws {
         try await withPost { status, source in

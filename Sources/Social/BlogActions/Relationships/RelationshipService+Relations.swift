@@ -143,6 +143,10 @@ extension RelationshipService {
         try await database.set(known ?? .followedTopic(by: user.name, topic.lowercased()), isSet, as: user)
     }
 
+    package func mutes(_ name: AccountName, _ other: AccountName) -> Bool {
+        index.read { $0.people.mutes(name, other) }
+    }
+
     package func relationship(of name: AccountName, to other: AccountName) -> Relationship {
         index.read { state in
             let own = state.person(name)

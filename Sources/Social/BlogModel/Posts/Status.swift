@@ -33,7 +33,40 @@ package struct Status: Equatable, Sendable, Identifiable {
         }
     }
 
-    /// These two are read for each post of a timeline. `original` would copy the post and its author.
+    // The following are read for each post of a timeline. `original` would copy the post and its author.
+
+    package var originalID: TupleID { if case .boost(let status) = content { status.originalID } else { id } }
+
+    package var author: Account { if case .boost(let status) = content { status.author } else { account } }
+
+    package var parentID: TupleID? {
+        switch content {
+        case .post(let post): post.parent?.post
+        case .boost(let status): status.parentID
+        }
+    }
+
+    package var visibility: Visibility {
+        switch content {
+        case .post(let post): post.visibility
+        case .boost(let status): status.visibility
+        }
+    }
+
+    package var isParentGone: Bool {
+        switch content {
+        case .post(let post): post.isParentGone
+        case .boost(let status): status.isParentGone
+        }
+    }
+
+    package var hasOversizedField: Bool {
+        switch content {
+        case .post(let post): post.details.hasOversizedField
+        case .boost(let status): status.hasOversizedField
+        }
+    }
+
     package var quote: Quote? {
         switch content {
         case .post(let post): post.quote

@@ -4,7 +4,7 @@ import BlogStore
 
 extension TimelineService {
     /// The topics and authors of the newest posts, most recent first.
-    package func activity(inNewest count: Int, for reader: Reader?) -> Activity {
+    package func activity(inNewest count: Int, for reader: Reader?, withAuthors: Bool = true) -> Activity {
         index.read { state in
             let isListed = state.listings.isListed(for: reader)
             var (topics, people) = (Tally<ListedTopic>(), Tally<PersonID>())
@@ -13,7 +13,7 @@ extension TimelineService {
                 topics.add(
                     header.topic == .notPublic
                         ? state.topicLists.listedTopics(of: id, at: header)[0] : .public(header.topic))
-                people.add(header.author)
+                if withAuthors { people.add(header.author) }
             }
             return Activity(
                 topics: topics.counts.map { .init(name: state.topicLists.topic($0.number).name, posts: $0.posts) },

@@ -94,9 +94,7 @@ extension TimelineService {
     private func shown(_ post: Post, isLong: Bool, for reader: Reader?, _ state: BlogIndex.State) -> Status? {
         let status =
             post.user.text.utf8.count > ResponseLimits.nameBytes ? nil : state.statuses.status(post, for: reader)
-        if case .post(let content)? = status?.content, !content.details.hasOversizedField, !isLong,
-            post.topic.text.utf8.count <= ResponseLimits.nameBytes
-        {
+        if status?.hasOversizedField == false, !isLong, post.topic.text.utf8.count <= ResponseLimits.nameBytes {
             return status
         }
         log.leftOut.report("part of a post", of: post.user, id: post.id, from: .page)

@@ -13,7 +13,7 @@ extension PagePath {
 
     /// The path of the post's page. A boost leads to the boosted post.
     static func status(_ status: Status) -> String {
-        PagePath.post(status.original.id, by: status.original.account.handle)
+        PagePath.post(status.originalID, by: status.author.handle)
     }
 
     package static func invitation(_ code: String) -> String { "/signup?invitation=\(PercentCoding.encode(code))" }

@@ -113,7 +113,7 @@ struct NotificationPages: PageArea {
         _ viewer: Viewer
     ) async throws -> [NotificationsView.Row] {
         let parents = try await postLists.excerptedParents(
-            groups.compactMap { $0.wholePost?.original.post.parent?.post }, viewer, in: .notifications)
+            groups.compactMap { $0.wholePost?.parentID }, viewer, in: .notifications)
         // A post may cause several notifications, but its id can be on a page only once.
         var shown: Set<TupleID> = []
         return groups.map { group in
@@ -123,10 +123,9 @@ struct NotificationPages: PageArea {
                     group, notifications, decisions, relationships, clock, back: back, viewer)
                 return row
             }
-            let (id, _, post) = status.original
             let surroundings = PostSource.Surroundings(
-                parent: post.parent.flatMap { parents[$0.post] }, hidesTopic: true,
-                cause: group.cause(viewer.say), replyURL: Self.adding("reply=\(id)", to: back))
+                parent: status.parentID.flatMap { parents[$0] }, hidesTopic: true,
+                cause: group.cause(viewer.say), replyURL: Self.adding("reply=\(status.originalID)", to: back))
             row.post = postLists.html(of: status, back: back, viewer, in: .notifications, surroundings)
             return row
         }

@@ -111,8 +111,8 @@ extension ShownNotificationGroup {
     fileprivate var peopleCount: Int { group.members.count == 1 ? 1 : Set(group.members.map(\.from)).count }
     /// Deleted users and the moderators of another instance have no profile on this site.
     fileprivate var hasProfiles: Bool { report?.isByFormerUser != true && report?.server == nil }
-    private var isReply: Bool { status?.original.post.parent != nil }
-    private var isMessage: Bool { latest.kind == .mention && status?.original.post.visibility == .direct }
+    private var isReply: Bool { status?.parentID != nil }
+    private var isMessage: Bool { latest.kind == .mention && status?.visibility == .direct }
 
     fileprivate var url: String? {
         status.map { isMessage ? "/messages/post/\($0.id)" : PagePath.status($0) }

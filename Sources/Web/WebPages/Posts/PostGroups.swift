@@ -8,17 +8,16 @@ struct PostGroups {
     struct Entry {
         var status: Status
         var boosters: [Account] = []
-        // These are of the original post. Each call of `Status.original` copies all of it.
+        // These are of the original post.
         let id: TupleID
         let author: AccountName
         let parent: TupleID?
         let isParentGone: Bool
 
         init(_ status: Status) {
-            let (id, account, post) = status.original
             self.status = status
-            self.id = id
-            (author, parent, isParentGone) = (account.name, post.parent?.post, post.isParentGone)
+            id = status.originalID
+            (author, parent, isParentGone) = (status.author.name, status.parentID, status.isParentGone)
         }
     }
 

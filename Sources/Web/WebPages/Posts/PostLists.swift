@@ -40,21 +40,21 @@ struct PostLists: PagePart {
     /// Those of the parent posts whose beginning is shown above their replies.
     /// - Parameter known: posts that were already read for this viewer.
     func excerptedParents(_ ids: [TupleID], known: [Status] = [], _ viewer: Viewer, in filters: PostFilter.Place?)
-        async throws -> [TupleID: PostContent]
+        async throws -> [TupleID: PostSource.Excerpt]
     {
         guard !ids.isEmpty else { return [:] }
         var missing = Set(ids)
         var parents = known.filter { missing.remove($0.id) != nil }
         if !missing.isEmpty { parents += try await timelines.statuses(Array(missing), for: viewer.user?.reader) }
-        var (quoted, mutes) = ([TupleID: PostContent](minimumCapacity: parents.count), [AccountName: Bool]())
+        var (quoted, mutes) = ([TupleID: PostSource.Excerpt](minimumCapacity: parents.count), [AccountName: Bool]())
         for parent in parents {
             // Replies do not quote a post if the reader has a filter for it, or mutes its author.
             if let filters, parent.filter(.hide, in: filters) ?? parent.filter(.warn, in: filters) != nil { continue }
             let author = parent.account.name
             if let user = viewer.user, mutes[author] == nil {
-                mutes[author] = relationships.relationship(of: user.name, to: author).isMuting
+                mutes[author] = relationships.mutes(user.name, author)
             }
-            if mutes[author] != true { quoted[parent.id] = parent.original.post }
+            if mutes[author] != true { quoted[parent.id] = .init(of: parent.original.post, viewer.say) }
         }
         return quoted
     }

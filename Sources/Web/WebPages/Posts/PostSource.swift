@@ -55,13 +55,24 @@ struct PostSource: Equatable, Sendable {
         }
     }
 
+    /// What a reply shows of its parent. The whole post would differ between readers, for example by their likes.
+    struct Excerpt: Equatable, Sendable {
+        let text: String
+        let language: String?
+
+        init(of post: PostContent, _ say: Language) {
+            text = post.excerpt(say)
+            language = post.details.warning.isEmpty ? post.details.language : nil
+        }
+    }
+
     /// What the post's page changes about it. `PostView` explains the fields that it shares.
     struct Surroundings: Equatable, Sendable {
         var boosters: [PostView.Link] = []
         /// Whether the parent post stands above this one.
         var hidesParent = false
         /// Nil if the parent post is not quoted.
-        @Boxed var parent: PostContent?
+        var parent: Excerpt?
         var isBelowParent = false
         var hidesTopic = false
         var isOnGroupPage = false

@@ -388,8 +388,7 @@ package struct PostView: Sendable {
         (notice, cause) = (surroundings.notice, surroundings.cause)
         if mayReply { replyURL = surroundings.replyURL }
         guard let parent = surroundings.parent else { return }
-        parentExcerpt = parent.excerpt(say)
-        parentLanguage = parent.details.warning.isEmpty ? parent.details.language : nil
+        (parentExcerpt, parentLanguage) = (parent.text, parent.language)
     }
 
     /// - Parameter isInline: whether a drawn avatar is a part of the page. The browsers of readers who are signed in

@@ -46,8 +46,10 @@ final class RenderedPosts: Sendable {
             html = HTMLWithGaps(view.html)
             self.source = source
             // Lists show only the beginning of a long post.
-            let posts = [source.status.original.post, source.quoted?.status.original.post, source.surroundings.parent]
-            bytes = html.byteCount + message.markup.utf8.count + posts.reduce(0) { $0 + ($1?.renderedBytes ?? 0) }
+            let posts = [source.status.original.post, source.quoted?.status.original.post]
+            let parent = source.surroundings.parent?.text.utf8.count ?? 0
+            bytes =
+                html.byteCount + message.markup.utf8.count + parent + posts.reduce(0) { $0 + ($1?.renderedBytes ?? 0) }
         }
     }
 

@@ -6,7 +6,7 @@ extension Preferences {
 
     /// A user's own posts always stay, and so do posts without a language.
     func showsOnHome(_ status: Status, to reader: AccountName?) -> Bool {
-        guard status.account.name != reader else { return true }
+        guard hidesBoosts || hidesReplies || !readLanguages.isEmpty, status.account.name != reader else { return true }
         let (_, author, post) = status.original
         if case .boost = status.content {
             if hidesBoosts { return false }

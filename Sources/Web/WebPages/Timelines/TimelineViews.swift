@@ -75,7 +75,7 @@ package struct TimelineViews: PagePart {
     func addActivity(to view: inout TimelineView, _ timeline: Timeline?, _ reader: Reader?) {
         if case .user = timeline { return }
         let count = timeline == nil ? GatewayLimits.recentPostsOnHome : GatewayLimits.recentPosts
-        let activity = timelines.activity(inNewest: count, for: reader)
+        let activity = timelines.activity(inNewest: count, for: reader, withAuthors: timeline == .everyone)
         func entry(_ entry: Activity.Entry, _ path: String?, _ isCurrent: Bool) -> TimelineView.Entry? {
             path.map { .init(name: String(entry.name.prefix(64)), url: $0, count: entry.posts, isCurrent: isCurrent) }
         }
