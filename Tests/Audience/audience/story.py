@@ -211,12 +211,17 @@ class Story:
     def edit(self, old: Post) -> Post:
         """A new name is a new reader, also of the earlier versions. Removing a name or a hashtag changes nothing."""
         added, keeps_text = self.random.sample(ADDRESSEES, self.toss()), self.toss()
-        client, choice = self.client(old.choice.author), replace(old.choice, named=old.choice.named.union(added))
+        client, choice = self.client(old.choice.author), old.choice
+        # A group only limits whom a message names at first. The message is not in it, but may have to stay on the site.
+        leaves_group = choice.visibility == "direct" and bool(choice.topics)
+        if leaves_group:
+            choice = replace(choice, named=choice.named & choice.readers, topics=frozenset())
+        choice = replace(choice, named=choice.named.union(added))
         for version in self.versions(old):
             version.choice, version.expected = choice, version.expected - REMOTE
         post = self.ledger.new_post(choice, self.log)
         post.id, text = old.id, " ".join([post.marker, f"#{OPEN_TOPIC}", *(f"@{name}" for name in added)])
-        with self.step("edit", post, f"with {client.name}: {text!r}" + " + its text" * keeps_text):
+        with self.step("edit", post, f"with {client.name}: {text!r}" + " + its text" * keeps_text, may_narrow=leaves_group):
             client.edit(post.id, text, keeps_text=keeps_text)
         post.expected &= MEMBERS | FOLLOWERS
         return post
