@@ -73,6 +73,7 @@ class Tab:
         for offer in self.page.locator("a:visible, button:visible").filter(has_text=re.compile(r"\bnew(er)? posts?\b")).all():
             box = offer.bounding_box()
             if box and 0 <= box["y"] < self.page.viewport_size["height"]:
-                offer.click()
+                # Playwright's own click would first scroll a sticky button to the middle, and so show other posts.
+                self.page.mouse.click(box["x"] + box["width"] / 2, box["y"] + box["height"] / 2)
                 return True
         return False
