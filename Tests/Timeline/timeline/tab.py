@@ -19,8 +19,8 @@ INSTRUMENTS = """{
     };
   }
 }"""
-REST = """async (patience) => {
-  const end = Date.now() + patience;
+REST = """async (timeout) => {
+  const end = Date.now() + timeout;
   for (let calm = 0, last; calm < 8;) {
     if (Date.now() > end) throw new Error("the page does not come to rest");
     await new Promise(requestAnimationFrame);

@@ -9,7 +9,7 @@ import TupleSpace
 ///
 /// `PostView` gets neither the viewer nor a clock. So equal sources give the same HTML, on which `RenderedPosts` relies.
 struct PostSource: Equatable, Sendable {
-    /// What a post's HTML shows of its reader. It is the same for most members.
+    /// The facts about a reader that change a post's HTML. They are the same for most members.
     struct Reader: Hashable, Sendable {
         private let language: String
         let isSignedIn: Bool
@@ -37,7 +37,7 @@ struct PostSource: Equatable, Sendable {
         func shown(_ emoji: [CustomEmoji]) -> [CustomEmoji] { stopsEmoji ? emoji.map(\.still) : emoji }
     }
 
-    /// What a post's HTML shows of the clock.
+    /// The times that a post's HTML shows.
     struct Times: Equatable, Sendable {
         let written: WallTime
         let age: String
@@ -55,7 +55,7 @@ struct PostSource: Equatable, Sendable {
         }
     }
 
-    /// What a reply shows of its parent. The whole post would differ between readers, for example by their likes.
+    /// The part of a parent that its reply shows. The whole post would differ between readers, for example by their likes.
     struct Excerpt: Equatable, Sendable {
         let text: String
         let language: String?

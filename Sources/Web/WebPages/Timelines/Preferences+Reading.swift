@@ -1,6 +1,6 @@
 import Microblog
 
-/// What a user's preferences leave out of the pages.
+/// A user's preferences hide some posts and notifications on the pages.
 extension Preferences {
     var narrowsHome: Bool { hidesBoosts || hidesReplies || !readLanguages.isEmpty }
 
