@@ -169,8 +169,10 @@ def check_upgrade(authority: Machine, machine: Machine) -> None:
         f"an upgrade of {lasted:.1f} s under load: {result['answers']} requests, {result['failed']} failed, "
         f"the longest took {result['longest']:.1f} s"
     )
-    if result["failed"] or lasted > 60:
+    if result["failed"]:
         sys.exit(f"requests failed during an upgrade: {result['failures']}")
+    if lasted > 60:
+        sys.exit(f"the upgrade of {machine.name} took more than 60 s")
 
 
 def check_removal(machine: Machine) -> None:

@@ -125,7 +125,8 @@ def package_jobs() -> list[Job]:
         jobs.append(build(suite, f"python3 packaging/prepare.py {suite}", requires=(ROOT,)))
         job = check(suite, f"check_package.py {DEB} {suite}", "build/deb", f"build/{suite}", kind=Kind.REAL)
         jobs.append(replace(job, covers=("packaging/check_first_steps.py",)))
-    jobs += [check(name, f"check_{name}.py {DEB}", *machines) for name in ("setup", "start", "repair", "nat")]
+    jobs += [check(name, f"check_{name}.py {DEB}", *machines) for name in ("start", "repair", "nat")]
+    jobs.append(check("setup", f"check_setup.py {DEB}", *machines, is_timed=True))
     jobs += [check(f"failover/{way}", f"check_failover.py {DEB} {way}", *machines, is_timed=True) for way in ("dns", "floating", "ipv6")]
     jobs += [check(f"orchestration/{part}", f"check_orchestration.py {PROGRAM} {part}", *RELEASE) for part in ("compose", "kubernetes")]
     jobs += [check(f"podman/{part}", f"check_containers.py {DEB} {part}", "build/image") for part in ("container", "compose", "kubernetes")]
