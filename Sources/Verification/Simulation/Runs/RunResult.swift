@@ -110,8 +110,8 @@ package struct SimulationFailure: Error, Sendable, CustomStringConvertible {
             "  faults allowed: \(options.allowedFaults.description); fault phase of \(options.faultMilliseconds) ms",
             "  replay: starling simulate --seed \(seed)\(options.arguments) --trace 200",
             "  watch: starling simulate --seed \(seed)\(options.arguments) --html run.html",
-            "  fault schedule:",
         ]
+        if !schedule.isEmpty { lines.append("  fault schedule:") }
         lines += schedule.map { "    " + $0 }
         if !trace.isEmpty { lines.append("  last steps:") }
         lines += trace.map { "    " + $0 }
