@@ -46,9 +46,13 @@ def report(way: str, calls: list[Call]) -> None:
     print(f"{way}: new connections of curl are normal after {max(failed):.1f} s; later ones took at most {max(later):.1f} s")
 
 
+def open_site(machine: Machine) -> None:
+    """The site serves visitors only once it has an admin."""
+    machine.run("echo 'correct horse battery' | starling admin user create ada --role admin")
+
+
 def check_silence(way: str, internet: Internet, silent: Machine, others: list[Machine]) -> None:
-    # The site serves visitors only once it has an admin.
-    silent.run("echo 'correct horse battery' | starling admin user create ada --role admin")
+    open_site(silent)
     before = common_serial(internet.machine, [silent, *others])
     report(way, internet.visit_without(silent))
     wait_for_renewal(internet.machine, others, before)
@@ -280,6 +284,7 @@ def check_ipv6(internet: Internet, a: Machine, b: Machine, c: Machine, _: Machin
         expect(machine, line, "IPv4 for all servers or IPv6 for all", code=2)
         machine.run(f"{line} --address {addresses[machine]}")
     enter_records(internet, a)
+    open_site(a)
     silence(c)
     internet.expect(f"{NAME} AAAA", {addresses[a], addresses[b]})
     reconnect(c)
