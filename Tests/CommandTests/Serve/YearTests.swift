@@ -37,6 +37,9 @@ import Waiting
         site.address = "http://new.example"
         for day in [112, 140, 168] { try await site.skip(to: day) }
         try await site.expectRedirection(of: post)
+        // Every stay since the upgrade has left one.
+        let firstBackups = site.backups
+        #expect(firstBackups.count == Self.days.count { (28...168).contains($0) }, "\(firstBackups)")
 
         feed = try await site.feed()
         try await site.suspend("bob")
@@ -59,8 +62,8 @@ import Waiting
         }
         try await site.expectPicture(picture)
         try await site.expectRedirection(of: post)
-        // Every stay since the upgrade has left one.
-        #expect(site.backups.count == Self.days.count - 1, "\(site.backups)")
+        // The last seven are kept, so those from before the restore have gone, too.
+        #expect(site.backups.count == 7 && Set(site.backups).isDisjoint(with: firstBackups), "\(site.backups)")
         for backup in site.backups { try await site.run(["operator", "snapshot", "inspect", "backups/\(backup)"]) }
     }
 }
