@@ -29,6 +29,18 @@ struct FailureTupleTests {
         #expect(test.kinds.count == 6 && test.machine.tupleCount == 2)
     }
 
+    @Test("are not written if a later policy forbids them, and the server learns of that")
+    func forbiddenMeanwhile() {
+        var test = TestMachine()
+        let ann = test.know("ann")
+        let left = [FailureTuple(Tuple("bob"), to: "s"), FailureTuple(Tuple("ann"), to: "s")]
+        #expect(test.send(.leave(left), as: ann) == .done)
+        test.setPolicy(Policy(write: Rule([[.fieldIsCaller(0)]])))
+        expire(&test, 1)
+        #expect(test.harness.events().map(\.tuple.tuple) == [Tuple("ann")])
+        #expect(test.harness.applied.refusedLastWills == ["s"])
+    }
+
     @Test("have leases, which begin when they are written")
     func leases() {
         var test = TestMachine()

@@ -31,7 +31,7 @@ extension ModelRun {
         nextSequence[session] = sequence + 1
         if chance.chance(10) { nextSequence[session] = sequence + 3 }
         if chance.chance(10), sequence > 3 { sequence -= 2 }
-        let command = (header(session, sequence), operation(before: sequence))
+        let command = (header(session, sequence), restriction(by: session) ?? operation(before: sequence))
         issued[session, default: []].append(command)
         if (issued[session]?.count ?? 0) > 30 { issued[session]?.removeFirst() }
         return command
@@ -121,6 +121,13 @@ extension ModelRun {
                     FailureTuple(tuple(), to: space(), lease: chance.chance(20) ? .none : .forever)
                 })
         }
+    }
+
+    /// Now and then the operator restricts writes while a session has a last will. Other commands seldom do that before the session dies.
+    mutating func restriction(by session: UInt64) -> TupleSpace.Operation? {
+        guard caller(session) == "!", model.sessions.values.contains(where: { $0.lastWill != nil }), chance.chance(2)
+        else { return nil }
+        return .setPolicy(space: space(), Policy(write: Rule([[condition()]])))
     }
 
     mutating func policy() -> Policy {
@@ -235,7 +242,7 @@ extension ModelRun {
     mutating func appearance() -> Transaction.Appearance {
         let milliseconds = UInt64(chance.below(3_000))
         return chance.chance(50)
-            ? .after(milliseconds: milliseconds) : .at(milliseconds: model.wallStamp + milliseconds - 500)
+            ? .after(milliseconds: milliseconds) : .at(milliseconds: max(model.wallStamp, 500) + milliseconds - 500)
     }
 
     mutating func anyTuple() -> TupleID {
