@@ -160,7 +160,7 @@ def check_upgrade(authority: Machine, machine: Machine) -> None:
         # Its first line says that the requests have begun.
         load.stdout.readline()
     began = time.monotonic()
-    machine.run("dpkg -i /root/starling_*.deb")
+    upgrade = machine.run("dpkg -i /root/starling_*.deb 2>&1")
     lasted = time.monotonic() - began
     (authority.root / f"{machine.name}-is-upgraded").touch()
     said, _ = load.communicate()
@@ -172,7 +172,7 @@ def check_upgrade(authority: Machine, machine: Machine) -> None:
     if result["failed"]:
         sys.exit(f"requests failed during an upgrade: {result['failures']}")
     if lasted > 60:
-        sys.exit(f"the upgrade of {machine.name} took more than 60 s")
+        sys.exit(f"the upgrade of {machine.name} took more than 60 s:\n{upgrade}")
 
 
 def check_removal(machine: Machine) -> None:
