@@ -10,7 +10,7 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
-from machines import Machine, start_machines
+from machines import Machine, expect, start_machines
 
 MANUAL = Path("docs/administration/install.md")
 
@@ -36,6 +36,15 @@ def check_changed_address(machine: Machine) -> None:
     if "thread priority" in log:
         sys.exit(f"the log has a message of Swift's runtime that means nothing:\n{log}")
     print("a changed address takes effect with a restart")
+
+
+def check_slow_stop(machine: Machine) -> None:
+    set_up(machine)
+    folder = "/etc/systemd/system/starling@a.service.d"
+    machine.run(f"mkdir -p {folder} && printf '[Service]\\nExecStop=/bin/sleep 2\\n' > {folder}/slow.conf && systemctl daemon-reload")
+    if "server a runs" in (said := expect(machine, "starling operator restart", "server a is stopping")):
+        sys.exit(f"a restart says that the stopping server runs:\n{said}")
+    print("a restart says that it waits for the stop")
 
 
 def check_without_version6(machine: Machine) -> None:
@@ -85,8 +94,8 @@ def check_up(machine: Machine) -> None:
 
 
 def main() -> None:
-    checks: list[Callable[[Machine], None]] = [check_changed_address, check_without_version6, check_missing_disk, check_up]
-    for check, machine in zip(checks, start_machines(Path(sys.argv[1]), m1=1, m2=2, m3=3, m4=4), strict=True):
+    checks: list[Callable[[Machine], None]] = [check_changed_address, check_slow_stop, check_without_version6, check_missing_disk, check_up]
+    for check, machine in zip(checks, start_machines(Path(sys.argv[1]), m1=1, m2=2, m3=3, m4=4, m5=5), strict=True):
         machine.run("dpkg -i /root/starling_check.deb")
         check(machine)
 

@@ -73,7 +73,9 @@ struct Service: ServerService {
                     .failed,
                     "server \(name) does not serve after five minutes: see `sudo journalctl -u starling@\(name)`")
             }
-            let status = state["StatusText"] ?? ""
+            // Until the stop is over, the status text says that the server runs.
+            let isStopping = state["ActiveState"] == "deactivating"
+            let status = isStopping ? "server \(name) is stopping" : state["StatusText"] ?? ""
             if !status.isEmpty, status != said { Terminal.progress("  \(status)\n") }
             said = status
             // `systemctl` cannot wait for a change of the unit's status text.
