@@ -25,6 +25,7 @@ from . import (
     unfinished,
     upgrade,
     upgrade_on_disk,
+    upgrade_with_workers,
 )
 from .ordered import Ordered
 from .runner import Check, Runner
@@ -163,6 +164,7 @@ def upgrade_check(path, old):
         programs = program_in(folder, path, "new"), program_in(folder, old, "old")
         yield from upgrade.check(*programs, folder)
         yield from upgrade_on_disk.check(*programs, f"{folder}/on-disk")
+        yield from upgrade_with_workers.check(*programs, f"{folder}/workers")
 
     return Check(f"Servers of {old} are replaced one by one, and nothing is lost, doubled or refused", "rolling upgrade", check)
 

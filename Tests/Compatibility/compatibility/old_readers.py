@@ -10,7 +10,8 @@ from servers.browser import Refused
 from servers.person import PASSWORD, Person
 
 from .comparison import Difference, differences
-from .upgrade_on_disk import STATUSES, release
+from .replacement import release
+from .upgrade_on_disk import STATUSES
 
 # Insiders are in the groups and in the private topic. The friend is both an insider and a follower.
 NAMES = ("author", "follower", "insider", "friend", "named", "stranger")

@@ -5,20 +5,15 @@ import threading
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 
-from servers import PATIENCE, Failed, wait_until
+from servers import Failed, wait_until
 
-from . import old_posts
+from . import old_posts, replacement
 from .cluster import Cluster
 from .comparison import Difference, differences
 from .upgrade import PASSWORD, make_account
 
 OLD_POSTS = 500
 STATUSES = "/api/v1/statuses"
-
-
-def release(program):
-    """Such as (0, 3, 0)."""
-    return tuple(map(int, program.must("version").split()[1].split(".")))
 
 
 class Apps:
@@ -85,24 +80,15 @@ def fill(cluster, apps):
 
 
 def replace(cluster, apps, name, program):
-    flags = cluster.connection(operator=True)
-    other = next(other for other in cluster.names if other != name)
-    # Raft abandons a transfer that takes longer than an election timeout.
-    wait_until(lambda: program.run("cluster", "transfer", other, *flags).returncode == 0, f"{other} leads")
-    program.must("cluster", "may-stop", name, "--wait", str(PATIENCE), *cluster.connection())
+    replacement.prepare(cluster, name, program)
     apps.away = name
-    # A clean stop of 0.3.0 can delete its tuple file.
-    stop = cluster.kill if release(cluster.servers[name].program) == (0, 3, 0) else cluster.stop
-    stop(name)
-    cluster.servers[name].program = program
-    cluster.start(name)
-    cluster.wait(name)
+    replacement.restart(cluster, name, program)
     apps.away = None
 
 
 def check(program, old, folder):
     """Yields what was refused, lost or doubled. Releases before 0.3.0 have no posts on disk."""
-    if release(old) < (0, 3, 0):
+    if replacement.release(old) < (0, 3, 0):
         return
     with Cluster(folder, old) as cluster, ThreadPoolExecutor() as pool:
         cluster.run()
