@@ -109,7 +109,7 @@ class Community(Federating):
         self.form(f"/api/v1/accounts/{self.account('dan')}/follow", "gus")
         kept, deleted = (self.post("dan", status=f"{word} words #market") for word in ("loud", "rude"))
         hidden = self.post("eve", status="an advert #market")
-        self.must("DELETE", f"/api/v1/statuses/{deleted['id']}", who="cleo")
+        self.delete_as_moderator("cleo", deleted)
         self.operator("user", "warn", "dan", "--rule", "1", "--reason", "Please stay polite.")
         self.operator("user", "limit", "dan", "--days", "3", "--reason", "Too loud.")
         self.operator("user", "note", "dan", "Apologized by phone.")

@@ -65,6 +65,10 @@ class Filling:
         """Notes a question for later releases."""
         self.questions.append({"name": name, "method": method, "path": path, **more})
 
+    def delete_as_moderator(self, who, post):
+        """Only the pages let a moderator delete another person's post."""
+        signed_in(self.cluster, who, f"/posts/{post['id']}").submit(f"/moderation/posts/{post['id']}/delete")
+
     # The tuplespace, while there are no accounts.
 
     def tuples(self):

@@ -216,7 +216,7 @@ class Personal:
         """A suspended account, a post that a moderator deleted, and the site's rules."""
         self.filling.person("fay", "user")
         bad, worse = (self.filling.post("fay", status=f"{word} news") for word in ("bad", "worse"))
-        self.must("DELETE", f"/api/v1/statuses/{worse['id']}", who="cleo")
+        self.filling.delete_as_moderator("cleo", worse)
         fay = self.must("GET", "/api/v1/accounts/verify_credentials", who="fay")["id"]
         self.operator("user", "disable", "fay")
         self.operator("site", "--name", "Elm Street", "--description", "For neighbours", "--rule", "Be kind.", "--rule", "No adverts.")
