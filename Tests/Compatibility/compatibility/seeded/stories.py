@@ -1,5 +1,6 @@
 """Fixed series of commands, for the states and refusals that random ones seldom reach."""
 
+import random
 from collections.abc import Callable
 
 from .operations import EVERYBODY, GUARDS, HOUR, NOBODY, PATTERNS, Operation, exactly, token_digest, unguarded, write_step
@@ -178,7 +179,8 @@ def debt(open: Opener) -> None:
     operator.send(write("texts", "b" * 30_000))
     for pattern in PATTERNS:
         searcher.send(take("texts", regex(pattern)))
-    operator.send(write("texts", "ab" * 300_000))
+    # From level 12 on, a search pays for each new state of its automaton, and only an irregular text has many.
+    operator.send(write("texts", "".join(random.Random(0).choices("ab", k=60_000)) * 10))
     search = take("texts", regex(SLOW_PATTERN))
     result = Operation("transaction with write", u8(15) + unguarded(write_step("results", fields("r" * 40_000))))
     debtor.send(search)
