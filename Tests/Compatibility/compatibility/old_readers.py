@@ -18,6 +18,8 @@ NAMES = ("author", "follower", "insider", "friend", "named", "stranger")
 INSIDERS = ("insider", "friend", "named")
 TOPIC, GROUPS = "#staff", ("!choir", "!garden", "!everybody")
 VISIBILITIES = ("public", "unlisted", "private", "direct")
+# Releases since 0.5.0 refuse these posts.
+FOLLOWERS_IN_OPEN_GROUPS = ("private in !garden", "private in !everybody")
 OPTIONS = ("--no-request-limits", "--password-rounds", "10")
 
 
@@ -48,8 +50,11 @@ class Site:
 
     def add_posts(self) -> None:
         places = ("anywhere", "members", TOPIC, *GROUPS * self.has_groups)
+        refused = FOLLOWERS_IN_OPEN_GROUPS if release(self.cluster.program) >= (0, 5, 0) else ()
         for days, (place, visibility) in enumerate(product(places, VISIBILITIES), 2):
             name = f"{visibility} in {place}"
+            if name in refused:
+                continue
             post = {"status": f"@named {name}", "visibility": visibility, "local_only": place == "members"}
             self.posts[name] = self.author.api("POST", STATUSES, **post)["id"]
             time = (datetime.now(UTC) + timedelta(days)).isoformat(timespec="seconds")
