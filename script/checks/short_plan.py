@@ -7,7 +7,7 @@ import swift_tests
 from builds import BUILT, PROGRAM
 from job import Job, Kind
 
-LAST_RELEASE = "54ea7d5a"
+LAST_RELEASE = "d852b4b5"
 # script/verify goes on with the seeds after these.
 SEEDS = 100
 STARLING = ("build/starling",)

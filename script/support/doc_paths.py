@@ -20,7 +20,9 @@ LINK = re.compile(r"\]\(([\w./+-]+)[#)]")
 ARCHITECTURE = Path("ARCHITECTURE.md")
 SOURCES = {".swift", ".py", ".h", ".c", ".go", ".json", ".yaml", ".service", ""}
 # These stay as the releases said them.
-RECORDED = tuple(f"Tests/Compatibility/{name}/" for name in ("dc5fc9c", "aa2d04d7", "fd16677a", "13764c83", "8c4b1786", "54ea7d5a", "data"))
+RECORDED = tuple(
+    f"Tests/Compatibility/{name}/" for name in ("dc5fc9c", "aa2d04d7", "fd16677a", "13764c83", "8c4b1786", "54ea7d5a", "d852b4b5", "data")
+)
 
 
 def is_there(path: str) -> bool:

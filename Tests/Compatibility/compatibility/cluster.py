@@ -6,6 +6,7 @@ import json
 import servers
 from servers import Failed, wait_until
 from servers.browser import Browser
+from servers.cluster import NAMES
 from servers.instances import HOST
 
 # Seconds for a response, on a busy machine.
@@ -15,8 +16,8 @@ ANSWERING = 60
 class Cluster(servers.Cluster):
     """The folder has `plan/` and a data directory for each server, as `starling demo` has it."""
 
-    def __init__(self, folder, program, port=None):
-        super().__init__(program, folder, port=port)
+    def __init__(self, folder, program, port=None, names=NAMES):
+        super().__init__(program, folder, names, port=port)
         self.http = {name: f"{server.host}:{server.web_port}" for name, server in self.servers.items()}
         self.clients = ",".join(f"{server.host}:{server.client_port}" for server in self.servers.values())
 

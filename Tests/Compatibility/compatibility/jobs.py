@@ -67,13 +67,20 @@ class Queues(Filling):
                 self.must("DELETE", f"/v1/sessions/{self.take(queue, concurrency=concurrency)['session']}")
         return notes
 
-    def chains(self) -> None:
-        """One has failed in its second queue, one waits there, and one has not begun."""
-        for job in ("failed chain", "begun chain", "new chain"):
-            self.verb("resize", "add", job=job, then=["upload", "notify"])
+    def stopping(self) -> str:
+        """A job with one attempt, whose worker has reported its stop. Returns the worker's session."""
+        self.add("deployed", "interrupted", attempts=1)
+        session = self.take("deployed")["session"]
+        self.verb("deployed", "stopping", worker="a worker of deployed")
+        return session
+
+    def chains(self) -> list[str]:
+        """One has failed in its second queue, one waits there, and one has not begun. Returns their ids."""
+        ids = [self.add("resize", job, then=["upload", "notify"]) for job in ("failed chain", "begun chain", "new chain")]
         for _ in range(2):
             self.finish("resize", self.take("resize"))
         self.verb("upload", "fail", ticket=self.take("upload")["ticket"], error="no room", permanent=True)
+        return ids
 
     def schedules(self) -> None:
         """Both are yearly. The first becomes due while the cluster is down."""
@@ -98,8 +105,7 @@ def fill(cluster: Cluster) -> tuple[Filling, Document]:
     """Returns the questions, and the notes that `resume` needs. One server has the data in a snapshot, and the others in their logs."""
     queues = Queues(cluster)
     queues.waiting()
-    notes = queues.begun()
-    queues.chains()
+    notes = queues.begun() | {"stopping": queues.stopping(), "chains": queues.chains()}
     queues.schedules()
     for queue in QUEUES:
         queues.ask(f"the counts of {queue}", "POST", f"/v1/queues/{queue}/counts", body={})
@@ -126,4 +132,9 @@ def resume(cluster: Cluster, notes: Document) -> Document:
     for queue in ("later", "reports"):
         hidden = queues.must("POST", f"/v1/spaces/{queue}%20jobs/hidden", {})["tuples"]
         found[f"days until the hidden tuples of {queue} appear"] = sorted(round(each["until"] / DAY) for each in hidden)
+    # Releases before 0.5.0 had no verb `stopping`, and a chain's id did not follow its steps.
+    if "stopping" in notes:
+        queues.must("DELETE", f"/v1/sessions/{notes['stopping']}")
+        found["the job of a stopped worker"] = queues.work("deployed")
+        found["the results by the chains' ids"] = [queues.verb("resize", "state", id=id)["result"] for id in notes["chains"]]
     return found

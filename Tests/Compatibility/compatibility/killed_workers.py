@@ -15,11 +15,11 @@ from . import job_journal, packages, recorded
 from .cluster import Cluster
 from .comparison import Difference
 
-RELEASES = {"0.2.0": "13764c83", "0.3.0": "8c4b1786", "0.4.0": "54ea7d5a"}
+RELEASES = {"0.2.0": "13764c83", "0.3.0": "8c4b1786", "0.4.0": "54ea7d5a", "0.5.0": "d852b4b5"}
 TODAY = "today"
 PROGRAMS = {"python": (sys.executable, "killed_worker.py"), "javascript": ("node", "killed_worker.mjs")}
 # Each release inherits jobs from today's workers, and leaves jobs to them.
-RELAY = ("0.2.0", TODAY, "0.3.0", TODAY, "0.4.0", TODAY, "0.2.0")
+RELAY = ("0.2.0", TODAY, "0.3.0", TODAY, "0.4.0", TODAY, "0.5.0", TODAY, "0.2.0")
 
 
 class Worker(NamedTuple):

@@ -35,14 +35,19 @@ def status(cluster: Cluster) -> Document:
     return json.loads(admin(cluster, "mail", "status", "--json"))
 
 
-def fill(cluster: Cluster, server: MailServer) -> None:
-    """Leaves a mail with a password link in the queue."""
+def turn_on(cluster: Cluster, server: MailServer) -> None:
+    """Names the mail server, and lets the users confirm their addresses."""
     admin(cluster, "mail", "set", *server.options, given=MAIL_PASSWORD + "\n")
     for name, address in ADDRESSES.items():
         browser = signed_in(cluster, name, "/account/email")
         browser.submit("/account/email", address=address, password=PASSWORD.format(name))
         browser.open(link(server, name, "/account/email/confirm"))
         browser.submit("/account/email/confirm")
+
+
+def fill(cluster: Cluster, server: MailServer) -> None:
+    """Leaves a mail with a password link in the queue."""
+    turn_on(cluster, server)
     until("the site has recorded the sent mails", lambda: not status(cluster)["waiting"])
     server.is_busy = True
     cluster.browser().post("/forgot-password", name="fay")

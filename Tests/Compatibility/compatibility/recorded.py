@@ -59,12 +59,13 @@ def read_lines(path):
 
 
 def pack(path, folder, parts):
-    """Packs files and folders of a folder into a file below this one: all but logs, which name places of this machine, and locks."""
+    """Packs files and folders of a folder into a file below this one: all but locks, and output that names places of this machine."""
 
     def kept(entry):
         entry.uid = entry.gid = 0
         entry.uname = entry.gname = ""
-        return None if entry.name.endswith((".log", "/lock")) else entry
+        is_output = entry.name.endswith(".log") and "/copied-log/" not in entry.name
+        return None if is_output or entry.name.endswith("/lock") else entry
 
     file = HERE / path
     file.parent.mkdir(parents=True, exist_ok=True)

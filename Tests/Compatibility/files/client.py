@@ -146,6 +146,7 @@ def options(client):
     say("the result of a chain", client.queue(chain[-1]).result(id))
     say("wait for a chain", [client.queue("python first").wait(id, 30), client.queue("python first").state(id).queue])
     say("a grace", client.queue("python first").work(str.upper, timeout=0, grace=20))
+    fails("wait for no job", client.queue("python first").wait, 7)
 
 
 def failures(client):
@@ -154,6 +155,7 @@ def failures(client):
     id = queue.add("tea", priority="high")
     say("fail", [queue.fail(queue.take(timeout=30), "no water", attempts=2) for _ in range(2)])
     say("failed", [[failed.id == id, failed.job, failed.error] for failed in queue.failed()])
+    fails("wait for a failed job", queue.wait, id)
     again = queue.retry(id)
     say("retry", [again > id, queue.retry(id), queue.take(timeout=5).fields[:3]])
     queue = client.queue("python late")
