@@ -77,8 +77,8 @@ public enum FeatureLevels {
     /// A schedule's next run is restored if it is lost, and follows the rules of its time zone.
     public static let scheduleRepair: UInt32 = 12
 
-    /// The highest level that any feature needs.
-    public static let highest: UInt32 = 12
+    /// The highest level that any feature needs, including those of the microblog.
+    public static let highest: UInt32 = 13
 
     /// - Parameter command: a command with its header, as it is sent to the leader. It may be malformed.
     /// - Returns: 0 for commands that the first release supports. A new cluster takes these, too, although it begins at level 1.

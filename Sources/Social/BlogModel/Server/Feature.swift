@@ -18,6 +18,7 @@ package enum Feature: Sendable {
     case answersDuringEvents, copiedLog, calendarAddresses, pdfAttachments, weeklyEvents
     case announcedPosts, eventCorrections, eventNews, groupLinks, newsMail, ownersOfPosts, postsToAllMembers,
         unconfirmedMembers
+    case eventsOfGroups, newsForListeners
 
     package var level: UInt32 {
         switch self {
@@ -39,6 +40,7 @@ package enum Feature: Sendable {
         case .announcedPosts, .eventCorrections, .eventNews, .groupLinks, .newsMail, .ownersOfPosts, .postsToAllMembers,
             .unconfirmedMembers:
             12
+        case .eventsOfGroups, .newsForListeners: 13
         }
     }
 
