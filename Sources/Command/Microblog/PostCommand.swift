@@ -103,7 +103,7 @@ struct PostCommand: AsyncParsableCommand {
                 "/api/v1/accounts/lookup", [("acct", word.name)])
             if person == nil { return true }
         }
-        let keys = Set(words.filter(\.isExplicit).map(\.key))
+        let keys = Set(words.filter(\.needsGroup).map(\.key))
         guard !keys.isEmpty else { return false }
         // Only the pages know the open groups that the author has not joined. A program's token does not work there.
         let known = (try? await WebClient.find(connection, nil, token: token).groups()) ?? []

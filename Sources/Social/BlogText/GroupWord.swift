@@ -1,5 +1,19 @@
 /// A word by which a text may name a group, such as `!book-club`.
+///
+/// Only an exact `!name` and the first word can choose a group. Any other word is ordinary text, and at most casts doubt on
+/// the post's audience.
 package struct GroupWord: Sendable {
+    package enum Form: Sendable {
+        /// `!choir` as a word of its own, or `! choir` first.
+        case exact
+        /// `@choir` first.
+        case firstMention
+        /// A name with the wrong sign or in the wrong place: a later `@choir`, or `🎉!choir`.
+        case misplaced
+        /// A phone may have moved the space, but it is also ordinary writing: `seven! Choir` or `bored @ work` at the end.
+        case ordinary
+    }
+
     private typealias Scalars = Substring.UnicodeScalarView
     private static let nameScalars = 60
     /// Leaves room for a suffix, and for accents that are scalars of their own.
@@ -12,9 +26,13 @@ package struct GroupWord: Sendable {
     /// Whether the sign is `@`, so that a person of this name comes first.
     package let isMention: Bool
     package let isFirst: Bool
-    /// Whether it has the form of a name. Other words, as in `at seven! Choir`, are text unless a group has that name.
-    package let isExplicit: Bool
+    package let form: Form
 
+    /// Whether the word puts a post into the group of that name.
+    package var chooses: Bool { form == .exact || form == .firstMention }
+    /// Whether the word must be a group's name, because it may be a misspelt one. `!482` is a number.
+    package var needsGroup: Bool { form == .exact && name.unicodeScalars.contains(where: \.properties.isAlphabetic) }
+    package var sign: String { isMention ? "@" : "!" }
     package var key: String { Self.key(name) }
 
     /// The short name for a title.
@@ -53,30 +71,53 @@ package struct GroupWord: Sendable {
         guard mayBe(in: text) || MessagePart.mayHaveNames(text) || text.utf8.contains(0xEF) else { return [] }
         var rest = text[...].unicodeScalars
         guard let first = rest.firstIndex(where: isLetter), let end = rest.lastIndex(where: isLetter) else { return [] }
-        var (found, last, hasDot, isLink): ([GroupWord], Unicode.Scalar, Bool, Bool) = ([], " ", false, false)
+        var (found, before) = ([GroupWord](), Before())
         while let scalar = rest.first {
-            if scalar == "`", !isLetter(last) {
-                (rest, last) = (rest[MessagePart.endOfCode(Substring(rest))...], scalar)
+            if scalar == "`", !isLetter(before.last) {
+                rest = rest[MessagePart.endOfCode(Substring(rest))...]
+                before.add(scalar)
                 continue
             }
             if isExclamation(scalar) || scalar == "@" || scalar == "\u{FF20}",
-                let word = GroupWord(rest, after: last, isInLink: isLink, letters: first...end)
+                let word = GroupWord(rest, after: before, letters: first...end)
             {
                 found.append(word)
             }
-            if scalar.properties.isWhitespace { (hasDot, isLink) = (false, false) }
-            hasDot = hasDot || scalar == "." || scalar == ":"
-            isLink = isLink || hasDot && scalar == "/"
-            if !isIgnored(scalar) { last = scalar }
+            before.add(scalar)
             rest = rest.dropFirst()
         }
         return found
     }
 
+    /// What stands before a sign.
+    private struct Before {
+        private(set) var last: Unicode.Scalar = " "
+        /// Whether only brackets, quotation marks or markup have come since the last space.
+        private(set) var beginsWord = true
+        /// The same since the start of the text.
+        private(set) var beginsText = true
+        private(set) var isInLink = false
+        private var hasDot = false
+
+        mutating func add(_ scalar: Unicode.Scalar) {
+            guard !isIgnored(scalar) else { return }
+            last = scalar
+            if scalar.properties.isWhitespace { return (beginsWord, hasDot, isInLink) = (true, false, false) }
+            if beginsWord, !Self.opensWord(scalar) { (beginsWord, beginsText) = (false, false) }
+            hasDot = hasDot || scalar == "." || scalar == ":"
+            isInLink = isInLink || hasDot && scalar == "/"
+        }
+
+        private static func opensWord(_ scalar: Unicode.Scalar) -> Bool {
+            if scalar.isASCII { return "*_~>([{\"'".utf8.contains(UInt8(scalar.value)) }
+            return [.openPunctuation, .initialPunctuation].contains(scalar.properties.generalCategory)
+        }
+    }
+
     /// - Parameters:
     ///   - text: begins with the sign.
     ///   - letters: the first and the last letter of the whole text.
-    private init?(_ text: Scalars, after last: Unicode.Scalar, isInLink: Bool, letters: ClosedRange<String.Index>) {
+    private init?(_ text: Scalars, after before: Before, letters: ClosedRange<String.Index>) {
         let ahead = text.dropFirst().drop { $0.properties.generalCategory == .spaceSeparator || Self.isIgnored($0) }
         guard ahead.first.map(Self.isLetter) == true else { return nil }
         let isApart = text[..<ahead.startIndex].contains(where: \.properties.isWhitespace)
@@ -90,15 +131,18 @@ package struct GroupWord: Sendable {
         let goesOn =
             behind.first == "@"
             || isMention && behind.first == "." && behind.dropFirst().first.map(Self.isLetter) == true
-        // Phone keyboards move the space.
-        let endsSentence = last == "?" || Self.isExclamation(last)
-        let isInPlace =
-            word.endIndex > letters.upperBound || !endsSentence && (isFirst || !isApart && !Self.isLetter(last))
-        guard !goesOn, isInPlace, isApart || !isInLink && !"`/#=".unicodeScalars.contains(last) else { return nil }
-        let beginsWord =
-            last.properties.isWhitespace || ".,*_~([>“‘„«".unicodeScalars.contains(last)
-            || last.properties.isEmojiPresentation
-        isExplicit = !isMention && (isApart ? isFirst && beginsWord : isFirst && !endsSentence || beginsWord)
+        guard !goesOn, isApart || !before.isInLink && !"`/#=".unicodeScalars.contains(before.last) else { return nil }
+        let isAttached =
+            !isApart && !Self.isLetter(before.last) && before.last != "?" && !Self.isExclamation(before.last)
+        if !isMention, isApart ? before.beginsText : before.beginsWord {
+            form = .exact
+        } else if isAttached {
+            form = before.beginsText ? .firstMention : .misplaced
+        } else if isFirst || word.endIndex > letters.upperBound {
+            form = .ordinary
+        } else {
+            return nil
+        }
         name = String(String.UnicodeScalarView(word.filter { !Self.isIgnored($0) }))
         range = text.startIndex..<word.endIndex
     }

@@ -12,7 +12,9 @@ from .story import Story
 from .texts import WRITABLE_TOPICS, Writing
 
 GROUP = "!book-club"
-FRAMES = ("!{name} {text}", "! {name} {text}", "{text}!{name}", "{text}! {name}", "{text} ! {name}", "@{name} {text}", "{text} @{name}")
+FRAMES = ("!{name} {text}", "! {name} {text}", "@{name} {text}", "{text} !{name}", "{text} (!{name}) please")
+# A phone has moved the space, or the sign is wrong. These choose no group, and must not be published either.
+MISPLACED = ("{}!book-club", "{}! Book-club", "{} ! book-club", "{} @book-club", "{} 🎶!book-club please")
 MISSPELT = ("!bok-club {}", "! bookclb {}", "{} !buk-klub", "{} !book and", "!book-club-news {}")
 ONLY_TEXT = "{} `!book-club` !book-club@b.example https://b.example/s!book-club Hello! Board games tonight"
 
@@ -27,7 +29,7 @@ def by_name(frame: str, story: Story) -> None:
 
 
 def misspelt(story: Story) -> None:
-    for frame in MISSPELT:
+    for frame in MISSPELT + MISPLACED:
         text = frame.format(story.draw(GROUP)[0].marker)
         with story.refusal(f"an app posts {text!r}"):
             App(story.people[AUTHOR]).send(status=text, visibility="public")

@@ -11,7 +11,7 @@ from servers import BROKEN, Cluster, Failed, Program, finish
 from servers.instances import Instances
 from servers.person import Person
 
-from . import addressing, events, files, imports, readers, round_trips
+from . import addressing, events, everyday, files, imports, readers, round_trips
 from .community import Community
 from .ledger import Ledger, Post
 from .model import AUTHOR, FOLLOWER, MEMBERS, REMOTE, TOPIC_READER
@@ -52,7 +52,7 @@ def tell_stories(new_story: Callable[[], Story]) -> None:
             tell(audience, Story.write, Story.reply, Story.redraft)
     for audience in UNUSUAL_AUDIENCES:
         tell(audience, Story.write, Story.redraft, is_unusual=True)
-    for tell_fixed in (*round_trips.STORIES, *events.STORIES, *files.STORIES, *addressing.STORIES):
+    for tell_fixed in (*round_trips.STORIES, *events.STORIES, *files.STORIES, *everyday.STORIES, *addressing.STORIES):
         with suppress(Ended):
             tell_fixed(new_story())
 

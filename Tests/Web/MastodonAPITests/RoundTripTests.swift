@@ -22,7 +22,7 @@ struct RoundTripTests {
             let topic = try #require(try await app.json("POST", "starling/groups", ["title": "Choir"])["topic"])
             let first = JSON.string(try await app.say("!choir first"))
             let kinds: [(String, JSON)] = [
-                ("word", [:]), ("word", ["topic": "tea"]), ("!choir word", [:]), ("word! Choir", [:]),
+                ("word", [:]), ("word", ["topic": "tea"]), ("!choir word", [:]), ("word !choir", [:]),
                 ("word" + String(repeating: "s", count: 496), ["topic": topic]), ("word", ["local_only": true]),
                 ("word", ["local_only": true, "visibility": "private"]), ("@bob word", ["visibility": "direct"]),
                 ("word", ["quoted_status_id": first]), ("word", ["in_reply_to_id": first]),

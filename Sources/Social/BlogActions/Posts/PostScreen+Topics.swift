@@ -53,8 +53,8 @@ extension PostScreen {
             return (GroupWord.all(in: post.message) + GroupWord.all(in: post.topic.text)).contains { word in
                 guard !word.isMention else { return false }
                 let key = word.key
-                let named = known.filter { $0.keys.contains(key) }.map(\.id)
-                return named.isEmpty ? word.isExplicit && needsNames : !named.contains(GroupID(of: post.topic))
+                let named = known.filter { $0.keys.contains(key) && (word.chooses || $0.id != .everybody) }.map(\.id)
+                return named.isEmpty ? word.needsGroup && needsNames : !named.contains(GroupID(of: post.topic))
             }
         }
     }

@@ -127,9 +127,9 @@ extension PostService {
         let words = Self.ownText(draft.message, draft.details, quoting: draft.quoted?.post)
         let context = [draft.chosenTopic, parent?.topic, quoted?.original.post.topic].compactMap { $0 }
         let named = NamedGroups(database: database, author: user.account, context: context.map(GroupID.init(of:)))
-        let (groups, isAddressed) = draft.isTopicFinal ? ([], false) : try await named.resolve(&draft, saying: words)
-        var signs = signs(of: draft, words, in: groups, answering: parent, quoting: quoted, by: user)
-        signs.addressesGroup = isAddressed
+        let found = draft.isTopicFinal ? NamedGroups.Found() : try await named.resolve(&draft, saying: words)
+        var signs = signs(of: draft, words, in: found.groups, answering: parent, quoting: quoted, by: user)
+        (signs.addressesGroup, signs.doubts) = (found.isAddressed, found.doubts)
         return (signs, parent, words)
     }
 
@@ -218,9 +218,10 @@ extension PostService {
             throw AudienceRefusal.mayNotPost(own.name).problem { $0 }
         }
         let named = NamedGroups(database: database, author: user.account, context: [GroupID(of: post.topic)])
-        let former = Set([old.ownText(of: post.message), old.warning].flatMap(named.words).map(\.key))
+        let former = Set(
+            [old.ownText(of: post.message), old.warning].flatMap(named.words).filter(\.chooses).map(\.key))
         let words = [details.ownText(of: message), details.warning].flatMap(named.words)
-        let groups = try named.resolve(words.filter { !former.contains($0.key) }).compactMap { $0 }
+        let groups = try named.groups(chosenBy: words.filter { !former.contains($0.key) })
         return index.read { state in groups.map { state.topic($0.topic, for: user) } }
     }
 

@@ -38,7 +38,8 @@ package struct PostStore: Sendable {
 
     /// Whether the site takes a word for the name of a group.
     package func namesGroup(_ word: GroupWord, user: String, topic: String) async throws(Failure) -> Bool {
-        do { try await screen(user: user, topic: topic, message: (word.isExplicit ? "!" : "x!") + word.name) } catch {
+        do { try await screen(user: user, topic: topic, message: (word.form == .exact ? "!" : "x!") + word.name) } catch
+        {
             guard error.code == .notAllowed else { throw error }
             return error.message == PostScreen.groupRefusal.message
         }

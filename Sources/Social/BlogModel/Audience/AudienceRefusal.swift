@@ -10,6 +10,7 @@ package enum AudienceRefusal: Error, Equatable, Sendable {
     case remotePerson(AccountName)
     case quotedIsNotNamed(AccountName)
     case followersOrGroup
+    case mayMeanGroup(AudienceSigns.Doubt)
     case messageToGroup
     case reachesNobody(AccountName)
 
@@ -57,7 +58,12 @@ package enum AudienceRefusal: Error, Equatable, Sendable {
         case .followersOrGroup:
             BlogError(
                 .invalid,
-                "This post is for followers, but names a group. Begin it with the group’s !name to post there, or remove the name."
+                "This post is for followers, but names a group. To post there, begin with its !name. If you meant no group, remove the “!” before that name."
+            )
+        case .mayMeanGroup(let doubt):
+            BlogError(
+                .invalid,
+                "“\(doubt.word)” is also the name of a group. To post there, begin with \(doubt.address). If you meant no group, remove the “\(doubt.sign)” before that word."
             )
         case .messageToGroup:
             BlogError(

@@ -1,3 +1,5 @@
+import BlogText
+
 /// Everything that has a say in who reads a post. `Destination.init` weighs these signs.
 package struct AudienceSigns: Sendable {
     /// A topic, with the author's rights there.
@@ -39,6 +41,21 @@ package struct AudienceSigns: Sendable {
         }
     }
 
+    /// A word that names one of the author's groups, but chooses none.
+    package struct Doubt: Equatable, Sendable {
+        let sign: String
+        let word: String
+        /// What the author types to post in the group.
+        let address: String
+        let isOrdinary: Bool
+        let isOpenGroup: Bool
+
+        package init(_ word: GroupWord, naming group: TopicState, among names: GroupNames) {
+            (sign, self.word, address) = (word.sign, word.name, "!" + names.name(of: group.label))
+            (isOrdinary, isOpenGroup) = (word.form == .ordinary, group.isOpen)
+        }
+    }
+
     // The author's choices.
     package var author: AccountName
     package var visibility: Visibility
@@ -50,6 +67,7 @@ package struct AudienceSigns: Sendable {
     package var namedTopics: [Topic] = []
     /// Whether a group's name begins the text or has a line of its own, so that it is no part of a sentence.
     package var addressesGroup = false
+    package var doubts: [Doubt] = []
     /// A mention that reaches nobody.
     package var unknownName: AccountName?
     /// The first hashtag that is no private topic.

@@ -12,6 +12,7 @@ package struct Destination: Equatable, Sendable {
         let visibility = try signs.visibility(in: group)
         let isMembersOnly = signs.staysOnSite || signs.access == .closed && !visibility.isClosed
         if isMembersOnly, !signs.isImported { try signs.refuseRemotePeople() }
+        if group == nil { try signs.refuseDoubts(visibility, isMembersOnly: isMembersOnly) }
         let people = try signs.people(visibility)
         var topic = group ?? signs.openTopic
         if visibility == .direct {
@@ -65,6 +66,14 @@ extension AudienceSigns {
         guard let topic = topics.first else { return nil }
         if let other = topics.first(where: { $0.name != topic.name }) { throw .twoTopics(topic.name, other.name) }
         return topic
+    }
+
+    /// A doubt never moves a post. It refuses one that would get more readers than the group that its author may have meant.
+    fileprivate func refuseDoubts(_ visibility: Visibility, isMembersOnly: Bool) throws(AudienceRefusal) {
+        for doubt in doubts where visibility != .direct && !(doubt.isOpenGroup && isMembersOnly) {
+            // An author who has chosen the followers or a conversation is believed, unless the word looks like a name.
+            if !doubt.isOrdinary || visibility != .private && parent == nil { throw .mayMeanGroup(doubt) }
+        }
     }
 
     fileprivate var openTopic: Topic {

@@ -36,7 +36,8 @@ package struct GroupLabel: Hashable, Sendable {
     /// A post's text without the names that addressed it. A name within a sentence loses only its sign.
     package func hidingNames(in text: String, mentioning people: [Account] = []) -> String {
         let words = GroupWord.all(in: text).filter { word in
-            keys.contains(word.key) && !(word.isMention && people.contains { GroupWord.key($0.name.text) == word.key })
+            word.chooses && keys.contains(word.key)
+                && !(word.isMention && people.contains { GroupWord.key($0.name.text) == word.key })
         }
         guard !words.isEmpty else { return text }
         var (shown, rest) = ("", text[...])
@@ -49,7 +50,7 @@ package struct GroupLabel: Hashable, Sendable {
             } else if rest.allSatisfy({ Self.isWordless($0) || ".!?".contains($0) }), !shown.isEmpty {
                 while shown.last?.isWhitespace == true { shown.removeLast() }
             } else {
-                shown += text[word.range].dropFirst(shown.last?.isLetter == true ? 0 : 1)
+                shown += text[word.range].dropFirst()
             }
         }
         return shown + rest

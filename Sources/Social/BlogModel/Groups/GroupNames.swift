@@ -29,8 +29,7 @@ package struct GroupNames {
     package var hasPrivateGroup: Bool { known.contains { $0.isPrivate && isOwn($0) } }
 
     /// - Parameter context: the groups that a post has for other reasons. They decide between groups of the same name.
-    /// - Parameter isCasual: whether the word may be no name at all, as in `Nice day! Thanks`.
-    package func meaning(of name: String, in context: [GroupID] = [], isCasual: Bool = false) -> Meaning {
+    package func meaning(of name: String, in context: [GroupID] = []) -> Meaning {
         let key = GroupWord.key(name)
         let named = places[key, default: []].map { known[$0] }
         if let group = named.first(where: { context.contains($0.id) }) { return .group(group.id) }
@@ -39,8 +38,14 @@ package struct GroupNames {
         if own.count > 1, key != GroupID.everybody.text { own.removeAll { $0.id == .everybody } }
         guard let group = own.first else { return named.isEmpty ? .unknown : .former }
         let isLong = [group.label.longName, group.id.topic].contains { GroupWord.key($0) == key }
-        return own.count == 1 && (isLong || !mayBeDecoy(group, isCasual: isCasual))
+        return own.count == 1 && (isLong || !mayBeDecoy(group))
             ? .group(group.id) : .unclear(own.map(\.id))
+    }
+
+    /// One of the person's groups that has this name, a private one if possible. All members are no such group.
+    package func ownGroup(called name: String) -> TopicState? {
+        let own = places[GroupWord.key(name), default: []].map { known[$0] }.filter { isOwn($0) && $0.id != .everybody }
+        return own.first(where: \.isPrivate) ?? own.first
     }
 
     /// The shortest name that means the group for this person, without its sign.
@@ -61,9 +66,9 @@ package struct GroupNames {
     }
 
     /// Any member could found *Board*, add somebody from *Board 2027*, and wait for their `!board`.
-    private func mayBeDecoy(_ group: TopicState, isCasual: Bool) -> Bool {
+    private func mayBeDecoy(_ group: TopicState) -> Bool {
         guard let person, group[.unconfirmed].contains(person) else { return false }
-        return isCasual || known.contains { $0.isPrivate && $0.id != group.id && !Self.isSibling(group, of: $0) }
+        return known.contains { $0.isPrivate && $0.id != group.id && !Self.isSibling(group, of: $0) }
     }
 
     /// Whether the founder of `other` has chosen the name of `group`, and would gain no post by a confusion of both.

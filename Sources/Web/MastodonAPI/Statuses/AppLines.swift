@@ -84,7 +84,7 @@ struct AppLines {
         let topics = PrivateTopicNames(keys: group.id.isHashtag ? [group.id.topic] : [])
         return [post.details, PostDetails()].allSatisfy { !topics.keys(in: text, $0).isEmpty }
             || GroupWord.all(in: text).contains {
-                $0.isExplicit && ($0.isFirst || !group.isOpen) && names.meaning(of: $0.name) == .group(group.id)
+                $0.form == .exact && ($0.isFirst || !group.isOpen) && names.meaning(of: $0.name) == .group(group.id)
             }
     }
 }

@@ -93,7 +93,7 @@ struct ReturnedText {
             let label = GroupWord.all(in: line).first { word in
                 [AppLines.privateSign, AppLines.openSign].contains(
                     String(Self.trimmed(line[..<word.range.lowerBound]).suffix(1)))
-                    && word.isExplicit && isOwnGroup(word.name)
+                    && !word.isMention && (word.form != .ordinary || word.isFirst) && isOwnGroup(word.name)
             }
             guard let label else { continue }
             group = label.name

@@ -11,8 +11,7 @@ struct GroupAudienceTests {
         try await TestChoir.use { (choir) async throws in
             for text in [
                 "!choir hi", "hi, !CHOIR.", "**!choir** #tea", "_\\!choir_", "\u{FF01}choir", "@choir hi",
-                "! choir at seven", "at seven! Choir", "at seven!choir", "Who?! Choir 🎵", "see you ! choir.",
-                "!choir's evening", "https://a.example/! choir",
+                "! choir at seven", "!choir's evening", "see you (!choir)", "„!choir“ ist dran", "🎵 !choir",
             ] {
                 for visibility in [Visibility.public, .private] {
                     #expect(
@@ -23,6 +22,7 @@ struct GroupAudienceTests {
             for text in [
                 "#choir", "`!choir`", "Hi! Choir is fun", "Great! Thanks", "`a !important`", "```\n!choir\n```",
                 "!choir@b.example", "https://a.example/s!choir", "楽しかった〜！みんな、ありがとう", "@nobody hi",
+                "!482 is merged", "see !1-2", "see !٤٨٢", "おめでとう🎉！また明日", "🎉！おめでとう", "Yes.!Really", "Hello @everybody",
             ] {
                 #expect(choir.readers(try await choir.post(text, as: choir.carol)).hasSuffix("visitor"), "\(text)")
             }
@@ -30,6 +30,38 @@ struct GroupAudienceTests {
             #expect(choir.readers(try await choir.post("hi", topic: "!choir", as: choir.bob)) == "bob carol")
             #expect(choir.readers(try await choir.post("!everybody", as: choir.bob)) == "alice bob carol mallory")
             await expectProblem(.invalid) { try await choir.post("!choir !everybody", as: choir.bob) }
+        }
+    }
+
+    @Test("Another sign of a group never moves a post, and refuses only one that it may expose")
+    func doubts() async throws {
+        try await TestChoir.use { (choir) async throws in
+            try await choir.blog.relationships.relate("carol", .follow, true, as: choir.mallory)
+            let ordinary = [
+                "at seven! Choir", "at seven!choir", "Who?! Choir 🎵", "see you ! choir.", "bored @ choir",
+                "@ choir again",
+                "🎉! Choir is over", "https://a.example/! choir",
+            ]
+            for text in ordinary + [
+                "stuck @choir again", "🙄 @choir again", "at seven.!choir please", "🎵!choir at seven",
+            ] {
+                let refusal = await #expect(throws: BlogError.self, "\(text)") {
+                    try await choir.post(text, as: choir.carol)
+                }
+                #expect(refusal?.description.contains("begin with !choir. If you meant no group, remove") == true)
+                if ordinary.contains(text) {
+                    #expect(choir.readers(try await choir.post(text, .private, as: choir.carol)) == "carol mallory")
+                    let parent = try await choir.post("Who comes?", as: choir.alice)
+                    #expect(
+                        choir.readers(try await choir.post(text, answers: parent, as: choir.carol)).hasSuffix("visitor")
+                    )
+                } else {
+                    await expectProblem(.invalid, "\(text)") { try await choir.post(text, .private, as: choir.carol) }
+                }
+                let chosen = try await choir.post("!everybody " + text, as: choir.carol)
+                #expect(choir.readers(chosen) == "alice bob carol mallory")
+                #expect(choir.readers(try await choir.post(text, as: choir.mallory)).hasSuffix("visitor"))
+            }
         }
     }
 
@@ -97,7 +129,7 @@ struct GroupAudienceTests {
     func hiddenNames() {
         let label = GroupLabel(id: .random(), title: "Choir", names: ["choir"])
         for (text, shown) in [
-            ("at seven! Choir 🎵", "at seven 🎵"), ("🎵 !choir at seven", "🎵 at seven"),
+            ("at seven! Choir 🎵", "at seven! Choir 🎵"), ("🎵 !choir at seven", "🎵 at seven"),
             ("at seven !choir ❤️", "at seven ❤️"), ("\u{200F}!choir at seven", "\u{200F} at seven"),
             ("@bob !choir at seven", "@bob at seven"), ("@bob the !choir sings", "@bob the choir sings"),
         ] {
