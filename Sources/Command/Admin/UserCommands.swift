@@ -91,7 +91,8 @@ struct UserPasswordCommand: AsyncParsableCommand {
         discussion: """
               starling admin user password alice
 
-            This also ends all their sessions and tokens. Give them the new password, and ask them to change it.
+            This also ends every other way into the account: its sessions, tokens, e-mail address and calendar address, \
+            and the links that it made. Give them the new password, and ask them to change it.
             """)
 
     @Argument(help: "The user name.")
@@ -104,6 +105,7 @@ struct UserPasswordCommand: AsyncParsableCommand {
             try await $0.sessions.resetPassword(of: name, to: password, byOperator: operatorName)
         }
         Terminal.line("\(name) has a new password" + (ended.isNothing ? "" : "; ended: \(ended)"))
+        for notice in ended.notices { Terminal.complain("\(name) is told about their account: \(notice)") }
     }
 }
 
@@ -151,7 +153,7 @@ struct TopicCreateCommand: AsyncParsableCommand {
               starling admin topic create board --private        only they may read it
               starling admin topic create news --open            public again
 
-            A private topic is a group. Once it has a post from a page or an app, a title or an owner, --open is refused, \
+            A private topic is a group. Once it has a new post, a title or an owner, --open is refused, \
             because it would publish the group's posts. Add readers with `grant`, or use another topic.
             """)
 

@@ -14,10 +14,10 @@ package enum ProfilePart: String, Sendable, CaseIterable {
 
 /// Moderators' actions on an account, besides suspending it (`setStanding`).
 extension ModerationService {
-    /// Signs the user out everywhere.
+    /// Signs the user out everywhere, and ends the other ways into the account. The password stays.
     package func signOut(_ name: AccountName, by user: SignedInUser) async throws -> Revocation {
         let account = try await lookAfter(name, by: user, noting: "sign out")
-        return try await sessions.endSessions(of: account.name)
+        return try await sessions.credentials.recover(account.name, by: user.name)
     }
 
     /// Permanently clears parts of a profile. The user can fill them in again.
@@ -57,7 +57,7 @@ extension ModerationService {
         let account = try await lookAfter(name, by: user, noting: "delete posts")
         let page = StatusPage(limit: Self.postsAtOnce)
         return try await deleteAll(of: account.name, by: user, within: duration) {
-            $0.timelines.posts(by: account.name, without: [.boosts], for: .member(account.name), page).ids
+            $0.timelines.posts(by: account.name, without: [.boosts], for: .custodian(of: account.name), page).ids
         }
     }
 

@@ -27,6 +27,10 @@ package enum AccountEvent: String, Sendable, CaseIterable {
     case removedByOwner = "removed by owner"
     /// The detail is the group's title.
     case inheritedGroup = "inherited group"
+    /// The detail says who has joined which group.
+    case joinedByLink = "joined by link"
+    /// The detail says which `AccountCredential` has ended.
+    case recovered
 
     package func phrase(_ detail: Phrase) -> Phrase {
         switch self {
@@ -50,6 +54,8 @@ package enum AccountEvent: String, Sendable, CaseIterable {
         case .nextDateFailed: Phrase("The next date of your weekly event was not posted. \(detail)")
         case .removedByOwner: Phrase("An owner of the group has removed your post: \(detail)")
         case .inheritedGroup: Phrase("You now own the group \(detail), because it had no owner left.")
+        case .joinedByLink: detail
+        case .recovered: Phrase("Your account was secured against intruders. \(detail)")
         case .followersOnlyChange:
             Phrase(
                 "From now on, your posts for followers also reach your followers on other instances. Older posts keep their readers. In your preferences, you can choose to approve who follows you."
@@ -63,12 +69,17 @@ package enum AccountEvent: String, Sendable, CaseIterable {
         case .passwordChanged, .passwordLink, .factorsChanged, .recoveryCodeUsed: Phrase("Your account’s security")
         case .scheduledPostFailed, .restored, .secretsReplaced, .restoredOnlyHere, .followersOnlyChange: nil
         case .eventDeleted, .eventRestored, .seriesEnded, .nextDateFailed, .removedByOwner, .inheritedGroup: nil
+        case .joinedByLink, .recovered: nil
         }
     }
 
     /// The steps that tell a member, in place of an earlier notice with this key. They send no mail.
     package func steps(toTell name: AccountName, key: TupleID, _ detail: String) -> [Transaction.Step] {
-        let record = AccountNotice.event(self, key: key.rawValue, detail: Phrase(verbatim: detail)).record(for: name)
+        steps(toTell: name, key: key, saying: Phrase(verbatim: detail))
+    }
+
+    package func steps(toTell name: AccountName, key: TupleID, saying detail: Phrase) -> [Transaction.Step] {
+        let record = AccountNotice.event(self, key: key.rawValue, detail: detail).record(for: name)
         return [
             withdrawal(from: name, key: key), .write(record.fields, to: record.kind.space, lease: AccountNotice.lease),
         ]

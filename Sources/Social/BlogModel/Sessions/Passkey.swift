@@ -16,6 +16,8 @@ package struct Passkey: Equatable, Sendable {
     var publicKey: [UInt8]
     /// The last signature counter. Passkeys that sync between devices always report 0.
     package var counter: UInt64
+    /// Whether it signs in only together with the password. It does after a recovery, until it is used that way once.
+    package var needsPassword = false
 
     package init(id: String, label: String, host: String, added: WallTime, publicKey: [UInt8], counter: UInt64) {
         self.id = id
@@ -27,7 +29,10 @@ package struct Passkey: Equatable, Sendable {
     }
 
     var value: Value {
-        .list([.string(id), .string(label), .string(host), .time(added), .bytes(publicKey), .unsigned(counter)])
+        let parts: [Value] = [
+            .string(id), .string(label), .string(host), .time(added), .bytes(publicKey), .unsigned(counter),
+        ]
+        return .list(parts + (needsPassword ? [.bool(true)] : []))
     }
 
     /// The function that checks a signature; nil if the key's algorithm is not supported.
@@ -46,5 +51,6 @@ extension Passkey {
             let counter = parts[5].unsigned
         else { return nil }
         self.init(id: id, label: label, host: host, added: added, publicKey: key, counter: counter)
+        needsPassword = parts.dropFirst(6).first == .bool(true)
     }
 }

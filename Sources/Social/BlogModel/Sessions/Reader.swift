@@ -7,9 +7,17 @@ package struct Reader: Hashable, Sendable {
     package let isStaff: Bool
     /// Apps of staff get notifications of reports without the scope `admin`, as on Mastodon.
     package let hearsOfReports: Bool
+    package private(set) var isCustodian = false
 
     package static func member(_ name: AccountName) -> Reader {
         Reader(name: name, isStaff: false, hearsOfReports: false)
+    }
+
+    /// The site, when it handles a user's posts for moderators. It also reads the events that a group has kept from the user.
+    package static func custodian(of name: AccountName) -> Reader {
+        var reader = member(name)
+        reader.isCustodian = true
+        return reader
     }
 
     /// Finds the notifications that streams and push services may get. Push messages about reports also need `hearsOfReports(_:)`.

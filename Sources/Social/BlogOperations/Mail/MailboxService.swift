@@ -81,19 +81,19 @@ package struct MailboxService: BlogService {
         var steps: [Transaction.Step] = [
             .take(space: BlogSpaces.credentials, .init(Mailbox.unconfirmed(of: user.name, code: code)))
         ]
-        steps += try await removal(of: user.name, by: user.name, for: mailbox.address)
+        steps += try await queue.steps(toRemoveMailboxOf: user.name, by: user.name, for: mailbox.address)
         try await commit(steps + [.write(mailbox.fields, to: BlogSpaces.credentials)], by: .user(user))
     }
 
     package func remove(password: String, for user: SignedInUser) async throws {
         let proof = try await sessions.checkPassword(password, of: user.name)
-        try await commit([proof.step] + removal(of: user.name, by: user.name), by: .user(user))
+        try await commit([proof.step] + queue.steps(toRemoveMailboxOf: user.name, by: user.name), by: .user(user))
     }
 
     /// Removes an address that its user has lost, or that an intruder has added.
     package func remove(of name: AccountName, byOperator who: AccountName) async throws {
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
-        try await commit(removal(of: account.name, by: who), by: .operator(who))
+        try await commit(queue.steps(toRemoveMailboxOf: account.name, by: who), by: .operator(who))
     }
 
     /// Nil leaves a choice unchanged.
@@ -112,27 +112,6 @@ package struct MailboxService: BlogService {
         transaction.replace(
             Mailbox.template(of: user.name, address: mailbox.address), in: BlogSpaces.credentials, with: mailbox.fields)
         try await commit(transaction)
-    }
-
-    /// The steps that remove an address, end the links that were mailed to it, and send it a notice.
-    private func removal(of name: AccountName, by who: AccountName, for new: String? = nil) async throws -> [Transaction
-        .Step]
-    {
-        let steps: [Transaction.Step] = [
-            .remove(credential: Mailbox.template(of: name)), .remove(credential: Mailbox.unconfirmed(of: name)),
-            PasswordLink.removal(mailedTo: name), .auditEntry("mail address", who, name),
-        ]
-        guard let former = try await queue.mailbox(Mailbox.template(of: name)), former.address != new,
-            try await queue.storedSettings() != nil
-        else { return steps }
-        let letter = Letter(
-            subject: Phrase("Your e-mail address was changed"),
-            paragraphs: [
-                Phrase(
-                    "Your account no longer uses this address. If you did not want that, change your password and tell an admin."
-                )
-            ])
-        return try await steps + queue.steps(toSend: letter, to: former)
     }
 
     private func commit(_ steps: [Transaction.Step], by who: Administrator) async throws {

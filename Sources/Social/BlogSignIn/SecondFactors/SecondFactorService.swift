@@ -58,6 +58,7 @@ package struct SecondFactorService: BlogService {
                 throw BlogError.wrongPasskey
             }
             next.passkeys[position].counter = response.counter
+            next.passkeys[position].needsPassword = false
             steps += try await ticket(response.challenge, for: .challenge).steps
         case .code(let typed):
             if let position = factors.recoveryCodes.firstIndex(of: RecoveryCode.digest(typed)) {

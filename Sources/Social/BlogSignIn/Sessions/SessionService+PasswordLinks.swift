@@ -37,7 +37,9 @@ extension SessionService {
 
     /// The account for which a link was made.
     /// - Throws: `notAllowed` if the link is not valid any more.
-    package func account(choosingPasswordBy code: String) async throws -> Account {
+    package func account(choosingPasswordBy code: String) async throws -> Account { try await link(code).account }
+
+    private func link(_ code: String) async throws -> (account: Account, maker: AccountName) {
         let found = try await database.read(
             Self.passwordLink(digest: Secret.digest(code).text), from: BlogSpaces.credentials,
             lasting: BlogLimits.linkLifetime)
@@ -47,18 +49,18 @@ extension SessionService {
             // A former admin must not get into other accounts by old links. A mailed link names its owner as its maker.
             admin.role == .admin || host == name, admin.standing == .active
         else { throw Self.usedLink }
-        return account
+        return (account, host)
     }
 
-    /// Sets the new password, and signs the user out everywhere.
+    /// Sets the new password, and ends every other way into the account.
     package func choosePassword(_ password: String, by code: String) async throws -> Account {
-        let account = try await account(choosingPasswordBy: code)
+        let (account, maker) = try await link(code)
         let change = try await passwordChange(to: password, of: account.name, by: account.name)
         let link = Transaction.Guard.take(
             space: BlogSpaces.credentials, .init(Self.passwordLink(digest: Secret.digest(code).text)))
         let old = Transaction.Step.take(space: BlogSpaces.credentials, .init(Self.credential(of: account.name)))
         guard try await database.submit(BlogTransaction(if: link, [old] + change)) != nil else { throw Self.usedLink }
-        try await endSessions(of: account.name)
+        try await credentials.recover(account.name, by: maker, keepsMailbox: maker == account.name)
         return account
     }
 }

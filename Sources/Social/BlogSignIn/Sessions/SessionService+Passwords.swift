@@ -99,7 +99,7 @@ extension SessionService {
         ] + notice
     }
 
-    /// Sets a new password for an operator, if a user forgot the old one. It signs the user out everywhere, and ends all tokens.
+    /// Sets a new password for an operator, if a user forgot the old one. It ends every other way into the account.
     @discardableResult
     package func resetPassword(of name: AccountName, to new: String, byOperator who: AccountName) async throws
         -> Revocation
@@ -108,6 +108,6 @@ extension SessionService {
         let change = try await passwordChange(to: new, of: account.name, by: who)
         let old = Transaction.Guard.take(space: BlogSpaces.credentials, .init(Self.credential(of: account.name)))
         guard try await database.submit(BlogTransaction(if: old, change)) != nil else { throw BlogError.noAccount }
-        return try await endSessions(of: account.name)
+        return try await credentials.recover(account.name, by: who)
     }
 }

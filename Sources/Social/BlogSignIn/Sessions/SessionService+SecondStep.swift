@@ -106,6 +106,9 @@ extension SessionService {
         let account = try await database.endingOverdueSuspension(of: stored)
         let factors = try await secondFactors.factors(of: account.name)
         let steps = try await secondFactors.use(.passkey(response), of: factors, by: account.name)
+        guard factors.passkeys.first(where: response.isSigned)?.needsPassword == false else {
+            throw BlogError(.notAllowed, "Sign in with your password first. This passkey then works alone again.")
+        }
         guard account.standing == .active else {
             throw try await database.refusal(ofSuspended: account.name)
         }

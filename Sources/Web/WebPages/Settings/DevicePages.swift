@@ -6,7 +6,7 @@ import Microblog
 import TupleSpace
 import WebBasics
 
-/// The list of devices on which a user is signed in. A lost phone can be signed out here.
+/// The list of devices on which a user is signed in, and of the other ways into the account. A lost phone can be signed out here.
 struct DevicePages: PageArea {
     let parts: PageParts
 
@@ -19,6 +19,13 @@ struct DevicePages: PageArea {
                     try await sessions.endSession(id, of: user)
                 else { return say("That device was signed out already.") }
                 return say("That device is signed out.")
+            }
+        }
+        routes.on(.post, "/account/credentials/:id/end") { context in
+            try await forms.answer(context, showing: devicesPage) { user, _ in
+                if let id = TupleID(context.parameter("id")) { try await sessions.credentials.end(id, of: user) }
+                let say = context.language
+                return say("That no longer works.")
             }
         }
         routes.on(.post, "/account/push") { context in
@@ -60,10 +67,14 @@ struct DevicePages: PageArea {
                 iso: Timestamp.iso8601(since),
                 since: say.time(since, now: clock.now), isThis: record.digest == user.session.digest)
         }
+        let credentials = try await sessions.credentials.all(of: user.name)
         // The current device comes first.
         let view = DevicesView(
             frame: frame, settings: head, devices: devices.filter(\.isThis) + devices.filter { !$0.isThis },
-            hasOthers: devices.count > 1, pushKey: webSessions.push.serverKey,
+            hasOthers: devices.count > 1 || credentials.contains { $0.kind == .token },
+            credentials: credentials.map { CredentialRow($0, say, now: clock.now) },
+            hasCredentials: !credentials.isEmpty,
+            pushKey: webSessions.push.serverKey,
             endpoint: notifications.pushSubscription(of: user)?.endpoint)
         return .page(view, template: "devices", status: outcome.status)
     }
@@ -83,6 +94,8 @@ struct DevicesView: FramedView {
     var settings: SettingsHead
     var devices: [Device]
     var hasOthers: Bool
+    var credentials: [CredentialRow]
+    var hasCredentials: Bool
     /// The key with which the browser subscribes; nil if this server pushes nothing.
     var pushKey: String?
     /// The address to which this session's notifications go, if it has subscribed.

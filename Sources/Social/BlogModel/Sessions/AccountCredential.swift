@@ -1,0 +1,71 @@
+import Localization
+import RecordCoding
+import TupleSpace
+
+/// A way into an account, or into what its owner may do, besides the password and the sessions.
+///
+/// The page *Devices* lists these, and a recovery ends them. `CredentialTests` fails for a stored record that holds a
+/// secret and has no kind here.
+package struct AccountCredential: Sendable {
+    package enum Kind: CaseIterable, Sendable {
+        /// Whoever reads the mailbox can choose a new password.
+        case mailbox
+        case newMailbox
+        case mailedPasswordLink
+        /// An admin has made this link for the account.
+        case adminsPasswordLink
+        /// The account has made this link for somebody else.
+        case passwordLinkForOthers
+        /// An invitation or a group's link that the account has made.
+        case invitation
+        case calendarAddress
+        /// An app's code, or a sign-in that waits for its second factor.
+        case unfinishedSignIn
+        case passkey
+        /// A token that an operator has made for the account.
+        case token
+
+        /// The records that hold this kind. Tokens are in the cluster's own table.
+        package var records: [RecordShape] {
+            switch self {
+            case .mailbox: [Mailbox.layout.shape]
+            case .newMailbox: [Mailbox.unconfirmedLayout.shape]
+            case .mailedPasswordLink, .adminsPasswordLink, .passwordLinkForOthers: [PasswordLink.layout.shape]
+            case .invitation: [Invitation.layout.shape, Invitation.formerLayout.shape]
+            case .calendarAddress: [CalendarAddress.layout.shape]
+            case .unfinishedSignIn: [AuthorizationCode.layout.shape, PendingSignInRecord.layout.shape]
+            case .passkey: [SecondFactors.layout.shape]
+            case .token: []
+            }
+        }
+
+        /// Finds an account's tuples of this kind. Those of password links find links of the other kinds, too.
+        package func templates(of name: AccountName) -> [(template: Template, space: String)] {
+            guard self == .passwordLinkForOthers else { return records.flatMap { $0.removals(of: name) } }
+            return [(PasswordLink.layout.template([.maker: .name(name)]), PasswordLink.layout.space)]
+        }
+
+        /// Tells the account's owner what a recovery has done; nil if they will miss nothing.
+        package var noticeOfEnd: Phrase? {
+            switch self {
+            case .mailbox: Phrase("Its e-mail address was removed. Add yours again in Settings, or you get no mail.")
+            case .calendarAddress: Phrase("Its calendar address no longer works. Make a new one under Events.")
+            case .invitation, .passwordLinkForOthers: Phrase("The links that it made for other people no longer work.")
+            case .passkey: Phrase("Each of its passkeys needs your password once. Remove those that you do not know.")
+            case .newMailbox, .mailedPasswordLink, .adminsPasswordLink, .unfinishedSignIn, .token: nil
+            }
+        }
+    }
+
+    package let kind: Kind
+    /// Nil for a passkey or a token, which have no tuple of their own.
+    package var tuple: (id: TupleID, space: String)?
+    /// Nil if that is not recorded.
+    package var since: WallTime?
+    /// An address, a name or a label that tells it from others of its kind.
+    package var detail = ""
+
+    package init(_ kind: Kind, since: WallTime?, detail: String) {
+        (self.kind, self.since, self.detail) = (kind, since, detail)
+    }
+}
