@@ -35,8 +35,11 @@ struct OperatorGroups: GroupManager {
         try await use { try await $0.add(names, to: id, by: Self.administrator) }
     }
 
-    func remove(_ name: AccountName, from id: GroupID) async throws {
-        try await use { try await $0.remove(name, from: id, by: Self.administrator) }
+    func remove(_ name: AccountName, from id: GroupID) async throws -> Bool {
+        try await OperatorStore.use(connection) { blog in
+            try await blog.groups.remove(name, from: id, by: Self.administrator)
+            return try await blog.accounts.groupLinks.areKnownToRemovedMembers(of: id)
+        }
     }
 
     func setOwner(_ name: AccountName, _ isOwner: Bool, of id: GroupID) async throws {

@@ -123,10 +123,15 @@ struct GroupRemoveCommand<Manager: GroupManager>: AsyncParsableCommand {
 
     func run() async throws {
         let group = try await named.find()
+        var linkWorks = false
         for name in names.map(\.plain) {
-            try await named.manager.remove(name, from: group.id)
+            linkWorks = try await named.manager.remove(name, from: group.id)
             named.manager.report("\(name) is no longer in \(group.title)", ["removed": .name(name)])
         }
+        guard linkWorks else { return }
+        Terminal.complain(
+            "a link to the group still works, also under another name; an owner can end it at /groups/\(group.id.text)/members"
+        )
     }
 }
 

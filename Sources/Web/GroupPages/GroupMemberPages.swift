@@ -11,6 +11,13 @@ struct GroupMemberPages: PageArea {
 
     func addRoutes(to routes: inout Routes) {
         viewers.onPage(&routes, GroupPage.members.pattern, needs: .user) { try await page($0, $1, $2, .none) }
+        routes.on(.post, GroupPage.link.pattern + "/end") { context in
+            try await forms.reply(to: context, showing: { try await page(context, $0, $1, $2) }) { user, _ in
+                let (id, say) = (try heads.group(context, for: user).id, context.language)
+                try await accounts.groupLinks.endLinks(knownToRemovedMembersOf: id, by: user)
+                return FlashMessage(say("The link no longer works."), address: GroupPage.members.path(id))
+            }
+        }
         routes.on(.post, GroupPage.members.pattern + "/:user") { context in
             try await forms.reply(to: context, showing: { try await page(context, $0, $1, $2) }) { user, form in
                 let id = try heads.group(context, for: user).id
@@ -49,7 +56,7 @@ struct GroupMemberPages: PageArea {
         }
         let seesReach = group.isOwner || group.id == .everybody && group.mayManage
         let unreachable = seesReach ? try await mail.unreachable(among: found.map(\.account.name)) : []
-        let view = GroupPeopleView(
+        var view = GroupPeopleView(
             frame: await heads.frame(of: group, on: .members, viewer),
             head: heads.head(of: group, on: .members, viewer.say),
             problem: outcome.problem, mayChange: group.mayChangeMembers, sought: window.sought, back: window.address,
@@ -59,6 +66,9 @@ struct GroupMemberPages: PageArea {
             pager: window.pager(count: found.count),
             reach: unreachable.isEmpty
                 ? nil : viewer.say("Members who see news only when they visit: \(unreachable.count)"))
+        if try await accounts.groupLinks.areKnownToRemovedMembers(of: group.id, for: user) {
+            view.endLinkURL = GroupPage.link.path(group.id) + "/end"
+        }
         return .page(view, template: "groupmembers", status: outcome.status)
     }
 }
@@ -102,6 +112,8 @@ struct GroupPeopleView: FramedView {
     var pager: ListWindow.Pager?
     /// Tells owners how many members have neither mail nor push.
     var reach: String?
+    /// Nil unless somebody who was removed may have a link that still works.
+    var endLinkURL: String?
     /// The field for adding many people at once.
     var names: FormPage.Field?
 }

@@ -11,6 +11,23 @@ struct GroupOwnerPageTests {
         try await member.browser.send(path, fields + [("token", try await member.browser.token())])
     }
 
+    @Test("end the group's link after a removal, and Devices lists the link until then")
+    func link() async throws {
+        try await Club.use { club in
+            try await send("/groups/new", [("title", "Choir"), ("access", "private")], as: club.alice)
+            let path = String(try #require(club.alice.browser.ledTo.firstMatch(of: #/^\/groups\/\w+/#)?.0))
+            try await send(path + "/add", [("names", "bob")], as: club.alice)
+            try await send(path + "/link", as: club.alice)
+            #expect(try await club.alice.page("/account/devices").contains("Invitation link</strong> <bdi>Choir"))
+            #expect(try await !club.alice.page(path + "/members").contains("End the link"))
+            try await send(path + "/members/bob", [("role", "none")], as: club.alice)
+            #expect(try await club.alice.page(path + "/members").contains("action=\"\(path)/link/end\""))
+            try await send(path + "/link/end", as: club.alice)
+            #expect(try await !club.alice.page(path + "/members").contains("End the link"))
+            #expect(try await !club.alice.page("/account/devices").contains("Invitation link"))
+        }
+    }
+
     @Test("pin a post to the top, delete it, and bring it back with its pin")
     func buttons() async throws {
         try await Club.use { club in

@@ -15,10 +15,7 @@ package struct GroupLinks: BlogService {
 
     /// There is at most one, unless two were made at the same moment. A link has its code only while it works.
     package func links(of id: GroupID, for user: SignedInUser) async throws -> [Invitation] {
-        try await database.catchUp(.linearizable)
-        guard id != .everybody, index.read({ $0.groups[id]?.mayManage(user) }) == true else {
-            throw BlogError(.notAllowed, "Only the group’s owners can do that.")
-        }
+        try await checkRight(of: user, to: id)
         let secret = try await database.currentSecret()
         return try await accounts.invitations(madeBy: nil).compactMap { found in
             guard let seed = found.seed, found.groups == [id] else { return nil }
@@ -52,6 +49,54 @@ package struct GroupLinks: BlogService {
         for link in try await links(of: id, for: user) {
             try await database.commit(BlogTransaction(for: user, [Self.removal(of: link)]).essential)
         }
+    }
+
+    // MARK: - After a removal
+
+    /// The links that somebody who was removed may still have, and could use under another name: the group's own, and
+    /// invitations to it that have been used.
+    private func links(knownToRemovedMembersOf group: TopicState) async throws -> [Invitation] {
+        guard let removal = group[.removed].since.values.max() else { return [] }
+        return try await accounts.invitations(madeBy: nil).filter {
+            $0.groups.contains(group.id) && $0.id < removal && !$0.isUsedUp && ($0.seed != nil || $0.used > 0)
+        }
+    }
+
+    /// Whether such a link still works, if the user may end it.
+    package func areKnownToRemovedMembers(of id: GroupID, for user: SignedInUser) async throws -> Bool {
+        guard let group = index.read({ $0.groups[id] }), group.mayManage(user) else { return false }
+        return try await links(knownToRemovedMembersOf: group).contains(where: accounts.isGood)
+    }
+
+    /// The same for an operator, who has no index.
+    package func areKnownToRemovedMembers(of id: GroupID) async throws -> Bool {
+        try await !links(knownToRemovedMembersOf: database.topicState(id)).isEmpty
+    }
+
+    /// Ends those links. An invitation loses only this group, because its maker may need it for others.
+    package func endLinks(knownToRemovedMembersOf id: GroupID, by user: SignedInUser) async throws {
+        for var link in try await links(knownToRemovedMembersOf: checkRight(of: user, to: id)) {
+            var transaction = BlogTransaction(for: user).essential
+            if link.seed == nil {
+                let former = Template(exactly: link.fields)
+                link.groups.removeAll { $0 == id }
+                transaction.replace(former, in: BlogSpaces.invitations, with: link.fields)
+            } else {
+                transaction.add(Self.removal(of: link))
+            }
+            do {
+                try await database.commit(transaction)
+            } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
+        }
+    }
+
+    @discardableResult
+    private func checkRight(of user: SignedInUser, to id: GroupID) async throws -> TopicState {
+        try await database.catchUp(.linearizable)
+        guard id != .everybody, let group = index.read({ $0.groups[id] }), group.mayManage(user) else {
+            throw BlogError(.notAllowed, "Only the group’s owners can do that.")
+        }
+        return group
     }
 
     private static func removal(of link: Invitation) -> Transaction.Step {

@@ -1,6 +1,7 @@
 import BlogIndexing
 import BlogModel
 import BlogStore
+import ByteCoding
 import Localization
 import TupleSpace
 
@@ -44,11 +45,27 @@ package struct InvitedGroups: BlogService {
         }
     }
 
+    /// The steps that put a newcomer into an invitation's groups.
     func steps(toAdmit name: AccountName, by invitation: Invitation) -> [Transaction.Step] {
         guard !invitation.groups.isEmpty else { return [] }
-        return index.read { state in
+        let groups = index.read { state in
             invitation.groups.compactMap { state.groups[$0] }.filter { Self.admits($0, by: invitation, in: state) }
-                .flatMap { GroupSteps($0).admit(name) }
+        }
+        return steps(toAdmit: name, to: groups)
+    }
+
+    /// The same steps tell the groups' owners, because anybody may have got hold of a link.
+    func steps(toAdmit name: AccountName, to groups: [TopicState]) -> [Transaction.Step] {
+        groups.flatMap { group in
+            // Joining again replaces the notice. A stored key has 63 bits.
+            var key = StableHash()
+            Array("\(name) \(group.id.topic)".utf8).withUnsafeBytes { key.mix($0) }
+            let news = Phrase("@\(name) has joined the group \(group.label.title) by a link.")
+            let owners = index.read { $0.groups.owners(of: group.id) }.prefix(GroupLimits.toldOfJoining / groups.count)
+            return GroupSteps(group).admit(name)
+                + owners.flatMap {
+                    AccountEvent.joinedByLink.steps(toTell: $0, key: TupleID(key.value >> 1), saying: news)
+                }
         }
     }
 

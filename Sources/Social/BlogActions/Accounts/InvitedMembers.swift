@@ -57,10 +57,8 @@ package struct InvitedMembers: BlogService {
             invitation.used += 1
             var transaction = try BlogTransaction(for: user, atLeast: .user)
             transaction.replace(Template(exactly: fields), in: BlogSpaces.invitations, with: invitation.fields)
-            for steps in offer.joinable.map({ GroupSteps($0) }) {
-                transaction.add(steps.require(.removed, user.name, false))
-                transaction.add(contentsOf: steps.admit(user.name))
-            }
+            transaction.add(contentsOf: offer.joinable.map { GroupSteps($0).require(.removed, user.name, false) })
+            transaction.add(contentsOf: accounts.invitedGroups.steps(toAdmit: user.name, to: offer.joinable))
             do {
                 try await database.commit(transaction)
                 return ids

@@ -46,6 +46,12 @@ package struct Groups {
         state.accounts[name.key].flatMap { self[id]?.isOwner($0) } ?? false
     }
 
+    /// By name. It includes the admins who own a group without owners.
+    package func owners(of id: GroupID) -> [AccountName] {
+        guard let group = self[id] else { return [] }
+        return members(of: id).filter { state.accounts[$0.key].map(group.isOwner) == true }.sorted()
+    }
+
     /// The group of a post, if the reader owns it. Messages and followers-only posts are in no group.
     package func id(ofPost post: TupleID, ownedBy reader: Reader) -> GroupID? {
         guard let membership = state.groupFeeds.membership(of: reader.name, for: post) else { return nil }

@@ -51,7 +51,9 @@ struct GroupRoutes: APIArea {
         }
         on(.delete, "/members", in: &routes) { group, parameters, user in
             try await groups.remove(AccountName(parameters.required("name")).plain, from: group.id, by: .user(user))
-            return [:]
+            return [
+                "link_works": .bool(try await accounts.groupLinks.areKnownToRemovedMembers(of: group.id, for: user))
+            ]
         }
         for (method, isOwner) in [(HTTPRequest.Method.post, true), (.delete, false)] {
             on(method, "/owners", in: &routes) { group, parameters, user in
