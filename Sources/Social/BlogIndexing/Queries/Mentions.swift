@@ -47,6 +47,10 @@ package struct Mentions {
         return references
     }
 
+    package func names(_ user: AccountName, in message: String, _ details: PostDetails) -> Bool {
+        references(in: message, details).users.contains(user.key)
+    }
+
     /// The accounts that a post mentions. A local post that is not public mentions its whole audience, so it shows all who may read it by name.
     ///
     /// A name may have passed to another account since the post was written, or an earlier release may have read it differently. So only the

@@ -25,6 +25,9 @@ extension TimelineService {
             if reader.name != author, index.read({ $0.groups.isFormerMember(author, atPost: id) }) {
                 versions = versions.suffix(1)
             }
+            if let reader, reader.name != author, post.visibility.isClosed {
+                versions = Self.versions(versions, of: post, by: author, readableBy: reader.name, in: index)
+            }
             guard post.quote != nil || post.group != nil else { return (versions, bytes) }
             let shown = versions.map { version in
                 var version = version
@@ -35,6 +38,22 @@ extension TimelineService {
             }
             return (shown, bytes)
         }
+    }
+
+    /// Somebody whom an edit has added reads from the first version that names them. People who read a post for another reason read all.
+    private static func versions(
+        _ versions: [PostVersion], of post: PostContent, by author: AccountName, readableBy name: AccountName,
+        in index: BlogIndex
+    ) -> [PostVersion] {
+        let (follows, account) = index.read { ($0.person(name)?.follows(author) == true, $0.accounts[name.key]?.id) }
+        guard versions.count > 1, post.visibility == .direct || !follows else { return versions }
+        let naming = versions.filter { version in
+            index.read { $0.mentions.names(name, in: version.message, version.details) }
+        }
+        guard !naming.isEmpty else { return versions }
+        // The name had no owner in a version from before the account.
+        let first = naming.first { $0.since > account ?? .max } ?? versions[versions.count - 1]
+        return versions.filter { $0.number >= first.number }
     }
 
     private func versions(of post: PostContent, _ id: TupleID, by author: Account) -> ([PostVersion], bytes: Int) {
