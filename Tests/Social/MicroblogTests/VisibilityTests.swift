@@ -121,12 +121,13 @@ struct VisibilityTests {
             try await expect(3)
             try await blog.site.change("board", .isPrivate(true), by: "a test")
             try await expect(1)
-            _ = try await test.raw("bob").write(
+            let written = try await test.raw("bob").write(
                 Post.tuple(user: "bob", topic: "board", message: "from a program"), to: "blog", key: nil)
             try await blog.posts.delete(posts[1], as: bob)
             try await expect(1)
+            try await blog.posts.delete(written.id, as: bob)
             try await blog.site.change("board", .isPrivate(false), by: "a test")
-            try await expect(3)
+            try await expect(2)
         }
     }
 

@@ -13,6 +13,7 @@ struct TopicChanges {
     private let group: TopicState
     private let steps: GroupSteps
     private let opens: Bool
+    private var openingSteps: [Transaction.Step] = []
     /// Whether the topic is a group after the changes. Otherwise its readers get no marks.
     private let isGroup: Bool
 
@@ -25,6 +26,10 @@ struct TopicChanges {
         (self.topic, self.actor, self.database, self.group, self.opens) = (topic, actor, database, group, opens)
         steps = GroupSteps(group, spelling: topic)
         isGroup = database.offers(.groups) && !opens && (group.isPrivate || changes.contains(.isPrivate(true)))
+        if opens, group.profile == nil {
+            try actor.require(.admin)
+            openingSteps = try await TopicOpening(database: database).steps(toOpen: group)
+        }
     }
 
     func commit() async throws {
@@ -60,9 +65,12 @@ struct TopicChanges {
         switch change {
         case .restricted(let isSet): return steps.set(TopicRight.restricted, nil, isSet)
         case .poster(let name, let isSet): return steps.set(TopicRight.poster, name, isSet)
-        case .isPrivate(true): return group.isPrivate ? [] : steps.set(TopicRight.isPrivate, nil, true)
+        case .isPrivate(true):
+            guard !group.isPrivate else { return [] }
+            return [steps.require(TopicRight.isPrivate, nil, false)] + steps.set(TopicRight.isPrivate, nil, true)
+                + TopicClosing.steps(toRecord: group.id)
         case .isPrivate(false):
-            return [.absent(space: BlogSpaces.topics, .init(GroupProfile.template(of: group.id)))]
+            return [.absent(space: BlogSpaces.topics, .init(GroupProfile.template(of: group.id)))] + openingSteps
                 + steps.set(TopicRight.isPrivate, nil, false)
         case .reader(let name, true) where group.isMember(name):
             return isGroup ? steps.set(.joined, name, true) : []

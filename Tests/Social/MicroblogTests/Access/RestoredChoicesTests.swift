@@ -29,6 +29,7 @@ struct RestoredChoicesTests {
         ],
         "pauses until its owner confirms it": ["auto-deletion", "auto-deletion time"],
         "is a text or the look of the site": ["accent", "announcement", "privacy", "site"],
+        "counts only beside the tuples that it followed": ["closed topic"],
         "informs the moderators": ["reports", "assigned", "former-follower", "refused post"],
         "concerns only the servers' work": [
             "backup plan", "backup problem", "blocklist part", "certificate", "certificate expires",
