@@ -33,7 +33,7 @@ package final class HiddenEvents {
                 ($0.events.isHidden(id), $0.details(of: id)?.event?.isHidden)
             }
             guard wasHidden == !isHidden else { continue }
-            try await EventAnnouncer(database: posts.database).tellListeners(of: id, isGone: isHidden)
+            try await EventNotices(database: posts.database).tellListeners(of: id, isGone: isHidden)
             try await posts.correctEvent(id, permit) { former in
                 var plan = former
                 plan.isHidden = isHidden

@@ -96,6 +96,7 @@ extension BlogIndex.State {
     package var collections: CollectionRules { CollectionRules(state: self) }
     package var conversations: Conversations { Conversations(state: self) }
     package var emoji: EmojiLookup { EmojiLookup(state: self) }
+    package var eventListeners: EventListeners { EventListeners(state: self) }
     package var events: Events { Events(state: self) }
     package var federatedPosts: FederatedPosts { FederatedPosts(state: self) }
     package var follows: Follows { Follows(state: self) }

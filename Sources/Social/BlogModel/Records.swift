@@ -32,6 +32,7 @@ package enum Records {
         PendingSignInRecord.layout.shape,
         SecretVersion.layout.shape,
         PostRemains.layout.shape,
+        NewsPause.layout.shape,
         TopicClosing.layout.shape,
         FollowersOnlyChange.layout.shape,
         RestoreStage.layout.shape,

@@ -22,11 +22,16 @@ extension BlogDatabase {
         // new mark, and delete all posts before it.
         guard try await isSetUp(.linearizable) else { return }
         try require(.limitedPosts)
-        if try await admin.policy(of: BlogSpaces.limited).policy != BlogPolicies.limited {
-            _ = try await admin.setPolicy(BlogPolicies.limited, of: BlogSpaces.limited)
-        }
+        try await renewLimitedPolicy()
         try await clearLimited()
         limitedIsOpen.set()
+    }
+
+    /// Sets the policy for the cluster's feature level.
+    package func renewLimitedPolicy() async throws {
+        let policy = offers(.eventsOfGroups) ? BlogPolicies.limited : BlogPolicies.limitedUpToLevel12
+        guard try await admin.policy(of: BlogSpaces.limited).policy != policy else { return }
+        _ = try await admin.setPolicy(policy, of: BlogSpaces.limited)
     }
 
     /// Like `openLimited`, for callers that can do without the space.

@@ -29,7 +29,21 @@ package enum BlogPolicies {
 
     /// The policy for posts that not every client may receive. The second condition on writing adds nothing to the first, but older servers cannot
     /// read it and refuse the policy. So nobody can write such a post while a server is left that would show it to everybody.
+    ///
+    /// Programs read their user's posts, but not those in a private group that the user is no longer in: owners write into its events.
     static let limited = Policy(
+        write: limitedUpToLevel12.write,
+        read: Rule([
+            [.fieldIsCaller(0), server],
+            [
+                server, .absent(space: BlogSpaces.topics, [.value(.string(TopicRight.isPrivate)), topic]),
+                .exists(space: BlogSpaces.topics, [.value(.string(TopicRight.reader)), topic, .caller]),
+            ],
+        ]),
+        take: serverOnly)
+
+    /// Servers of earlier releases export a user's posts with that user's rights.
+    static let limitedUpToLevel12 = Policy(
         write: Rule([[server], [server, .absent(space: BlogSpaces.topics, [topic])]]), read: owners, take: serverOnly)
 
     /// The policy of every other space: everybody who has an account may use it as a tuplespace.
@@ -62,7 +76,9 @@ package enum BlogPolicies {
 
     /// Whether servers set this policy, as opposed to an admin.
     package static func isBuiltIn(_ policy: Policy?, of space: String) -> Bool {
-        (all + former + [(BlogSpaces.limited, limited)]).contains { $0.space == space && $0.policy == policy }
+        (all + former + [(BlogSpaces.limited, limited), (BlogSpaces.limited, limitedUpToLevel12)]).contains {
+            $0.space == space && $0.policy == policy
+        }
     }
 
     /// The policies of programs up to feature level 5, where they differ from today's. `AccountService.renewPolicies` replaces them.

@@ -25,7 +25,7 @@ struct IrreversibleJobs: BlogService {
             publishScheduledPosts, deleteOldPosts, finishPostDeletions, finishAccountDeletions, endDecisions,
             pruneDecisions, pruneReports, prunePreviews, maintainFederation, pruneRemoteData, deleteUnusedFiles,
             resizeProfilePictures, giveUpConversions, keepLatestState, continueImports, correctEvents, passGroupsOn,
-            tellOfHiddenEvents, repeatEvents,
+            tellOfHiddenEvents, repeatEvents, releaseHeldNews,
         ]
         await withTaskGroup(of: Void.self) { group in
             for job in jobs { group.addTask { await job() } }
@@ -52,6 +52,13 @@ struct IrreversibleJobs: BlogService {
         let events = HiddenEvents(posts: blog.posts)
         await runner.run("tell of hidden events", every: .seconds(5), if: { events.search() }) {
             try await events.tell($0)
+        }
+    }
+
+    private func releaseHeldNews() async {
+        let news = HeldNews(database: database)
+        await runner.run("tell of an event's last change", every: .seconds(5), if: { await news.isDue() }) {
+            try await news.release($0)
         }
     }
 

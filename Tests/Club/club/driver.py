@@ -197,13 +197,20 @@ class Driver:
         if "no longer repeats" not in self.site.people[event.author].open("/notifications").text:
             self.fault(f"LOST: the end of the series: {event.author}")
 
-    def delete(self, event: Event) -> None:
+    def delete(self, event: Event) -> str:
+        """Returns the text that an app offers for a re-draft."""
         self.note(f"{event.author} deletes {event.word}")
-        self.site.people[event.author].api("DELETE", f"/api/v1/statuses/{self.site.ids[event.word]}")
+        deleted = self.site.people[event.author].api("DELETE", f"/api/v1/statuses/{self.site.ids[event.word]}")
         event.is_on = False
         self.model.tell(Kind.CANCELLED, event)
+        return str(deleted["text"])
 
     # Members
+
+    def answer(self, name: str, event: Event) -> None:
+        self.note(f"{name} is coming to {event.word}")
+        self.site.answer(name, event, Answer.COMING)
+        event.answer(name, Answer.COMING)
 
     def collect_answers(self, event: Event, asked_by: Kind = Kind.POST) -> None:
         self.settle()

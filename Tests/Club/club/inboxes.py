@@ -53,6 +53,8 @@ class Inboxes:
         self.vanished: dict[str, str] = {}
         # The dates of each series, by the word in their title.
         self.series: dict[str, list[Event]] = {}
+        # The words of events with quick changes. The first and the last of these each have a mail.
+        self.repeated: set[str] = set()
         self.faults: list[str] = []
         self.read_mails, self.read_pushes = len(site.mail.accepted), 0
 
@@ -90,7 +92,8 @@ class Inboxes:
         for hearing in self.hearings(self.members[reader(mail)], Channel.MAIL, f"{mail.message['Subject']} {mail.text}"):
             self.heard.add(hearing)
             # A server that dies may repeat a mail, but mail programs hide a copy with the same id.
-            if self.mails.setdefault(hearing, mail).message["Message-ID"] != mail.message["Message-ID"]:
+            is_second = self.mails.setdefault(hearing, mail).message["Message-ID"] != mail.message["Message-ID"]
+            if is_second and not (hearing.kind == Kind.MOVED and hearing.word in self.repeated):
                 self.faults.append(f"TWICE: {hearing.name} has two mails with {hearing.kind} {hearing.word}")
             if not stop_link(mail):
                 self.faults.append(f"WRONG: {hearing.name} cannot unsubscribe from {hearing.kind} {hearing.word} with one click")

@@ -8,6 +8,7 @@ from .apps import App
 
 HOUR, DAY, WEEK = 3_600, 86_400, 604_800
 ADMIN, OWNER = OWNERS = ("ada", "otto")
+CARELESS, UNFRIENDLY = "careless", "unfriendly"
 CHOIR, BOARD, ALL_MEMBERS = "Choir", "Board", "all members"
 
 
@@ -119,14 +120,15 @@ def duty(member: Member, channel: Channel, kind: Kind, post: Post) -> Duty:
     if not member.has(channel) or post.group not in member.groups or member.name == post.author:
         return Duty.MUST_NOT
     choice = "none" if post.author in member.muted else member.groups[post.group]
+    is_notified = choice != "none" if post.author in OWNERS else choice == "all"
     if not isinstance(post, Event) and post.author not in OWNERS:
-        return only_if(choice == "all" and channel in (Channel.APP, Channel.PUSH))
+        return only_if(is_notified and channel in (Channel.APP, Channel.PUSH))
     if not isinstance(post, Event) or kind == Kind.POST:
-        return only_if(choice != "none")
+        return only_if(is_notified)
     answer = post.answers.get(member.name)
     if kind == Kind.REMINDER:
-        return only_if(post.is_on and (choice != "none" if answer is None else answer == Answer.COMING))
-    if choice == "none" and member.name not in post.guests:
+        return only_if(post.is_on and (is_notified if answer is None else answer == Answer.COMING))
+    if not is_notified and member.name not in post.guests:
         return Duty.MUST_NOT
     # A deleted group leaves no post that an app could list.
     return Duty.MAY if kind == Kind.GONE and channel == Channel.APP else Duty.MUST

@@ -7,7 +7,8 @@ from statistics import median
 
 from .apps import APPS, PHONES
 from .driver import Driver
-from .model import ADMIN, ALL_MEMBERS, BOARD, CHOIR, DAY, HOUR, OWNER, OWNERS, Channel, Event, Kind, Member
+from .mischief import careless, unfriendly
+from .model import ADMIN, ALL_MEMBERS, BOARD, CARELESS, CHOIR, DAY, HOUR, OWNER, OWNERS, UNFRIENDLY, Channel, Event, Kind, Member
 
 Story = Iterator[None]
 DAYS, LONGEST_STORY, MORNING = 28, 6, 8 * HOUR
@@ -33,6 +34,8 @@ def draw_members(random: Random) -> list[Member]:
         connected("mutes_replies", mutes_replies=True),
         connected("removed"),
         connected("unsubscribed"),
+        Member(CARELESS, answers=False),
+        Member(UNFRIENDLY, answers=False),
     ]
     for member in random.sample(members, len(members) // 2):
         member.groups[BOARD] = "all"
@@ -150,7 +153,8 @@ def weekly(club: Driver) -> Story:
     club.end_series(other, dates[2])
 
 
-STORIES = (talk, talk, cancelled_after_the_reminder, postponed, undecided, deleted, dissolved, limited_mail, departures)
+OF_OWNERS = (talk, talk, cancelled_after_the_reminder, postponed, undecided, deleted, dissolved, limited_mail, departures)
+STORIES = (*OF_OWNERS, careless, unfriendly)
 
 
 def play(club: Driver) -> None:

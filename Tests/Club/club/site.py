@@ -178,8 +178,8 @@ class Site:
         response = self.people[event.author].fill_in("/events/new", "/events/new", audience=audience, **fields)
         self.ids[event.word] = re.findall(r"\d+", response.headers["Location"])[-1]
 
-    def change(self, event: Event, action: str, **fields: str) -> None:
-        author, path = self.people[event.author], f"/events/{self.ids[event.word]}"
+    def change(self, event: Event, action: str, by: str = "", **fields: str) -> None:
+        author, path = self.people[by or event.author], f"/events/{self.ids[event.word]}"
         author.submit(author.form(f"{path}/edit", f"{path}/{action}"), **fields)
 
     def answer(self, name: str, event: Event, answer: Answer) -> None:
@@ -187,7 +187,7 @@ class Site:
 
     def counts(self, event: Event) -> list[int]:
         """How many people have given each answer."""
-        poll = self.people[event.author].api("GET", f"/api/v1/polls/{self.ids[event.word]}")
+        poll = self.admin.api("GET", f"/api/v1/polls/{self.ids[event.word]}")
         return [option["votes_count"] for option in poll["options"]]
 
 

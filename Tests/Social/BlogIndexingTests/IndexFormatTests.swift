@@ -6,8 +6,8 @@ import Testing
 struct IndexFormatTests {
     /// Renaming or reordering a stored table changes the format. Every server then rebuilds its index at the upgrade,
     /// which takes minutes on a large site. If that is intended, say so in the change log, and change this number.
-    @Test("is the one that release 0.5.0 writes")
+    @Test("is the one that release 0.6.0 writes")
     func format() {
-        #expect(IndexStore.format == 0x2b12_4313_0ba1_b731)
+        #expect(IndexStore.format == 0xd48b_4bdb_0355_9a25)
     }
 }

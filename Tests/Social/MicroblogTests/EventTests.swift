@@ -159,7 +159,7 @@ struct EventTests {
             let deleted = club.notifications(.eventChange, club.bob)
             try await club.blog.posts.restore(club.id, as: club.alice)
             let restored = club.notifications(.eventChange, club.bob)
-            #expect(deleted.count == 1 && restored.count == 2)
+            #expect(deleted.count == 1 && restored.count == 1 && restored != deleted)
             club.go(before: .zero)
             #expect(club.notifications(.eventReminder, club.bob).count == 1)
         }
@@ -208,7 +208,7 @@ struct EventTests {
             for user in [club.alice, club.bob, club.carol] { try await club.answer(.coming, as: user) }
             for user in [club.bob, club.alice] { try await blog.groups.leave(group, as: user) }
             #expect(try await club.names(for: club.carol.reader) == [["carol"], [], []])
-            #expect(try await club.names(for: club.alice.reader) == [[], [], []])
+            await expectProblem(.notFound) { _ = try await club.names(for: club.alice.reader) }
             #expect(try await blog.events.next(inTopic: group.topic, for: club.carol.reader).map(\.id) == [club.id])
             #expect(try await blog.events.next(inTopic: group.topic, for: club.bob.reader).isEmpty)
             club.go(before: .zero)
@@ -216,6 +216,7 @@ struct EventTests {
             #expect(reminders == [0, 0, 1])
             club.time.milliseconds.withLock { $0 = club.plan.lastMoment.milliseconds + 1 }
             #expect(try await blog.events.next(inTopic: group.topic, for: club.carol.reader).isEmpty)
+            #expect(try await club.names(for: club.alice.reader) == [[], [], []])
         }
     }
 

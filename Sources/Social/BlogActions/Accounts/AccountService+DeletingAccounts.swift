@@ -202,7 +202,7 @@ extension AccountService {
     /// A vote does not name the poll's author, so the index must find it.
     private func removeVotes(inPollsBy name: AccountName) async throws {
         for event in index.read({ $0.events.coming(by: name) }) {
-            try await EventAnnouncer(database: database).tellListeners(of: event, isGone: true)
+            try await EventNotices(database: database).tellListeners(of: event, isGone: true)
         }
         let series = index.read { state in
             state.events.series(dueAt: .distantFuture, limit: .max).filter { state.author(ofPost: $0) == name }
@@ -210,6 +210,10 @@ extension AccountService {
         for event in series { await SeriesEnd(of: event, database)?.tell(except: name) }
         for poll in index.read({ $0.voteCounts.polls(by: name) }) {
             try await database.takeAll(Vote.template(post: poll), BlogSpaces.relations)
+        }
+        // Owners may have written news with the titles of these events.
+        for event in index.read({ $0.events.withNews(by: name) }) {
+            try await EventAnnouncer(database: database).removeNews(of: event)
         }
     }
 

@@ -36,6 +36,8 @@ extension AccountService {
                 try await database.closeLimited()
                 try await renewFormerPolicies()
                 try await database.openLimited()
+                guard database.offers(.eventsOfGroups) else { return false }
+                try await database.renewLimitedPolicy()
                 return true
             }
             if isDone == true { return }

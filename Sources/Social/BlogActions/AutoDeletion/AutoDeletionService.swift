@@ -135,6 +135,7 @@ package struct AutoDeletionService: BlogService {
         if rule.keepsPinned, state.personal.hasPinned(post, author.name) { return true }
         if rule.keepsBookmarked, state.reactions.hasBookmarked(post, author.name) { return true }
         if rule.keepsDirect, state.limited.visibility(of: post) == .direct { return true }
+        if state.events.isKeptByGroup(post) { return true }
         // People may still vote.
         let details = state.details(of: post)
         return details?.question?.lastMoment ?? .epoch > now || details?.event?.occasion.isWeekly == true

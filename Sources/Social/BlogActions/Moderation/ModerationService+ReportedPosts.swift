@@ -45,7 +45,8 @@ extension ModerationService {
             let original = state.facts.original(of: id)
             return (original, state.author(ofPost: original), state.details(of: original))
         }
-        guard let author, var post = try await posts.timelines.posts([original], for: .member(author)).first ?? nil
+        guard let author,
+            var post = try await posts.timelines.posts([original], for: .custodian(of: author)).first ?? nil
         else {
             return nil
         }
@@ -106,7 +107,7 @@ extension ModerationService {
         for id in index.read({ state in
             reports.flatMap { state.reportRules.reportable($0.posts, of: name, by: $0.reporter) }
         }) where !others.contains(id) && !copies.contains(where: { $0.id == id }) { others.append(id) }
-        let there = try await posts.timelines.statuses(others, for: .member(name))
+        let there = try await posts.timelines.statuses(others, for: .custodian(of: name))
         return index.read { state in versions.map(state.statuses.status) } + there.map { ReportedStatus(status: $0) }
     }
 

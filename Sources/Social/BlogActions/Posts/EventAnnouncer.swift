@@ -5,101 +5,186 @@ import BlogText
 import Localization
 import TupleSpace
 
-/// Tells people what happens to a coming event: by a post to its audience, or by notices if nobody can write one there.
-package struct EventAnnouncer: BlogService {
-    package let database: BlogDatabase
+/// Writes the news of a coming event.
+///
+/// An event has one news post, which the next change replaces. A post with a new id notifies the event's listeners, and
+/// begins a `NewsPause`. During that pause the post is rewritten in place, and `HeldNews` gives it a new id afterwards.
+struct EventAnnouncer: BlogService {
+    let database: BlogDatabase
 
-    private static let noticesAtOnce = 100
+    /// A new event replaces a deleted one only within this time.
+    private static let redraftWindow = TimeSpan.days(1)
 
-    package init(database: BlogDatabase) { self.database = database }
+    /// The news of a move, a cancellation or its undoing. Nil if the user cannot post for the event's audience.
+    func update(for change: EventNews.Change, of event: Post, by user: SignedInUser) async throws -> NewsUpdate? {
+        let (former, pause) = try await present(of: event.id)
+        guard let news = news(of: change, in: event, by: user) else { return nil }
+        return update(replacing: former, during: pause, by: post(news, like: event, by: user), after: change)
+    }
 
-    /// The step that writes the news. Nil if the user cannot post for the event's audience.
-    /// - Parameter hasTitle: false if the user removes somebody else's event, perhaps because of its title.
-    func step(toAnnounce change: EventNews.Change, of event: Post, hasTitle: Bool = true, by user: SignedInUser)
-        -> Transaction.Step?
-    {
-        guard let limited = event.limited, let plan = limited.details.event, clock.now < plan.lastMoment,
-            database.offers(.eventNews), PostRight(of: user, to: event, in: index) != nil,
-            index.read({ $0.topicRules.isVisible(event.topic.key, to: user.name) })
-        else { return nil }
-        let title = hasTitle ? limited.details.eventTitle(in: limited.details.ownText(of: event.message)) : ""
-        // A move of a cancelled event writes no news, so nobody has been asked again yet.
-        let lacksAnswers = plan.askedAfter.map { last in
-            index.read { $0.events.newestAnswer(to: event.id) ?? last } <= last
+    /// What the deletion of an event does to its news. At most a cancellation stays, which only the listeners can read.
+    func update(deleting event: Post, by user: SignedInUser) async throws -> NewsUpdate {
+        guard let plan = event.limited?.details.event else { return NewsUpdate() }
+        let (former, pause) = try await present(of: event.id)
+        // Somebody else may remove the event because of its title. And an earlier release would show that to everybody.
+        let keepsTitle = event.user == user.name && database.offers(.newsForListeners)
+        func limited(_ post: Post) -> Post { Self.forListeners(post, keepingTitle: keepsTitle) }
+        if plan.isCancelled {
+            // The mails of the cancellation may still be waiting.
+            guard let former, clock.now < plan.lastMoment else { return NewsUpdate(former: former) }
+            return NewsUpdate(former: former, next: limited(former), isInPlace: true)
         }
-        let change = change == .reinstated && lacksAnswers == true ? .rescheduled : change
-        var news = EventNews(change, of: event.id, title: title, plan.occasion)
-        news.guests = Set(index.read { $0.events.listeners(of: event.id, to: user.name).guests })
+        guard !EventNotices(database: database).listeners(of: event.id, to: user.name).isEmpty,
+            let news = news(of: .cancelled, in: event, by: user)
+        else { return NewsUpdate(former: former) }
+        return update(
+            replacing: former, during: pause, by: limited(post(news, like: event, by: user)), after: .cancelled)
+    }
+
+    /// Announces an event whose deletion was undone.
+    /// - Returns: false if the user cannot post for the event's audience.
+    func announceReturn(of event: Post, by user: SignedInUser) async throws -> Bool {
+        try await commit(for: user) { try await update(for: .reinstated, of: event, by: user) }
+    }
+
+    /// If a new event replaces one that its author has just deleted, this withdraws the cancellation.
+    /// - Parameter isCopy: whether the event was made from the text of another one, as by *Delete and re-draft*.
+    func announceRedraft(_ event: Post, isCopy: Bool, by user: SignedInUser) async throws {
+        try await commit(for: user) {
+            try await database.catchUp(.linearizable)
+            guard let (id, deletion) = deletion(replacedBy: event, isCopy: isCopy) else { return nil }
+            let (members, guests) = index.read { $0.eventListeners.all(of: id, to: user.name) }
+            let isMoved = deletion.start.local.dayNumber != event.limited?.details.event?.start.local.dayNumber
+            guard let news = news(of: isMoved ? .postponed : .rescheduled, in: event, by: user, told: members + guests)
+            else { return nil }
+            let next = post(news, like: event, by: user)
+            // For people who cannot read the new event, the old one stays cancelled.
+            let reachesAll = index.read { state in
+                (members + guests).allSatisfy { state.access(for: .member($0)).allows(event.id) }
+            }
+            let (former, pause) = try await present(of: reachesAll ? deletion.event : event.id)
+            return update(replacing: former, during: pause, by: next, after: .rescheduled)
+        }
+    }
+
+    /// Removes the news of an event that goes with its author.
+    func removeNews(of event: TupleID) async throws { try await remove(index.read { $0.limited.news(of: event) }) }
+
+    // MARK: - The post
+
+    private func news(of change: EventNews.Change, in event: Post, by user: SignedInUser, told: [AccountName] = [])
+        -> EventNews?
+    {
+        guard let details = event.limited?.details, let plan = details.event, clock.now < plan.lastMoment,
+            database.offers(.eventNews), PostRight(of: user, to: event, in: index) != nil
+        else { return nil }
+        return index.read { state in
+            guard state.topicRules.isVisible(event.topic.key, to: user.name),
+                let source = state.eventListeners.source(of: event.id)
+            else { return nil }
+            // The request to answer again must not go with the post that this one replaces.
+            let lacksAnswers = plan.askedAfter.map { state.events.newestAnswer(to: event.id) ?? $0 <= $0 } ?? false
+            var news = EventNews(
+                lacksAnswers ? change.including(.postponed) : change, of: source,
+                title: details.eventTitle(in: details.ownText(of: event.message)), plan.occasion)
+            news.guests = Set(state.eventListeners.all(of: event.id, to: user.name, including: told).guests)
+            return news
+        }
+    }
+
+    /// A post with the audience of the event.
+    private func post(_ news: EventNews, like event: Post, by user: SignedInUser) -> Post {
         var details = PostDetails()
         details.isMembersOnly = event.isMembersOnly || index.read { $0.members.access == .closed }
-        (details.goesToAllMembers, details.language, details.news) = (
-            limited.details.goesToAllMembers, limited.details.language, news
-        )
-        var post = Post(
-            id: .zero, user: user.name, topic: event.topic,
-            message: news.text(Languages.best(for: details.language ?? "")))
+        details.goesToAllMembers = event.limited?.details.goesToAllMembers == true
+        details.language = event.limited?.details.language
+        var post = Post(id: .zero, user: user.name, topic: event.topic, message: "")
         post.limited = LimitedPost(
-            tuple: .zero, visibility: limited.visibility, audience: limited.audience, details: details)
-        return .write(post.fields, to: post.space)
+            tuple: .zero, visibility: event.visibility, audience: event.limited?.audience ?? [], details: details)
+        return post.saying(news)
     }
 
-    /// The people who expect an event; none if the post is no event, or one that is cancelled or over.
-    package func listeners(of id: TupleID, to sender: AccountName, evenIfCancelled: Bool = false) -> [AccountName] {
-        index.read { state in
-            guard let plan = state.details(of: id)?.event, evenIfCancelled || !plan.isCancelled,
-                clock.now < plan.lastMoment
-            else {
-                return []
-            }
-            let (members, guests) = state.events.listeners(of: id, to: sender)
-            return members + guests
+    /// The post stays off public lists and other instances. `ReadAccess` hides it from the remaining members.
+    private static func forListeners(_ post: Post, keepingTitle: Bool) -> Post {
+        guard var news = post.limited?.details.news else { return post }
+        (news.isOfDeletion, news.place) = (true, "")
+        if !keepingTitle { news.title = "" }
+        var post = post
+        if !post.visibility.isClosed {
+            post.limited?.visibility = .unlisted
+            post.limited?.details.isMembersOnly = true
         }
+        return post.saying(news)
     }
 
-    /// Tells of an event that is still in the index, and that goes or returns with its author or its group.
-    package func tellListeners(of id: TupleID, isGone: Bool) async throws {
-        guard let author = index.read({ $0.author(ofPost: id) }), let plan = index.read({ $0.details(of: id)?.event })
-        else { return }
-        // The news of a cancellation may go with the event, before anybody has read it.
-        try await tell(listeners(of: id, to: author, evenIfCancelled: isGone), of: id, plan, by: author, isGone: isGone)
+    /// The same title may be another week's rehearsal, and the same time another event. So one of the two is enough only for a copy.
+    private func deletion(replacedBy event: Post, isCopy: Bool) -> (post: TupleID, news: EventNews)? {
+        guard let details = event.limited?.details, let occasion = details.event?.occasion else { return nil }
+        let title = details.eventTitle(in: details.ownText(of: event.message))
+        let all = index.read { $0.events.deletions(by: event.user, since: clock.now - Self.redraftWindow) }
+        let atSameTime = all.filter { $0.news.start.moment == occasion.start.moment }
+        return atSameTime.first { $0.news.title == title }
+            ?? (isCopy ? atSameTime.first ?? all.first { $0.news.title == title } : nil)
     }
 
-    /// Sends notices to those listeners whom no post reaches.
-    /// - Parameter announcer: the author of that post; nil if there is none.
-    func tell(_ names: [AccountName], of event: Post, isGone: Bool, announcedBy announcer: AccountName?) async {
-        guard let plan = event.limited?.details.event else { return }
-        let missed = names.filter { name in
-            announcer.map { sender in index.read { $0.blocks.areApart(sender, name) } } ?? true
-        }
-        await log.attempt(to: "notify the guests of an event") {
-            try await tell(missed, of: event.id, plan, by: event.user, isGone: isGone)
-        }
+    // MARK: - Replacing
+
+    /// An event's news post and pause, as the cluster has them. This removes the older posts that release 0.5.0 has left.
+    private func present(of event: TupleID) async throws -> (post: Post?, pause: NewsPause?) {
+        try await database.catchUp(.linearizable)
+        let posts = index.read { $0.limited.news(of: event) }
+        try await remove(posts.dropLast())
+        let pause = try await database.readAll(NewsPause.template(of: event), from: BlogSpaces.settings).first
+        guard let last = posts.last else { return (nil, pause.flatMap(NewsPause.init)) }
+        return (try await database.limitedPost(last), pause.flatMap(NewsPause.init))
     }
 
-    /// Each person keeps the last notice about an event, and gets it once. It has no title, because they may no longer read that.
-    private func tell(_ names: [AccountName], of id: TupleID, _ plan: EventPlan, by author: AccountName, isGone: Bool)
-        async throws
+    private func update(
+        replacing former: Post?, during pause: NewsPause?, by post: Post, after change: EventNews.Change
+    )
+        -> NewsUpdate
     {
-        let detail = Phrase(verbatim: "\(plan.start.localText.replacing("T", with: " ")) (@\(author))")
-        let (event, opposite): (AccountEvent, AccountEvent) =
-            isGone ? (.eventDeleted, .eventRestored) : (.eventRestored, .eventDeleted)
-        func steps(_ name: AccountName) -> [Transaction.Step] {
-            let record = AccountNotice.event(event, key: id.rawValue, detail: detail).record(for: name)
-            return [
-                opposite.withdrawal(from: name, key: id),
-                .absent(space: record.kind.space, .init(record.template(ignoring: .detail))),
-                .write(record.fields, to: record.kind.space, lease: AccountNotice.lease),
-            ]
+        guard var news = post.limited?.details.news else { return NewsUpdate() }
+        let next = NewsPause(after: change, of: news.event, by: post.user, during: pause, at: clock.now)
+        let earlier = former?.limited?.details.news
+        let isInPlace = next.holdsChange && former?.user == post.user
+        // The mails of the earlier news may not have gone out yet.
+        if pause != nil, let earlier { news.change = news.change.including(earlier.change) }
+        news.isSilent = isInPlace ? earlier?.isSilent == true : next.holdsChange
+        let isUnchanged = pause?.taken ?? .absent(space: BlogSpaces.settings, .init(NewsPause.template(of: news.event)))
+        return NewsUpdate(
+            former: former, next: post.saying(news), isInPlace: isInPlace, pauseSteps: [isUnchanged, next.written])
+    }
+
+    private func remove(_ posts: [TupleID]) async throws {
+        for id in posts {
+            var transaction = BlogTransaction(federating: .nothing)
+            NewsUpdate(former: try await database.limitedPost(id)).add(to: &transaction)
+            try await database.commitUnlessChanged(transaction)
         }
-        for batch in names.batches(of: Self.noticesAtOnce) {
+    }
+
+    /// - Returns: false if there is no news.
+    @discardableResult
+    private func commit(for user: SignedInUser, _ prepare: () async throws -> NewsUpdate?) async throws -> Bool {
+        for _ in 0..<PostService.attempts {
+            guard let update = try await prepare() else { return false }
+            var transaction = BlogTransaction(for: user, federating: .nothing).essential
+            update.add(to: &transaction)
             do {
-                try await database.commit(BlogTransaction(batch.flatMap(steps), federating: .nothing))
-            } catch let failure as Failure where failure.code == .statementFailed {
-                // Another server has told some of them.
-                for name in batch {
-                    try await database.commitUnlessChanged(BlogTransaction(steps(name), federating: .nothing))
-                }
-            }
+                try await database.commit(transaction)
+                return true
+            } catch let failure as Failure where failure.code == .statementFailed { continue }
         }
+        throw BlogError.justChanged
+    }
+}
+
+extension Post {
+    fileprivate func saying(_ news: EventNews) -> Post {
+        var post = self
+        post.message = news.text(Languages.best(for: limited?.details.language ?? ""))
+        post.limited?.details.news = news
+        return post
     }
 }

@@ -4,7 +4,8 @@ import BlogStore
 import Localization
 import TupleSpace
 
-/// The right to look after a post. Its author has it, and so do the owners of its group.
+/// The right to look after a post. Its author has it, and so do the owners of its group. But a group keeps the coming
+/// events of an author who is no longer in it.
 struct PostRight {
     /// Nil for the author.
     private(set) var group: GroupID?
@@ -15,8 +16,12 @@ struct PostRight {
 
     var isAuthor: Bool { group == nil }
 
-    static let author = PostRight()
-    static let refusal = BlogError(.notAllowed, "Only the author and the group’s owners can do that.")
+    /// The reason why a user has no right to a post.
+    static func refusal(of user: SignedInUser, to post: Post?) -> BlogError {
+        post?.user == user.name
+            ? BlogError(.notAllowed, "This event belongs to its group, which you are no longer in. Ask an owner.")
+            : BlogError(.notAllowed, "Only the author and the group’s owners can do that.")
+    }
 
     private init() {}
 
@@ -24,6 +29,12 @@ struct PostRight {
     init?(of user: SignedInUser, to post: Post, in index: BlogIndex) {
         if post.user == user.name {
             self.init()
+            guard let details = post.limited?.details, details.event != nil || details.news != nil,
+                !post.visibility.isClosed, let group = index.read({ $0.topicRights[post.topic.key] })
+            else { return }
+            if group.keeps(details, from: user.name, at: index.clock.now) { return nil }
+            guard group.isGroup, group.id != .everybody, group.isMember(user.name) else { return }
+            checks = [GroupSteps(group).require(TopicRight.reader, user.name, true)]
         } else {
             guard !post.visibility.isClosed, !post.user.isRemote, let id = index.read({ $0.groups.id(of: post) }) else {
                 return nil

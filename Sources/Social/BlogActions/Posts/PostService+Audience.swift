@@ -54,7 +54,7 @@ extension PostService {
     package func audience(afterEditing id: TupleID, _ message: String, _ details: PostDetails, as user: SignedInUser)
         async throws -> Audience
     {
-        try audience(of: try await editable(id, by: user), saying: details.message(message), details, as: user)
+        try audience(of: try await authored(id, by: user).post, saying: details.message(message), details, as: user)
     }
 
     /// A scheduled post as its author will see it.

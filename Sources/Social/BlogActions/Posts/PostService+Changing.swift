@@ -14,7 +14,7 @@ extension PostService {
     /// Whatever `details` says, an event keeps its plan, and no other post becomes an event.
     package func edit(_ id: TupleID, _ message: String, _ details: PostDetails, as user: SignedInUser) async throws {
         try await retryingOnConflict {
-            let post = try await editable(id, by: user)
+            let (post, right) = try await authored(id, by: user)
             var details = details
             if var plan = post.limited?.details.event {
                 if message != post.limited?.details.ownText(of: post.message) { plan.announcer = nil }
@@ -23,7 +23,7 @@ extension PostService {
                 throw BlogError(.invalid, "A post cannot become an event. Post a new event instead.")
             }
             guard let new = try await edited(post, message, details, as: user) else { return }
-            try await save(new, over: post, [], as: user, by: .author)
+            try await save(new, over: post, nil, as: user, by: right)
         }
     }
 
@@ -47,9 +47,9 @@ extension PostService {
                 throw BlogError(.notAllowed, "Only the author can change a post.")
             }
             let change = database.offers(.eventNews) ? EventNews.Change(from: former, to: plan) : nil
-            // Beginning or ending a series changes nothing for the guests of this date.
-            let isOnlySeries = wasWeekly != isWeekly && text ?? words == words
-            plan.announcer = change != nil || isOnlySeries ? user.name : nil
+            // Guests are told of other words as of any edit, unless there is news.
+            let isOnlyWords = change == nil && text ?? words != words
+            plan.announcer = isOnlyWords || !database.offers(.eventNews) ? nil : user.name
             if database.offers(.eventNews), !plan.isOnSameDay(as: former) {
                 plan.askedAfter = index.read { $0.events.newestAnswer(to: id) }
             }
@@ -58,11 +58,12 @@ extension PostService {
                 try await right.isAuthor
                 ? edited(post, text ?? words, details, as: user) : replanned(post, words, details, as: user)
             guard let new else { return }
-            let news = change.flatMap {
-                EventAnnouncer(database: database).step(toAnnounce: $0, of: new.post, by: user)
+            var news: NewsUpdate?
+            if let change {
+                news = try await EventAnnouncer(database: database).update(for: change, of: new.post, by: user)
             }
             let end = isWeekly ? nil : SeriesEnd(of: id, database)
-            try await save(new, over: post, [news].compactMap { $0 }, as: user, by: right)
+            try await save(new, over: post, news, as: user, by: right)
             await end?.tell(except: user.name)
             if !wasWeekly { await SeriesEnd(of: id, database)?.withdraw() }
         }
@@ -131,17 +132,23 @@ extension PostService {
         return (new, details)
     }
 
-    /// - Parameter further: steps for the same transaction.
     private func save(
-        _ version: Version, over post: Post, _ further: [Transaction.Step], as user: SignedInUser, by right: PostRight
+        _ version: Version, over post: Post, _ news: NewsUpdate?, as user: SignedInUser, by right: PostRight
     ) async throws {
         let (id, (new, details)) = (post.id, version)
         let old = index.read { $0.details(of: id) } ?? PostDetails()
+        // The author's programs can read earlier versions. A former member must not find an owner's changes there.
+        let isWithheld = old.event != nil && index.read { $0.events.isWithheld(id) }
+        let edit =
+            isWithheld
+            ? Fact.edit(by: post.user, post: id, message: old.ownText(of: post.message), old.withoutQuestion)
+            : Fact.edit(by: post.user, post: id, message: post.message, old)
         // Save the old version first, so that nothing is lost if the server crashes here.
-        let edit = Fact.edit(by: post.user, post: id, message: post.message, old)
-        var steps: [Transaction.Step] = right.checks + [.write(edit.fields, to: edit.space)] + further
+        var steps: [Transaction.Step] = right.checks + [.write(edit.fields, to: edit.space)]
         // An owner changes neither pictures nor options.
-        guard right.isAuthor else { return try await replace(post, by: new, steps, as: user, atLeast: right.role) }
+        guard right.isAuthor else {
+            return try await replace(post, by: new, steps, news, as: user, atLeast: right.role)
+        }
         if post.limited == nil, old != details {
             let former = Fact.details(by: user.name, post: id, old)
             steps.append(.takeIfAny(space: former.space, .init(former.template)))
@@ -150,7 +157,7 @@ extension PostService {
         }
         let shown = details.attachments.map(\.id)
         steps += PictureService.steps(toShow: shown, by: user.name)
-        try await pictures.holding(shown, of: user) { try await replace(post, by: new, steps, as: user) }
+        try await pictures.holding(shown, of: user) { try await replace(post, by: new, steps, news, as: user) }
         if let digest = old.question?.digest, digest != details.question?.digest {
             // Votes on the old question no longer count.
             try await database.takeAll(Vote.template(post: id, question: digest), BlogSpaces.relations)
@@ -162,7 +169,7 @@ extension PostService {
     /// - Parameter correct: must keep the plan's `lines`. It returns nil to change nothing.
     package func correctEvent(_ id: TupleID, _: JobPermit, _ correct: (EventPlan) -> EventPlan?) async throws {
         let space = BlogSpaces.limited
-        guard let stored = try await limitedTuple(of: id),
+        guard let stored = try await database.limitedTuple(of: id),
             var post = Post(stored, in: space), let plan = post.limited?.details.event.flatMap(correct)
         else { return }
         post.limited?.details.question = .event(plan)
@@ -177,24 +184,20 @@ extension PostService {
         }
     }
 
-    /// Reads a limited post, whoever may see it.
-    func limitedTuple(of id: TupleID) async throws -> StoredTuple? {
-        guard let tuple = index.read({ $0.limited.tuple(of: id) }) else { return nil }
-        return try await server.readAll(LimitedPost.template, from: BlogSpaces.limited, page: Page(only: tuple)).tuples
-            .first
-    }
-
     func lookedAfter(_ id: TupleID, by user: SignedInUser) async throws -> (Post, PostRight) {
         guard let post = try await timelines.posts([id], for: user.reader).first ?? nil else { throw BlogError.noPost }
-        guard let right = PostRight(of: user, to: post, in: index) else { throw PostRight.refusal }
+        guard let right = PostRight(of: user, to: post, in: index) else {
+            throw PostRight.refusal(of: user, to: post)
+        }
         if !right.isAuthor { try database.require(.ownersOfPosts) }
         return (post, right)
     }
 
-    func editable(_ id: TupleID, by user: SignedInUser) async throws -> Post {
+    func authored(_ id: TupleID, by user: SignedInUser) async throws -> (post: Post, right: PostRight) {
         guard let post = try await timelines.posts([id], for: user.reader).first ?? nil else { throw BlogError.noPost }
         guard post.user == user.name else { throw BlogError(.notAllowed, "Only the author can change a post.") }
-        return post
+        guard let right = PostRight(of: user, to: post, in: index) else { throw PostRight.refusal(of: user, to: post) }
+        return (post, right)
     }
 
     /// If the first `#word` of a post is its topic, a new first word moves the post. But no post moves into or out of a topic with limited access.
@@ -234,9 +237,11 @@ extension PostService {
         var post: Post
     }
 
+    static let attempts = 8
+
     /// Does something to a post, and tries again if somebody changes the post meanwhile, perhaps at another server.
     func retryingOnConflict<Result>(_ body: () async throws -> Result) async throws -> Result {
-        for _ in 0..<8 {
+        for _ in 0..<Self.attempts {
             do { return try await body() } catch let changed as PostHasChanged {
                 let post = changed.post
                 guard try await !isPresent(post) else { continue }
@@ -255,7 +260,7 @@ extension PostService {
 
     /// - Parameter steps: done in the same transaction if possible, and before the replacement otherwise.
     private func replace(
-        _ post: Post, by new: Post, _ steps: [Transaction.Step], as user: SignedInUser,
+        _ post: Post, by new: Post, _ steps: [Transaction.Step], _ news: NewsUpdate?, as user: SignedInUser,
         atLeast role: Account.Role = .user
     ) async throws {
         func action(_ version: Post?) -> LocalAction {
@@ -266,6 +271,7 @@ extension PostService {
         if !isPlain { try await checkRoom(of: user) }
         var transaction =
             try isPlain ? BlogTransaction(as: user, steps) : BlogTransaction(for: user, atLeast: role, steps)
+        news?.add(to: &transaction)
         if let announcement = index.read({ $0.announcements[post.id] }) {
             transaction.reword(announcement, to: new.message, at: clock.now)
         }

@@ -36,18 +36,29 @@ extension PostService {
             let (post, right) = try await lookedAfter(id, by: user)
             // Admins remove a post for all members as moderators, so that its author can appeal.
             guard let group = right.group, group != .everybody else {
-                let steps = right.isAuthor ? [] : try await stepsToModerate(post, isNoted: true, rules: [], as: user)
+                let steps =
+                    right.isAuthor ? right.checks : try await stepsToModerate(post, isNoted: true, rules: [], as: user)
                 return try await erase(post, canUndo: canUndo, steps, as: user, atLeast: right.role)
             }
             var steps = right.checks
             if right.role == .admin { steps.append(.auditEntry("delete", user.name, post.user, "\(id)")) }
             if index.read({ $0.accounts[post.user.key]?.name == post.user }) {
-                let text = index.read { $0.groups[group]?.label }?.hidingNames(in: post.message) ?? post.message
+                let words = quotable(post).message
+                let text = index.read { $0.groups[group]?.label }?.hidingNames(in: words) ?? words
                 let excerpt = String(text.unicodeScalars.prefix(Self.noticeLength))
                 steps += AccountEvent.removedByOwner.steps(toTell: post.user, key: id, excerpt)
             }
             return try await erase(post, canUndo: canUndo, steps, as: user, atLeast: right.role)
         }
+    }
+
+    /// The post as its author may be told of it: without the time and place of an event that a group withholds.
+    private func quotable(_ post: Post) -> Post {
+        guard let details = post.limited?.details, index.read({ $0.events.isWithheld(post.id) }) else { return post }
+        var post = post
+        post.message = details.ownText(of: post.message)
+        post.limited?.details = details.withoutQuestion
+        return post
     }
 
     /// The characters of a removed post that its author's notice repeats.
@@ -70,13 +81,19 @@ extension PostService {
     ) async throws -> Post {
         // Moderators may delete reported posts that were not addressed to them. So read the post as its author.
         let mayModerate = user.mayModeratePosts
-        let reader = mayModerate ? index.read { $0.author(ofPost: id) } ?? user.name : user.name
-        guard let post = try await timelines.posts([id], for: .member(reader)).first ?? nil else {
-            throw BlogError.noPost
-        }
+        let author = mayModerate ? index.read { $0.author(ofPost: id) } : nil
+        let reader = author.flatMap { $0 == user.name ? nil : Reader.custodian(of: $0) } ?? .member(user.name)
+        guard let post = try await timelines.posts([id], for: reader).first ?? nil else { throw BlogError.noPost }
         let isOwn = post.user == user.name
         guard isOwn || mayModerate else { throw BlogError(.notAllowed, "Only the author can delete a post.") }
-        let steps = isOwn ? [] : try await stepsToModerate(post, isNoted: isNoted, rules: rules, as: user)
+        let steps: [Transaction.Step]
+        if !isOwn {
+            steps = try await stepsToModerate(post, isNoted: isNoted, rules: rules, as: user)
+        } else if let right = PostRight(of: user, to: post, in: index) {
+            steps = right.checks
+        } else {
+            throw PostRight.refusal(of: user, to: post)
+        }
         return try await erase(
             post, canUndo: canUndo, checks + steps, as: user, atLeast: isOwn ? .user : .moderator, authorizedBy: guarded
         )
@@ -94,7 +111,7 @@ extension PostService {
             steps.append(.read(space: BlogSpaces.accounts, .init(template)))
         }
         if isNoted { steps.append(.auditEntry("delete", user.name, post.user, "\(post.id)")) }
-        if isNoted { steps += try await database.steps(toTellOfDeleting: post, rules: rules, by: user.name) }
+        if isNoted { steps += try await database.steps(toTellOfDeleting: quotable(post), rules: rules, by: user.name) }
         // Otherwise, the post would be fetched again with its thread.
         if let uri = post.limited?.remote?.uri {
             steps += FederationMark.steps(
@@ -111,15 +128,16 @@ extension PostService {
         let (id, isOwn) = (post.id, post.user == user.name)
         let details = index.read { $0.details(of: id) } ?? PostDetails()
         let remains = PostRemains(post: id, author: post.user, pictures: details.attachments.map(\.id))
-        let announcer = EventAnnouncer(database: database)
-        let listeners = announcer.listeners(of: id, to: user.name)
+        let (announcer, notices) = (EventAnnouncer(database: database), EventNotices(database: database))
+        var news = try await announcer.update(deleting: post, by: user)
+        let listeners = notices.listeners(of: id, to: user.name)
         let seriesEnd = SeriesEnd(of: id, database)
-        var news = listeners.isEmpty ? nil : announcer.step(toAnnounce: .cancelled, of: post, hasTitle: isOwn, by: user)
         let steps = steps + (post.group == .everybody ? [Announcement.removal(ofPost: id)] : [])
         func remove(keeping copy: Transaction.Step? = nil, _ record: [Transaction.Step]) async throws {
-            let transaction = try BlogTransaction(
-                for: user, atLeast: role, authorizedBy: guarded, steps + [copy, news].compactMap { $0 } + record,
+            var transaction = try BlogTransaction(
+                for: user, atLeast: role, authorizedBy: guarded, steps + [copy].compactMap { $0 } + record,
                 federating: .delete(post.id, by: post.user, canUndo: copy != nil))
+            news.add(to: &transaction)
             try await take(post, in: copy == nil ? transaction.essential : transaction)
         }
         var isKept = false
@@ -133,10 +151,11 @@ extension PostService {
         }
         // Deleting must work when there is no room for the copy, or even for the record.
         if !isKept, try await !Self.fits({ try await remove([remains.written]) }) {
-            news = nil
+            news = NewsUpdate()
             try await remove([])
+            await log.attempt(to: "remove the news of a deleted event") { try await announcer.removeNews(of: id) }
         }
-        await announcer.tell(listeners, of: post, isGone: true, announcedBy: news == nil ? nil : user.name)
+        await notices.tell(listeners, of: post, isGone: true, announcedBy: news.next?.user)
         await seriesEnd?.tell()
         if post.limited != nil {
             // If a server crashed while it added a warning, the old tuple or a second one may be left.
@@ -194,7 +213,9 @@ extension PostService {
         let post = Post(StoredTuple(id: id, tuple: Tuple(fields)), in: BlogSpaces.limited)
         let right = post.flatMap { PostRight(of: user, to: $0, in: index) }
         let role = right?.role ?? .moderator
-        guard user.role >= role else { throw PostRight.refusal }
+        guard user.role >= role, right != nil || author != user.name else {
+            throw PostRight.refusal(of: user, to: post)
+        }
         if author != user.name {
             let decisions = try await database.steps(toForgetDeleting: id, of: author)
             if role > .user || !decisions.isEmpty { steps.append(.auditEntry("restore", user.name, author, "\(id)")) }
@@ -227,12 +248,11 @@ extension PostService {
     }
 
     private func announceReturn(of event: Post, as user: SignedInUser) async throws {
-        let announcer = EventAnnouncer(database: database)
-        let listeners = announcer.listeners(of: event.id, to: user.name)
+        let notices = EventNotices(database: database)
+        let listeners = notices.listeners(of: event.id, to: user.name)
         guard !listeners.isEmpty else { return }
-        let news = announcer.step(toAnnounce: .reinstated, of: event, by: user)
-        if let news { try await database.commit(BlogTransaction(for: user, [news], federating: .nothing).essential) }
-        await announcer.tell(listeners, of: event, isGone: false, announcedBy: news == nil ? nil : user.name)
+        let hasNews = try await EventAnnouncer(database: database).announceReturn(of: event, by: user)
+        await notices.tell(listeners, of: event, isGone: false, announcedBy: hasNews ? user.name : nil)
     }
 
     private func wasDeletionFederated(_ id: TupleID, by author: AccountName) async throws -> Bool {

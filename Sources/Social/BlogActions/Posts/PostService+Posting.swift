@@ -34,7 +34,12 @@ extension PostService {
         post.id = try await pictures.holding(guarded == nil ? images : [], of: user) { [post, draft] in
             try await write(post, draft, answering: parent, as: user, key: key, authorizedBy: guarded, further)
         }
-        if guarded == nil, draft.details.event != nil { await SeriesEnd(of: post.id, database)?.withdraw() }
+        if guarded == nil, draft.details.event != nil {
+            await SeriesEnd(of: post.id, database)?.withdraw()
+            await log.attempt(to: "withdraw the cancellation of a re-drafted event") {
+                try await EventAnnouncer(database: database).announceRedraft(post, isCopy: draft.isCopy, by: user)
+            }
+        }
         // If the app sent the post twice, it also uploaded the pictures twice. Drop the second copies.
         if !images.isEmpty, let shown = index.read({ $0.details(of: post.id)?.attachments }) {
             let others = images.filter { image in !shown.contains { $0.id == image } }
@@ -56,7 +61,12 @@ extension PostService {
         try PostRules.check(
             user: user.name.text, topic: topic.text, message: words, limit: index.read { $0.settings.site.postLength })
         try check(draft.details)
-        try draft.details.event?.occasion.check(now: clock.now)
+        if var plan = draft.details.event {
+            try plan.occasion.check(now: clock.now)
+            let group = destination.goesToAllMembers ? .everybody : audience.group
+            plan.wasByOwner = group.map { id in index.read { $0.groups.isOwner(user.name, of: id) } } ?? false
+            draft.details.question = .event(plan)
+        }
         // An imported post keeps all its attachments.
         if draft.written == nil {
             try draft.details.checkPlayers()

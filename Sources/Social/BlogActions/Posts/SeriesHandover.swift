@@ -18,7 +18,8 @@ package struct SeriesHandover: BlogService {
 
     /// Nil unless the post's next date is due.
     package init?(from id: TupleID, _ posts: PostService, _ permit: JobPermit) async throws {
-        guard let stored = try await posts.limitedTuple(of: id), let post = Post(stored, in: BlogSpaces.limited),
+        guard let stored = try await posts.database.limitedTuple(of: id),
+            let post = Post(stored, in: BlogSpaces.limited),
             let plan = post.limited?.details.event, let due = plan.nextDateDue, due <= permit.clockTime
         else { return nil }
         (self.plan, self.posts, former) = (plan, posts, post)

@@ -54,10 +54,14 @@ package struct Audiences {
             readers = limited.audience
             if limited.visibility == .private { readers?.formUnion(state.followers.names(of: author)) }
         }
+        if state.limited.limits(of: post)?.isForListeners == true {
+            let (members, guests) = state.eventListeners.all(of: post, to: author)
+            readers = Set(members + guests)
+        }
         let topic = state.limited[post]?.topic ?? state.topics.key(of: header.topic)
         if let rights = state.topicRights[topic], rights.isPrivate {
             readers = (readers ?? Set(rights.members.names)).filter(rights.isMember)
         }
-        return .only((readers ?? []).union([author]))
+        return .only((readers ?? []).union(state.events.isWithheld(post) ? [] : [author]))
     }
 }

@@ -9,7 +9,7 @@ package struct Events {
     package func posts(
         inTopic topic: String, from time: WallTime, latestFirst: Bool = false, for reader: Reader, limit: Int
     ) -> [TupleID] {
-        let (key, isListed) = (TopicTable.key(topic), state.listings.isListed(for: reader))
+        let (key, isListed) = (TopicTable.key(topic), state.listings.isListedInGroup(for: reader))
         var found: [TupleID] = []
         state.polls.events.forEach(in: key, from: time, latestFirst: latestFirst) { post in
             let agenda = state.limited[post].map { PostIndexer.agenda($0.topic, $0.details) }
@@ -28,7 +28,7 @@ package struct Events {
         }
     }
 
-    /// Authors still read their event after they have left its private group, but no longer take part in it.
+    /// Authors who have left a private group read their past events there, but not the answers.
     func readsTopic(_ name: AccountName?, of post: TupleID) -> Bool {
         state.limited.topic(of: post).map { state.topicRules.isVisible($0, to: name) } ?? false
     }
@@ -80,12 +80,12 @@ package struct Events {
         state.polls.series.due(at: time, limit: limit).map(\.post)
     }
 
-    /// An event's author, and then the owners of its group.
+    /// An event's author, if they may read it, and then the owners of its group.
     package func organizers(of post: TupleID) -> [AccountName] {
         guard let author = state.author(ofPost: post) else { return [] }
         let group = state.groupFeeds.isInGroup(post) ? state.groups.id(ofPost: post) : nil
-        let owners = group.map { id in state.groups.members(of: id).filter { state.groups.isOwner($0, of: id) } } ?? []
-        return ([author] + owners.filter { $0 != author }.sorted()).filter {
+        let owners = group.map(state.groups.owners) ?? []
+        return ((isWithheld(post) ? [] : [author]) + owners.filter { $0 != author }).filter {
             state.accounts.isActive($0) || state.accounts[$0.key]?.standing == .suspended
         }
     }
@@ -99,28 +99,39 @@ package struct Events {
         state.limited.topic(of: post).flatMap { state.topicRights[$0] }
     }
 
-    /// Everybody who should hear of an event's change, even if it is hidden now.
-    /// - Returns: those who hear of an owner's post by the sender anyway, and the other people who have answered.
-    package func listeners(of post: TupleID, to sender: AccountName) -> (members: [AccountName], guests: [AccountName])
-    {
-        guard let author = state.author(ofPost: post) else { return ([], []) }
-        let topic = topic(of: post)
-        let readers = topic.flatMap { $0.isPrivate ? $0.lastMembers : nil }
-        var members: Set<AccountName> = []
-        if let id = state.groups.id(ofPost: post) {
-            members = (readers ?? Set(state.groups.members(of: id))).filter {
-                state.groupNews.choice(of: $0, in: id).alerts != .nothing && state.person($0)?.mutes(sender) != true
+    /// See `TopicState.keeps`.
+    package func isKeptByGroup(_ post: TupleID) -> Bool {
+        guard state.groupFeeds.isInGroup(post), let details = state.limited.details(of: post),
+            let author = state.author(ofPost: post)
+        else { return false }
+        return topic(of: post)?.keeps(details, from: author, at: state.clock.now) ?? false
+    }
+
+    /// Whether a private group has kept an event, so that its author may not read it.
+    package func isWithheld(_ post: TupleID) -> Bool { isKeptByGroup(post) && topic(of: post)?.isPrivate == true }
+
+    /// Somebody's events that have a news post.
+    package func withNews(by name: AccountName) -> [TupleID] {
+        var found: [TupleID] = []
+        state.people.posts(by: name).forEach(newestFirst: false) { post in
+            if !state.limited.news(of: post).isEmpty { found.append(post) }
+            return true
+        }
+        return found
+    }
+
+    /// The news of the events that somebody has deleted since a time, newest first.
+    package func deletions(by name: AccountName, since time: WallTime) -> [(post: TupleID, news: EventNews)] {
+        var found: [(post: TupleID, news: EventNews)] = []
+        state.people.posts(by: name).forEach(above: state.clock.firstID(at: time), newestFirst: true) { post in
+            if state.limited.limits(of: post)?.isForListeners == true, let news = state.limited.details(of: post)?.news,
+                news.source.author == name, state.posts[news.event] == nil
+            {
+                found.append((post, news))
             }
+            return true
         }
-        let guests = Set(state.polls.voters(in: post) + [author]).filter {
-            !members.contains($0) || state.isLimited(sender) || state.person($0)?.attention.policies.isDefault == false
-        }
-        let isClosed = state.limited.visibility(of: post)?.isClosed == true
-        func knows(_ name: AccountName) -> Bool {
-            name != sender && state.accounts.isActive(name) && readers?.contains(name) != false
-                && (isClosed ? state.access(for: .member(name)).allows(post) : !state.blocks.areApart(author, name))
-        }
-        return (members.subtracting(guests).filter(knows).sorted(), guests.filter(knows).sorted())
+        return found
     }
 
     package func newestAnswer(to post: TupleID) -> TupleID? { state.polls.votes(in: post).map(\.id).max() }
@@ -153,14 +164,6 @@ package struct Events {
                 ?? state.polls.vote(in: post, by: name)?.id
         else { return nil }
         return plan.timesToAsk(postedAt: state.clock.time(of: post)).first { since < state.clock.firstID(at: $0) }
-    }
-
-    /// Whether a person's choice in an event's group allowed a reminder to answer, at its time.
-    func wants(reminder id: NotificationID, of post: TupleID, _ name: AccountName) -> Bool {
-        guard let group = state.groupFeeds.membership(of: name, for: post)?.group else { return true }
-        // Only owners may call on people who want only their posts.
-        let isByOwner = state.author(ofPost: post).map { state.groups.isOwner($0, of: group) } ?? false
-        return state.groupNews.choice(of: name, in: group).wants(id.tuple, isByOwner: isByOwner)
     }
 
     func reminderID(at time: WallTime, of post: TupleID) -> NotificationID {

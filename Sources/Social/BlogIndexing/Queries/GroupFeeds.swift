@@ -46,7 +46,7 @@ package struct GroupFeeds {
 
     package func page(of id: GroupID, for reader: Reader?, _ page: StatusPage) -> PageIDs {
         guard let reader, state.groups[id]?.mayRead(reader.name) == true else { return page.merge([]) }
-        return page.merge([state.groups.posts(in: id)], where: state.listings.isListed(for: reader))
+        return page.merge([state.groups.posts(in: id)], where: state.listings.isListedInGroup(for: reader))
     }
 
     /// The number of other people's posts that a member has not seen in a group.
@@ -99,11 +99,11 @@ package struct GroupFeeds {
     // MARK: - Notifications
 
     /// Whether a member's choice asks for a notification of a post.
-    func notifies(_ name: AccountName, of post: TupleID, by author: AccountName, isNews: Bool) -> Bool {
+    func notifies(_ name: AccountName, of post: TupleID, by author: AccountName) -> Bool {
         guard let membership = membership(of: name, for: post), membership.since < post else { return false }
         return membership.notifiesSince < post
             || state.groupNews.choice(of: name, in: membership.group).wants(post, isByOwner: true)
-                && (isNews || ownerSince(author, of: membership.group) < post)
+                && ownerSince(author, of: membership.group) < post
     }
 
     /// Returns `max` for somebody who is no owner.

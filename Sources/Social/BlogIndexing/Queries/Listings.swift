@@ -26,6 +26,17 @@ package struct Listings {
         }
     }
 
+    /// The same for a group's own pages. Owners must find there what they look after, even if they block its author.
+    func isListedInGroup(for reader: Reader) -> (TupleID) -> Bool {
+        let isListed = isListed(for: reader)
+        return { id in
+            isListed(id)
+                || state.groups.id(ofPost: id, ownedBy: reader) != nil
+                    && state.author(ofPost: id).map { state.people.blocks(reader.name, $0) } == true
+                    && state.access(for: reader).allows(id)
+        }
+    }
+
     /// Returns a test whether a search shows a post. Unlisted posts outside groups, and those of users who opted out of searches, are found by their author alone.
     package func isFound(by reader: Reader?) -> (TupleID) -> Bool {
         let isListed = isListed(for: reader)

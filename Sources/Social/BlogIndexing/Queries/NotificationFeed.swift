@@ -132,9 +132,9 @@ package struct NotificationFeed {
     }
 
     /// Whether the reader has asked to hear of a post. A group's post notifies only its members.
-    private func wants(_ post: TupleID, by author: AccountName, isNews: Bool, _ person: BlogIndex.Person) -> Bool {
+    private func wants(_ post: TupleID, by author: AccountName, _ person: BlogIndex.Person) -> Bool {
         if state.groupFeeds.isInGroup(post) {
-            if state.groupFeeds.notifies(person.name, of: post, by: author, isNews: isNews) { return true }
+            if state.groupFeeds.notifies(person.name, of: post, by: author) { return true }
             guard state.groupFeeds.membership(of: person.name, for: post) != nil else { return false }
         }
         // The option counts only while the user follows the author: earlier servers left it in place after an unfollow.
@@ -175,14 +175,16 @@ package struct NotificationFeed {
                 // People mute an event's replies, not its date.
                 hearing.mutesThread = false
                 hearing.isGuest = state.events.hasAnswered(person.name, post)
-                hearing.isChosen = state.events.wants(reminder: notification.id, of: post, person.name)
+                hearing.isChosen = state.eventListeners.hears(person.name, ofReminder: notification.id, of: post)
                 return hearing
             }
-            hearing.isGuest =
-                kind == .eventChange && state.details(of: post)?.news?.guests.contains(person.name) == true
             guard kind.has(.isNewPost) else { return hearing }
-            hearing.isChosen =
-                wants(post, by: sender, isNews: kind == .eventChange, person) && !state.threads.isReplyToOther(post)
+            if kind == .eventChange {
+                hearing.isGuest = state.details(of: post)?.news?.guests.contains(person.name) == true
+                hearing.isChosen = state.eventListeners.hears(person.name, ofNews: post)
+            } else {
+                hearing.isChosen = wants(post, by: sender, person) && !state.threads.isReplyToOther(post)
+            }
             hearing.isRepeat = !person.notifications.isFirst(notification.id, kind)
             return hearing
         }

@@ -9,14 +9,15 @@ import TupleSpace
 ///
 /// 1. A closed site shows posts only to its members.
 /// 2. A post that the index lacks is `unknown`.
-/// 3. A block between the reader and the author, or the booster, hides the post. But an author's block hides nothing
-///    from the owners of the post's group.
+/// 3. A block between the reader and the author, or the booster, hides the post. But no block hides a post from the
+///    owners of its group.
 /// 4. A boost is hidden if the booster is suspended, or made it for followers only and the reader is none. Only the
 ///    booster sees one that lacks the author's consent.
-/// 5. Authors read their own posts.
+/// 5. Authors read their own posts, except for the events that a private group has kept: see `TopicState.keeps`.
 /// 6. The posts of suspended people are hidden. A group's owners still read its events, to cancel them.
 /// 7. A private topic or group shows its posts only to its readers.
-/// 8. The post's visibility decides: see `allowsLimited`.
+/// 8. The news of a deleted event is only for the event's listeners.
+/// 9. The post's visibility decides: see `allowsLimited`.
 ///
 /// A value holds the data that is the same for all posts, so make one for a whole list. It is valid only within one
 /// read of the index. Mutes and limits deny nothing: they are in `Listings`.
@@ -79,9 +80,9 @@ package struct ReadAccess {
         let boost = state.facts.boost(id)
         let post = boost?.post ?? id
         guard let header = state.posts[post] else { return .unknown }
-        if isBlocked(header.author), !ownerPassesBlock(of: header.author, on: post) { return .denied }
+        if isBlocked(header.author), !ownsGroup(of: post) { return .denied }
         if let booster = boost?.by, !allowsBoost(id, of: post, by: booster) { return .denied }
-        if header.author == person { return .allowed }
+        if header.author == person { return header.topic == .notPublic && isWithheld(post) ? .denied : .allowed }
         if isSuspended(header.author), !ownsGroup(of: post) || state.details(of: post)?.event == nil { return .denied }
         if closedTopics.contains(header.topic) { return .denied }
         return header.topic != .notPublic || allowsLimited(post, by: header.author) ? .allowed : .denied
@@ -97,6 +98,7 @@ package struct ReadAccess {
     /// Decides about a post outside the public timeline: a remote, unlisted, members-only, followers-only or direct one.
     private func allowsLimited(_ id: TupleID, by author: PersonID) -> Bool {
         guard let post = state.limited.limits(of: id), isMember || !post.isMembersOnly else { return false }
+        if post.isForListeners, reader.map({ state.eventListeners.hears($0.name, ofNews: id) }) != true { return false }
         // Most posts on a home timeline may be remote, and need no look at their topic.
         let mayBeInGroup = post.isMembersOnly && post.visibility != .public
         // A shortcut, which need not read the topic's name.
@@ -117,9 +119,10 @@ package struct ReadAccess {
         reader.flatMap { state.groups.id(ofPost: post, ownedBy: $0) } != nil
     }
 
-    /// An owner's own blocks still hold.
-    private func ownerPassesBlock(of author: PersonID, on post: TupleID) -> Bool {
-        ownsGroup(of: post) && person.map { state.people.blocks($0, state.people.name(of: author)) } != true
+    private func isWithheld(_ post: TupleID) -> Bool {
+        // The first tests spare members a look at the details of each own post.
+        guard let reader, !reader.isCustodian, let group = state.groupPosts.number(ofPost: post) else { return false }
+        return state.groupFeeds.memberships(of: reader.name)[group] == nil && state.events.isWithheld(post)
     }
 
     private func isBlocked(_ other: PersonID) -> Bool {

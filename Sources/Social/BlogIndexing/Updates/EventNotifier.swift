@@ -19,10 +19,16 @@ struct EventNotifier {
     }
 
     func notify(_ names: some Collection<AccountName>, ofEdit edit: TupleID, of post: TupleID, by author: AccountName) {
-        guard !names.isEmpty, state.details(of: post)?.event != nil else { return }
-        for name in names where state.events.hears(name, ofEdit: edit, of: post) {
-            state.notifier.notify(name, .init(id: NotificationID(edit), kind: .update, from: author, post: post))
+        guard !names.isEmpty, let plan = state.details(of: post)?.event else { return }
+        func notifyAll() {
+            for name in names where state.events.hears(name, ofEdit: edit, of: post) {
+                state.notifier.notify(name, .init(id: NotificationID(edit), kind: .update, from: author, post: post))
+            }
         }
+        // Quick corrections of the words replace the listed notification, but phones and streams get only the first.
+        let former = state.claims.newestEdits(of: post, upTo: 2).dropFirst().first
+        let isQuick = former.map { state.clock.time(of: edit) < state.clock.time(of: $0) + NewsPause.length } ?? false
+        if isQuick, plan.announcer == nil { state.newNotifications.ignoring(notifyAll) } else { notifyAll() }
     }
 
     /// An answer can arrive after its reminder was due, at a server that lags. In a new index, it can arrive after a later edit.

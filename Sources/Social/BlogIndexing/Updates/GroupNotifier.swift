@@ -13,14 +13,17 @@ struct GroupNotifier {
         }
     }
 
-    private func kind(of post: TupleID, isByOwner: Bool) -> NotificationKind {
+    /// - Returns: also whether the post is for the members who want only the owners' posts. News is if its event was.
+    private func kind(of post: TupleID, isByOwner: Bool) -> (kind: NotificationKind, isByOwner: Bool) {
         let details = state.limited.details(of: post)
-        return details?.news != nil ? .eventChange : isByOwner || details?.event != nil ? .groupNews : .groupPost
+        if let news = details?.news { return (.eventChange, news.source.isByOwner) }
+        return (isByOwner || details?.event != nil ? .groupNews : .groupPost, isByOwner)
     }
 
     /// Readers would skip the notifications of replies to others, but those would take room in their lists.
     private func mayNotify(_ post: TupleID) -> Bool {
-        state.limited[post]?.isBackfilled != true
+        let limited = state.limited[post]
+        return limited?.isBackfilled != true && limited?.details.news?.isSilent != true
             && state.parent(of: post).map { $0.author == state.author(ofPost: post) } ?? true
     }
 
@@ -36,9 +39,7 @@ struct GroupNotifier {
             state.groupFeeds.beginning(of: id) < post
         else { return }
         let (choices, usual) = (state.groupNews.choices(in: id), GroupChoice(usualIn: id))
-        let isOwner = state.groupFeeds.ownerSince(author, of: id) < post
-        let kind = kind(of: post, isByOwner: isOwner)
-        let isByOwner = isOwner || kind == .eventChange
+        let (kind, isByOwner) = kind(of: post, isByOwner: state.groupFeeds.ownerSince(author, of: id) < post)
         func offer(to name: AccountName, since: TupleID?) {
             guard let since, since < post else { return }
             if (choices[name]?.value ?? usual).wants(post, isByOwner: isByOwner) { visit(name, kind) }
@@ -115,8 +116,7 @@ struct GroupNotifier {
             guard let author = state.posts[post]?.author else { return true }
             let since = owners[author] ?? state.groupFeeds.ownerSince(state.people.name(of: author), of: id)
             owners[author] = since
-            let kind = kind(of: post, isByOwner: since < post)
-            let isByOwner = since < post || kind == .eventChange
+            let (kind, isByOwner) = kind(of: post, isByOwner: since < post)
             guard isByOwner || found.count < BlogLimits.notifications, mayNotify(post)
             else { return true }
             found.append((post, author, isByOwner, kind))

@@ -116,7 +116,8 @@ struct Notifier {
             newer.append(post)
             return newer.count < BlogLimits.notifications
         }
-        for post in newer.reversed() where !(state.limited[post]?.isBackfilled ?? false) {
+        for post in newer.reversed() {
+            if let limited = state.limited[post], limited.isBackfilled || limited.details.news != nil { continue }
             notify(name, that: author, posted: post)
         }
     }

@@ -86,14 +86,19 @@ struct PostIndexer {
         for name in references.handles where !post.isBackfilled && !isRemote {
             state.federation.addMention(of: name, in: id)
         }
+        if let news = post.limited?.details.news {
+            // News notifies the event's listeners, whoever its title names.
+            for name in news.guests where !news.isSilent {
+                state.notifier.notify(
+                    name, .init(id: NotificationID(id), kind: .eventChange, from: post.user, post: id))
+            }
+            return
+        }
         for key in references.users where !post.isBackfilled {
             guard let account = state.accounts[key], account.name != post.user else { continue }
             state.notifier.notify(
                 account.name, .init(id: NotificationID(id), kind: .mention, from: post.user, post: id))
             mention(state.people.register(account.name), in: id, isPresent: true)
-        }
-        for name in post.limited?.details.news?.guests ?? [] {
-            state.notifier.notify(name, .init(id: NotificationID(id), kind: .eventChange, from: post.user, post: id))
         }
         if !post.isBackfilled { state.notifier.notifyWatchers(of: post.user, posted: id) }
     }

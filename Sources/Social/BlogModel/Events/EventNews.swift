@@ -1,7 +1,7 @@
 import Localization
 import TupleSpace
 
-/// What a post says of a change to an event. It repeats the facts, because it outlives the event.
+/// What a post says of the last change to an event. It repeats the facts, because it outlives the event.
 package struct EventNews: Hashable, Sendable {
     /// The raw values are stored.
     package enum Change: String, Sendable {
@@ -12,18 +12,25 @@ package struct EventNews: Hashable, Sendable {
         case rescheduled
 
         package var asksAgain: Bool { self == .postponed || self == .rescheduled }
+        package var undoesCancellation: Bool { self == .reinstated || self == .rescheduled }
     }
 
-    package let event: TupleID
-    package let change: Change
-    package let title: String
+    package let source: EventSource
+    package var change: Change
+    package var title: String
     package let start: EventTime
-    package let place: String
-    /// Those who have answered, and would not hear of an owner's post.
+    package var place: String
+    /// The listeners whom their choice in the event's group would not notify.
     package var guests: Set<AccountName> = []
+    /// Whether the event was deleted. Only its listeners may then read the post.
+    package var isOfDeletion = false
+    /// Whether the post notifies nobody, because it was written during a `NewsPause`.
+    package var isSilent = false
 
-    package init(_ change: Change, of event: TupleID, title: String, _ occasion: Occasion) {
-        (self.event, self.change, self.title) = (event, change, title)
+    package var event: TupleID { source.event }
+
+    package init(_ change: Change, of source: EventSource, title: String, _ occasion: Occasion) {
+        (self.source, self.change, self.title) = (source, change, title)
         (start, place) = (occasion.start, occasion.place)
     }
 
@@ -46,16 +53,20 @@ package struct EventNews: Hashable, Sendable {
         guard let event = entries["event"]?.tupleID, let change = entries["change"]?.text.flatMap(Change.init),
             let start = entries["start"].flatMap(EventTime.init(stored:)), case .list(let names)? = entries["guests"]
         else { return nil }
-        (self.event, self.change, self.start) = (event, change, start)
+        source = EventSource(event: event, author: entries["author"]?.name, isByOwner: entries["owner"] != .bool(false))
+        (self.change, self.start) = (change, start)
         (title, place, guests) = (
             entries["title"]?.text ?? "", entries["place"]?.text ?? "", Set(names.compactMap(\.name))
         )
+        (isOfDeletion, isSilent) = (entries["deleted"] == .bool(true), entries["silent"] == .bool(true))
     }
 
     var value: Value {
         .map([
             "event": .id(event), "change": .string(change.rawValue), "title": .string(title), "start": start.value,
             "place": .string(place), "guests": .list(guests.sorted().map { .name($0) }),
+            "author": source.author.map { .name($0) }, "owner": source.isByOwner ? nil : .bool(false),
+            "deleted": isOfDeletion ? .bool(true) : nil, "silent": isSilent ? .bool(true) : nil,
         ])
     }
 }
@@ -68,5 +79,13 @@ extension EventNews.Change {
         self =
             new.isCancelled
             ? .cancelled : old.isCancelled ? .reinstated : new.isOnSameDay(as: old) ? .moved : .postponed
+    }
+
+    /// The change that also says what an earlier one said, for people who have missed that.
+    package func including(_ earlier: Self) -> Self {
+        guard self != .cancelled else { return self }
+        let asks = asksAgain || earlier.asksAgain
+        if undoesCancellation || earlier.undoesCancellation { return asks ? .rescheduled : .reinstated }
+        return asks ? .postponed : .moved
     }
 }

@@ -24,8 +24,10 @@ package struct EventPlan: Hashable, Sendable {
     package private(set) var corrected: WallTime?
     /// Answers up to this one were for another day.
     package var askedAfter: TupleID?
-    /// The person who made the last edit, if it had `EventNews` or needs none.
+    /// The person who made the last edit. Nil if that edit changed only the words, for which no `EventNews` is written.
     package var announcer: AccountName?
+    /// Whether the author owned the event's group when posting it. Releases before 0.6.0 did not record this.
+    package var wasByOwner = false
     /// Whether people were told that the event is hidden, with its author or its group.
     package var isHidden = false
     /// After a correction, one time for each of `reminderLeads`.
@@ -112,6 +114,7 @@ package struct EventPlan: Hashable, Sendable {
         hasNextDate = entries["continued"] == .bool(true)
         isCancelled = entries["cancelled"] == .bool(true)
         isHidden = entries["hidden"] == .bool(true)
+        wasByOwner = entries["owner"] == .bool(true)
         rescheduled = entries["rescheduled"]?.time
         edition = entries["edition"]?.text.flatMap(ZoneEdition.init(text:))
         corrected = entries["corrected"]?.time
@@ -127,6 +130,7 @@ package struct EventPlan: Hashable, Sendable {
             "cancelled": isCancelled ? .bool(true) : nil, "rescheduled": rescheduled.map { .time($0) },
             "edition": edition.map { .string($0.text) }, "corrected": corrected.map { .time($0) },
             "asked": askedAfter.map { .id($0) }, "announcer": announcer.map { .name($0) },
+            "owner": wasByOwner ? .bool(true) : nil,
             "hidden": isHidden ? .bool(true) : nil, "reminders": reminders.map { .list($0.map { .time($0) }) },
         ])
         let entries = (occasion.value.entries ?? []) + (history.entries ?? [])

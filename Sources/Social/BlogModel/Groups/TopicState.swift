@@ -118,6 +118,18 @@ package struct TopicState: Sendable {
             : Set(members.names)
     }
 
+    /// Whether an event, or its news, stays with the group although its author is no longer in it. The author gets it
+    /// back once it is over, unless an owner has written into it.
+    package func keeps(_ details: PostDetails, from author: AccountName, at now: WallTime) -> Bool {
+        let isOut =
+            isDeleted
+            ? self[.left].contains(author) || self[.removed].contains(author)
+            : self[.joined].contains(author) && !members.contains(author)
+        guard isOut, id != .everybody else { return false }
+        guard let plan = details.event else { return details.news.map { now < $0.start.moment } ?? false }
+        return now < plan.lastMoment || plan.announcer ?? author != author
+    }
+
     /// Whether somebody has, or has had, a part in the topic.
     package func isKnown(to name: AccountName) -> Bool {
         members.contains(name) || posters.contains(name) || self[.joined].contains(name)

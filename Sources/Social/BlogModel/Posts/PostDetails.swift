@@ -74,6 +74,12 @@ package struct PostDetails: Hashable, Sendable {
         application = entries["application"]?.text.flatMap { $0.utf8.count <= 800 ? $0 : nil }
     }
 
+    package var withoutQuestion: PostDetails {
+        var details = self
+        details.question = nil
+        return details
+    }
+
     /// - Parameter image: one of the post's attachments. Otherwise, nothing changes.
     package mutating func describe(_ image: TupleID, _ description: String) {
         for index in attachments.indices where attachments[index].id == image {

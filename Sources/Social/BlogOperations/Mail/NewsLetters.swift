@@ -50,14 +50,6 @@ struct NewsLetters: BlogService {
             found = $0
             return false
         }
-        guard let post = found?.post, let news = state.details(of: post)?.news, news.change == .cancelled,
-            state.details(of: news.event)?.event?.isCancelled == false
-        else { return found }
-        // The event may be about to be deleted. Only later news shows that the cancellation was undone.
-        state.notificationFeed.forEach(of: .member(name), only: .init(for: .mail), above: id) { later in
-            if later.post.flatMap({ state.details(of: $0)?.news?.event }) == news.event { found = nil }
-            return found != nil
-        }
         return found
     }
 
@@ -79,8 +71,10 @@ struct NewsLetters: BlogService {
             plan = try await self.status(former.event, mailbox)?.original.post.details.event
             guard let plan else { return nil }
             // The event may have moved again, and mails can overtake each other.
-            news = EventNews(former.change, of: former.event, title: former.title, plan.occasion)
+            news = EventNews(former.change, of: former.source, title: former.title, plan.occasion)
         }
+        // Release 0.5.0 has kept the news of a cancellation that was undone.
+        if let news, index.read({ $0.limited.news(of: news.event).last }) != id { return nil }
         let isReminder = notification.kind == .eventReminder
         if let plan, plan.isCancelled || isReminder && plan.lastMoment <= clock.now { return nil }
 

@@ -143,16 +143,18 @@ package final class ExportService: BlogService {
 
     /// The user's posts as the user sees them, the oldest first.
     private func ownPosts(of name: AccountName, counting bytes: inout Int) async throws -> [AccountExport.Post] {
-        let own = database.store.acting(as: .user(name.text))
         var posts: [(id: TupleID, exported: AccountExport.Post)] = []
         let templates = [
             (BlogSpaces.posts, Post.layout.template([.author: .name(name)])),
             (BlogSpaces.limited, LimitedPost.layout.template([.author: .name(name)])),
         ]
         for (space, template) in templates {
-            var pages = PageReader(template, from: space, of: own)
+            var pages = PageReader(template, from: space, of: server)
             while let page = try await pages.next() {
+                // A post may be newer than the index, and from after its author's removal from a group.
+                try await database.catchUpWithFoundTuples()
                 for post in page.compactMap({ Post($0, in: space) }) {
+                    guard !index.read({ $0.events.isWithheld(post.id) }) else { continue }
                     // Writes need the index's lock, too, so it is taken for one post at a time.
                     let (exported, size) = index.read { self.exported(post, $0) }
                     bytes += size

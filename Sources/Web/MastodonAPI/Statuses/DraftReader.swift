@@ -20,7 +20,7 @@ struct DraftReader: APIPart {
             message: call.context.origin.withLocalNames(text.words, isMarkdown: isMarkdown),
             topic: parameters["topic"],
             inReplyTo: try parameters.id("in_reply_to_id"))
-        (draft.addressesParent, draft.labelledGroup) = (false, text.group)
+        (draft.addressesParent, draft.labelledGroup, draft.isCopy) = (false, text.group, text.occasion != nil)
         var isForMembers: Bool?
         if let name = parameters["visibility"], !name.isEmpty {
             guard let visibility = Visibility(rawValue: name) else {

@@ -75,7 +75,7 @@ struct EventNewsTests {
 
     @Test(
         "However an event vanishes, the same people hear of it once",
-        arguments: ["group", "suspension", "account", "moderator", "left"])
+        arguments: ["group", "suspension", "account", "moderator"])
     func vanishing(way: String) async throws {
         try await use { (choir, id) async throws in
             let blog = choir.blog
@@ -83,10 +83,7 @@ struct EventNewsTests {
             case "group": try await choir.groups.delete(choir.id, by: .operator("a test"))
             case "suspension": _ = try await blog.accounts.change("carol", byOperator: "a test", standing: .suspended)
             case "account": try await blog.accounts.deleteAccount(of: choir.carol, password: TestMicroblog.password)
-            case "moderator": try await blog.posts.delete(id, as: choir.alice)
-            default:
-                try await choir.groups.leave(choir.id, as: choir.carol)
-                try await blog.posts.remove(id, as: choir.carol)
+            default: try await blog.posts.delete(id, as: choir.alice)
             }
             let job = HiddenEvents(posts: blog.posts)
             if job.search() { try await job.tell(blog.database.permit()) }

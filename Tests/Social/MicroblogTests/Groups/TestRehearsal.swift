@@ -75,6 +75,34 @@ struct TestRehearsal {
         }
     }
 
+    /// Posts an event at the time of the rehearsal. Without a topic, it is public.
+    func post(_ title: String, in topic: String?, isCopy: Bool = false, as user: SignedInUser) async throws -> TupleID {
+        var draft = Draft(message: title, topic: topic)
+        let occasion = Occasion(
+            start: EventTime(start, offsetMinutes: 60), end: nil, zone: "Europe/Berlin", place: "Hall", isWeekly: false)
+        (draft.details.question, draft.isCopy) = (.event(EventPlan(occasion)), isCopy)
+        return try await blog.posts.post(draft, as: user)
+    }
+
+    func news(of event: TupleID? = nil) -> [TupleID] { blog.index.read { $0.limited.news(of: event ?? id) } }
+
+    /// The texts of the news that a person's notifications show.
+    func heard(by name: AccountName) async throws -> [String] {
+        let posts = blog.index.read { $0.notificationFeed.notifications(of: .member(name)) }
+            .filter { $0.kind == .eventChange }.compactMap(\.post)
+        return try await blog.timelines.statuses(posts, for: .member(name)).map(\.original.post.message)
+    }
+
+    func reads(_ post: TupleID, _ name: AccountName?) -> Bool {
+        blog.index.read { $0.access(for: name.map(Reader.member)).allows(post) }
+    }
+
+    func endPause() async throws {
+        go(to: blog.clock.now + NewsPause.length)
+        try await HeldNews(database: blog.database).release(try await blog.database.permit())
+        try await blog.database.catchUp(.linearizable)
+    }
+
     var toldOfEnd: [AccountName] {
         (["bob", "carol", "mallory"] as [AccountName]).filter { name in
             blog.index.read { $0.notificationFeed.notifications(of: .member(name)) }.contains {

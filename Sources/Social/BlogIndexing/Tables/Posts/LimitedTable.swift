@@ -25,6 +25,7 @@ package struct LimitedTable {
         var isBackfilled: Bool
         var isMembersOnly: Bool
         var hasAudience: Bool
+        var isForListeners: Bool
     }
 
     private let rows = StoredIDTable<TupleID, Row>()
@@ -33,6 +34,8 @@ package struct LimitedTable {
     /// Posts without an audience have no entry.
     private let audiences = StoredValues<TupleID, Set<AccountName>>()
     private let named = StoredSharedValues<AccountName>()
+    /// The news posts of each event.
+    private let news = StoredLists()
 
     var isEmpty: Bool { rows.isEmpty }
 
@@ -49,6 +52,9 @@ package struct LimitedTable {
         }
         nonmutating set {
             if let old = rows.removeValue(forKey: id) {
+                if old.details == DetailsTable.unshared, let event = details[old.details, id]?.news?.event {
+                    news.set(id, in: event, isPresent: false)
+                }
                 topics.remove(old.topic)
                 details.remove(old.details, id)
                 for name in old.hasAudience ? audiences[id] ?? [] : [] { named.remove(named.number(of: name)) }
@@ -57,11 +63,13 @@ package struct LimitedTable {
             guard let newValue else { return }
             for name in newValue.audience { named.add(name) }
             if !newValue.audience.isEmpty { audiences[id] = newValue.audience }
+            if let event = newValue.details.news?.event { news.set(id, in: event, isPresent: true) }
             let visibility = Self.visibilities.firstIndex(of: newValue.visibility) ?? 0
             rows[id] = Row(
                 tuple: newValue.tuple, topic: topics.add(newValue.topic), details: details.add(newValue.details, id),
                 visibility: UInt8(visibility), isBackfilled: newValue.isBackfilled,
-                isMembersOnly: newValue.details.isMembersOnly, hasAudience: !newValue.audience.isEmpty)
+                isMembersOnly: newValue.details.isMembersOnly, hasAudience: !newValue.audience.isEmpty,
+                isForListeners: newValue.details.news?.isOfDeletion == true)
         }
     }
 
@@ -76,8 +84,18 @@ package struct LimitedTable {
 
     func topic(of id: TupleID) -> String? { rows[id].flatMap { topics[$0.topic] } }
 
-    func limits(of id: TupleID) -> (visibility: Visibility, isMembersOnly: Bool)? {
-        rows[id].map { (Self.visibility($0), $0.isMembersOnly) }
+    func limits(of id: TupleID) -> (visibility: Visibility, isMembersOnly: Bool, isForListeners: Bool)? {
+        rows[id].map { (Self.visibility($0), $0.isMembersOnly, $0.isForListeners) }
+    }
+
+    /// An event's news posts, oldest first. Only release 0.5.0 has left several.
+    package func news(of event: TupleID) -> [TupleID] {
+        var found: [TupleID] = []
+        news[event]?.forEach(newestFirst: false) { post in
+            found.append(post)
+            return true
+        }
+        return found
     }
 
     func details(of id: TupleID) -> PostDetails? { rows[id].flatMap { details[$0.details, id] } }

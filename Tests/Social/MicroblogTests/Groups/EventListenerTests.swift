@@ -1,0 +1,113 @@
+import BlogEvents
+import BlogStore
+import Testing
+import TupleSpace
+
+@testable import BlogActions
+@testable import BlogIndexing
+@testable import IndexFixtures
+@testable import Microblog
+@testable import MicroblogFixtures
+
+@Suite("Who hears of an event")
+struct EventListenerTests {
+    enum Tie: CaseIterable {
+        case none, wantsAll, answered, mentioned, hasBell, joinedLater, byOwner, byFormerOwner
+
+        var hears: Bool { self != .none && self != .joinedLater }
+    }
+
+    /// mallory wants only the owners' posts, unless the tie says otherwise.
+    private func event(with tie: Tie, _ club: TestRehearsal) async throws -> TupleID {
+        let (blog, owner) = (club.blog, Administrator.user(club.bob))
+        if tie == .joinedLater { try await blog.groups.remove("mallory", from: club.group, by: owner) }
+        if tie != .wantsAll, tie != .joinedLater {
+            try await blog.notifications.groups.setAlerts(.owners, in: club.group, as: club.mallory)
+        }
+        if tie == .byOwner || tie == .byFormerOwner {
+            try await blog.groups.setOwner("carol", true, of: club.group, by: owner)
+        }
+        if tie == .hasBell {
+            try await blog.relationships.relate("carol", .follow, true, as: club.mallory)
+            var options = FollowOptions()
+            options.wantsNotifications = true
+            try await blog.relationships.setFollowOptions(options, about: "carol", as: club.mallory)
+        }
+        let id = try await club.post(
+            tie == .mentioned ? "Party with @mallory" : "Party", in: club.group.topic, as: club.carol)
+        if tie == .answered { _ = try await blog.posts.vote([EventAnswer.coming.rawValue], in: id, as: club.mallory) }
+        if tie == .joinedLater { try await blog.groups.add(["mallory"], to: club.group, by: owner) }
+        if tie == .byFormerOwner { try await blog.groups.setOwner("carol", false, of: club.group, by: owner) }
+        return id
+    }
+
+    @Test("The same people hear of its reminder, its move and its deletion", arguments: Tie.allCases)
+    func listeners(tie: Tie) async throws {
+        try await TestRehearsal.use { club in
+            let (blog, id) = (club.blog, try await event(with: tie, club))
+            club.go(to: club.start - .days(1))
+            let reminders = blog.index.read { $0.notificationFeed.notifications(of: "mallory") }
+            #expect(reminders.contains { $0.kind == .eventReminder && $0.post == id } == tie.hears)
+            var plan = try await blog.events.event(id, for: "carol").plan
+            plan.occasion.place = "Church"
+            try await blog.events.change(id, to: plan, saying: nil, as: club.carol)
+            #expect(try await club.heard(by: "mallory").map { $0.prefix(12) } == (tie.hears ? ["Moved: Party"] : []))
+            try await blog.posts.remove(id, as: club.carol)
+            #expect(
+                try await club.heard(by: "mallory").map { $0.prefix(16) } == (tie.hears ? ["Cancelled: Party"] : []))
+            #expect(club.news(of: id).map { club.reads($0, "mallory") } == [tie.hears])
+            let next = Microblog(store: club.test.store)
+            try await club.test.following(next) {
+                #expect(club.told(of: .eventChange, at: next) == (tie.hears ? ["bob", "mallory"] : ["bob"]))
+            }
+        }
+    }
+
+    @Test("A deleted public event leaves its title only to those who have answered", arguments: [false, true])
+    func publicEvent(isAnswered: Bool) async throws {
+        try await TestRehearsal.use { club in
+            let id = try await club.post("Surprise party", in: nil, as: club.carol)
+            if isAnswered { _ = try await club.blog.posts.vote([0], in: id, as: club.bob) }
+            try await club.blog.posts.remove(id, as: club.carol)
+            let readers = club.news(of: id).map { post in
+                (["alice", "bob", "carol", "mallory", nil] as [AccountName?]).filter { club.reads(post, $0) }
+            }
+            #expect(readers == (isAnswered ? [["bob", "carol"]] : []))
+        }
+    }
+
+    @Test("While a server would show it to everybody, the news of a deletion has no title")
+    func duringUpgrade() async throws {
+        try await TestMicroblog.use(level: 12, { $0.featureLevel = { 12 } }) { test in
+            let (blog, carol) = (test.microblog, try await test.signIn("carol"))
+            var draft = Draft(message: "Surprise party")
+            let start = EventTime(blog.clock.now + .days(9), offsetMinutes: 0)
+            draft.details.question = .event(
+                EventPlan(Occasion(start: start, end: nil, zone: "UTC", place: "Hall", isWeekly: false)))
+            let id = try await blog.posts.post(draft, as: carol)
+            _ = try await blog.posts.vote([0], in: id, as: test.signIn("bob"))
+            try await blog.posts.remove(id, as: carol)
+            let news = try await blog.timelines.statuses(blog.index.read { $0.limited.news(of: id) }, for: "bob")
+            let text = try #require(news.first).original.post.message
+            #expect(text.hasPrefix("Cancelled: ") && !text.contains("Surprise"))
+        }
+    }
+
+    @Test("A re-draft withdraws the cancellation, and keeps the guests informed", arguments: [false, true])
+    func redraft(isCopy: Bool) async throws {
+        try await TestRehearsal.use { club in
+            let id = try await club.post("Quiz nihgt", in: nil, as: club.carol)
+            _ = try await club.blog.posts.vote([0], in: id, as: club.bob)
+            try await club.blog.posts.remove(id, as: club.carol)
+            let copy = try await club.post("Quiz night", in: nil, isCopy: isCopy, as: club.carol)
+            let heard = try await club.heard(by: "bob")
+            // Another event at the same time and place replaces nothing.
+            #expect(
+                heard.count == 1
+                    && heard[0].hasPrefix(isCopy ? "No longer cancelled: Quiz night" : "Cancelled: Quiz nihgt"))
+            try await club.endPause()
+            try await club.blog.events.setCancelled(true, copy, as: club.carol)
+            #expect(try await club.heard(by: "bob").contains { $0.hasPrefix("Cancelled: Quiz night") } == isCopy)
+        }
+    }
+}
