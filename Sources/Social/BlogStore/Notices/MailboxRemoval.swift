@@ -15,13 +15,14 @@ extension MailQueue {
         guard let former = try await mailbox(Mailbox.template(of: name)), former.address != new,
             try await storedSettings() != nil
         else { return removal }
+        let byOwner = Phrase(
+            "Your account no longer uses this address. If you did not want that, change your password and tell an admin."
+        )
+        let byStaff = Phrase(
+            "The site’s staff have removed this address from an account. If that is yours, sign in and add the address again."
+        )
         let letter = Letter(
-            subject: Phrase("Your e-mail address was changed"),
-            paragraphs: [
-                Phrase(
-                    "Your account no longer uses this address. If you did not want that, change your password and tell an admin."
-                )
-            ])
+            subject: Phrase("Your e-mail address was changed"), paragraphs: [who == name ? byOwner : byStaff])
         return try await removal + steps(toSend: letter, to: former)
     }
 }
