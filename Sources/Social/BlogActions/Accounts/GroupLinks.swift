@@ -57,15 +57,21 @@ package struct GroupLinks: BlogService {
     /// invitations to it that have been used.
     private func links(knownToRemovedMembersOf group: TopicState) async throws -> [Invitation] {
         guard let removal = group[.removed].since.values.max() else { return [] }
-        return try await accounts.invitations(madeBy: nil).filter {
-            $0.groups.contains(group.id) && $0.id < removal && !$0.isUsedUp && ($0.seed != nil || $0.used > 0)
+        var found: [Invitation] = []
+        for link in try await accounts.invitations(madeBy: nil)
+        where link.groups.contains(group.id) && link.id < removal && !link.isUsedUp
+            && (link.seed != nil || link.used > 0)
+        {
+            let host = link.isByOperator ? nil : try await database.currentAccount(link.host)
+            if host?.mayHost(link) != false, InvitedGroups.mayName(group, host: host) { found.append(link) }
         }
+        return found
     }
 
     /// Whether such a link still works, if the user may end it.
     package func areKnownToRemovedMembers(of id: GroupID, for user: SignedInUser) async throws -> Bool {
         guard let group = index.read({ $0.groups[id] }), group.mayManage(user) else { return false }
-        return try await links(knownToRemovedMembersOf: group).contains(where: accounts.isGood)
+        return try await !links(knownToRemovedMembersOf: group).isEmpty
     }
 
     /// The same for an operator, who has no index.

@@ -14,7 +14,7 @@ package struct InvitedGroups: BlogService {
         group.readers.count < GroupLimits.members && mayName(group, host: host)
     }
 
-    private static func mayName(_ group: TopicState, host: Account?) -> Bool {
+    static func mayName(_ group: TopicState, host: Account?) -> Bool {
         guard group.isGroup, group.id != .everybody else { return false }
         guard let host, !group.isOpen else { return true }
         return group.isOwner(host) || host.role == .admin && group.id.isHashtag
