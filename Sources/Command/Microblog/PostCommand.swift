@@ -62,7 +62,10 @@ struct PostCommand: AsyncParsableCommand {
             let blog = PostStore(store: client, postLength: limit)
             if !token.isEmpty, try await namesGroup(text, under: topic, by: author, blog, token: token) {
                 guard messages.count == 1 else {
-                    throw CLIError(.wrongUsage, "the text names a group: give --group, so that all its parts go there")
+                    throw CLIError(
+                        .wrongUsage,
+                        "the text names a group: give --group, so that all its parts go there. If you meant no group, remove the ! or @ before its name"
+                    )
                 }
                 let web = try await webClient(of: author, token: token, isForGroup: true)
                 return try await post(messages, by: author, under: chosenTopic, through: web)

@@ -23,6 +23,8 @@ package struct GroupWord: Sendable {
     package let name: String
     /// Includes the sign.
     package let range: Range<String.Index>
+    /// As it was typed.
+    package let sign: String
     /// Whether the sign is `@`, so that a person of this name comes first.
     package let isMention: Bool
     package let isFirst: Bool
@@ -32,7 +34,6 @@ package struct GroupWord: Sendable {
     package var chooses: Bool { form == .exact || form == .firstMention }
     /// Whether the word must be a group's name, because it may be a misspelt one. `!482` is a number.
     package var needsGroup: Bool { form == .exact && name.unicodeScalars.contains(where: \.properties.isAlphabetic) }
-    package var sign: String { isMention ? "@" : "!" }
     package var key: String { Self.key(name) }
 
     /// The short name for a title.
@@ -94,7 +95,7 @@ package struct GroupWord: Sendable {
         private(set) var last: Unicode.Scalar = " "
         /// Whether only brackets, quotation marks or markup have come since the last space.
         private(set) var beginsWord = true
-        /// The same since the start of the text.
+        /// Whether only spaces have come so far.
         private(set) var beginsText = true
         private(set) var isInLink = false
         private var hasDot = false
@@ -103,7 +104,7 @@ package struct GroupWord: Sendable {
             guard !isIgnored(scalar) else { return }
             last = scalar
             if scalar.properties.isWhitespace { return (beginsWord, hasDot, isInLink) = (true, false, false) }
-            if beginsWord, !Self.opensWord(scalar) { (beginsWord, beginsText) = (false, false) }
+            (beginsWord, beginsText) = (beginsWord && Self.opensWord(scalar), false)
             hasDot = hasDot || scalar == "." || scalar == ":"
             isInLink = isInLink || hasDot && scalar == "/"
         }
@@ -125,6 +126,7 @@ package struct GroupWord: Sendable {
             Self.isLetter($0) || $0 == "-" || $0 == "_" || Self.isIgnored($0)
         }
         let behind = ahead[word.endIndex...]
+        sign = String(text.prefix(1))
         isMention = text.first.map(Self.isExclamation) == false
         isFirst = text.startIndex < letters.lowerBound
         // `!name@host` is a community on another site, and `@ann.lee` a longer name.

@@ -1,5 +1,8 @@
 """Everyday sentences in several languages, whose authors mean no group. Some have the name of one of their groups."""
 
+# Japanese and Chinese have an exclamation mark of their own.
+# ruff: noqa: RUF001
+
 from collections.abc import Callable
 from functools import partial
 
@@ -38,6 +41,7 @@ DOUBTFUL = (
     ("{} Stuck @board with that idiot again", "@"),
     ("🙄 @café schon wieder {}", "@"),
     ("@ board all day {}", "@"),
+    ('"@board" is my status {}', "@"),
     ("🎉! Café para todos {}", "!"),
     ("{} Bravo !Merci", "!"),
     ("!Feliz cumpleaños {}", "!"),
@@ -57,12 +61,12 @@ def say(story: Story, frame: str, visibility: str, sign: str = "") -> None:
                 raise
             if f"If you meant no group, remove the “{sign}”" not in str(refusal):
                 story.log.faults.append(f"UNHELPFUL: {refusal}")
-            app.post(Writing(post.choice, text.replace(sign, "").replace("！", " ")))
+            app.post(Writing(post.choice, text.replace(sign, "")))
 
 
 STORIES: tuple[Callable[[Story], None], ...] = (
     *(partial(say, frame=frame, visibility=visibility) for frame in PLAIN for visibility in ("public", "private")),
     *(partial(say, frame=frame, visibility="private") for frame in FOR_FOLLOWERS),
-    *(partial(say, frame=frame, visibility="public", sign="@" if "@" in frame else "!") for frame in FOR_FOLLOWERS),
+    *(partial(say, frame=frame, visibility="public", sign=next(filter(frame.count, "@！!"))) for frame in FOR_FOLLOWERS),
     *(partial(say, frame=frame, visibility=visibility, sign=sign) for frame, sign in DOUBTFUL for visibility in ("public", "private")),
 )

@@ -44,7 +44,7 @@ struct GroupCommandTests {
             try await run("post --split", long, code: 2, says: "--group")
             try await run("post --split --group choir", long)
             try await run("post", "secret !news", code: 4, says: "in no group called")
-            try await run("post", "colour: red !important", code: 4, says: "backticks")
+            try await run("post", "colour: red !important", code: 4, says: "If you meant no group")
             try await run("post --json", "colour: red `!important`", says: "position")
             try await run("group posts choir", says: "bob in the group Choir")
 

@@ -76,7 +76,7 @@ struct NamedGroups: BlogService {
         try words.map { word throws(BlogError) in
             guard word.chooses else { return nil }
             if let group = try group(named: word.name, sign: word.sign, names) { return group }
-            if word.needsGroup, mustResolve(word, names) { throw Self.noGroup(word.name) }
+            if word.needsGroup, mustResolve(word, names) { throw Self.noGroup(word.name, sign: word.sign) }
             return nil
         }
     }
