@@ -108,6 +108,7 @@ struct EventFormPages: PageArea {
 
     private func changeableEvent(_ context: RequestContext, _ user: SignedInUser) async throws -> ShownEvent {
         let event = try await events.event(try context.postID(), for: user.reader)
+        if event.post.isKeptByGroup { throw BlogError.keptByGroup }
         guard event.status.account.name == user.name || event.post.isInOwnedGroup else {
             throw BlogError(.notAllowed, "Only the author and the group’s owners can do that.")
         }

@@ -156,7 +156,8 @@ def apps():
     assert "cannot change" in refusal
     copy = a.status_post(a.status_delete(event)["text"], poll=poll)
     assert copy["poll"]["expires_at"] == shown["poll"]["expires_at"] and "Boathouse" in copy["content"]
-    assert "Cancelled: Regatta!!" in bob.get("/notifications").text
+    told = bob.get("/notifications").text
+    assert "No longer cancelled: Regatta!!" in told and "Cancelled: Regatta!!" not in told
     assert "Answers show names." not in a.status_post("In secret?", poll=poll)["content"]
 
 

@@ -15,7 +15,7 @@ struct NewsPauseTests {
         NewsPause(after: change, of: TupleID(1), by: name, during: former, at: start + span)
     }
 
-    @Test("holds the same person's changes until its end, and no other person's")
+    @Test("holds changes until its end, except for the first one by another person")
     func holding() {
         let first = pause(after: .moved, nil, at: .zero)
         let second = pause(after: .postponed, first, at: .seconds(119))

@@ -37,7 +37,7 @@ struct ManualLimitTests {
         "characters of a user name: letters A to Z, digits and `_`": PostRules.userLength.upperBound,
         "characters of a topic: no spaces and no `/`": PostRules.topicLength.upperBound,
         "owners who hear that somebody has joined by a link, over all its groups": GroupLimits.toldOfJoining,
-        "seconds between two notifications of one person's changes to an event": Int(NewsPause.length.wholeSeconds),
+        "seconds between two notifications of an event's quick changes": Int(NewsPause.length.wholeSeconds),
         "options of a poll": Poll.optionCount.upperBound,
         "characters of an option": Poll.optionLength,
         "seconds that a poll is open: about a month": Poll.seconds.upperBound,

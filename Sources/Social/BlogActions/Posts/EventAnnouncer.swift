@@ -12,14 +12,34 @@ import TupleSpace
 struct EventAnnouncer: BlogService {
     let database: BlogDatabase
 
-    /// A new event replaces a deleted one only within this time.
-    private static let redraftWindow = TimeSpan.days(1)
+    /// A copy with another time replaces a deleted event only within this time.
+    private static let redraftWindow = TimeSpan.hours(1)
+    private static let typingErrors = 2
 
     /// The news of a move, a cancellation or its undoing. Nil if the user cannot post for the event's audience.
     func update(for change: EventNews.Change, of event: Post, by user: SignedInUser) async throws -> NewsUpdate? {
         let (former, pause) = try await present(of: event.id)
         guard let news = news(of: change, in: event, by: user) else { return nil }
         return update(replacing: former, during: pause, by: post(news, like: event, by: user), after: change)
+    }
+
+    /// Gives the news the event's new title, without notifying anybody. Nil if nothing changes.
+    func update(renaming event: Post) async throws -> NewsUpdate? {
+        guard let details = event.limited?.details, details.event != nil,
+            let former = try await present(of: event.id).post, var news = former.limited?.details.news
+        else { return nil }
+        let title = details.eventTitle(in: details.ownText(of: event.message))
+        guard news.title != title else { return nil }
+        news.title = title
+        return NewsUpdate(former: former, next: former.saying(news), isInPlace: true)
+    }
+
+    /// Deleting a news post must not drop a change that nobody has been told of yet.
+    func checkDeletion(of post: Post) async throws {
+        guard let event = post.limited?.details.news?.event, try await present(of: event).pause?.holdsChange == true
+        else { return }
+        throw BlogError(
+            .invalid, "People will be told of this change within two minutes. You can delete it after that.")
     }
 
     /// What the deletion of an event does to its news. At most a cancellation stays, which only the listeners can read.
@@ -54,9 +74,7 @@ struct EventAnnouncer: BlogService {
             try await database.catchUp(.linearizable)
             guard let (id, deletion) = deletion(replacedBy: event, isCopy: isCopy) else { return nil }
             let (members, guests) = index.read { $0.eventListeners.all(of: id, to: user.name) }
-            let isMoved = deletion.start.local.dayNumber != event.limited?.details.event?.start.local.dayNumber
-            guard let news = news(of: isMoved ? .postponed : .rescheduled, in: event, by: user, told: members + guests)
-            else { return nil }
+            guard let news = news(of: .rescheduled, in: event, by: user, told: members + guests) else { return nil }
             let next = post(news, like: event, by: user)
             // For people who cannot read the new event, the old one stays cancelled.
             let reachesAll = index.read { state in
@@ -117,14 +135,21 @@ struct EventAnnouncer: BlogService {
         return post.saying(news)
     }
 
-    /// The same title may be another week's rehearsal, and the same time another event. So one of the two is enough only for a copy.
+    /// A form may have made another event for the same time, or the same event for another week. So both must match, unless
+    /// an app has copied the event.
     private func deletion(replacedBy event: Post, isCopy: Bool) -> (post: TupleID, news: EventNews)? {
-        guard let details = event.limited?.details, let occasion = details.event?.occasion else { return nil }
-        let title = details.eventTitle(in: details.ownText(of: event.message))
-        let all = index.read { $0.events.deletions(by: event.user, since: clock.now - Self.redraftWindow) }
-        let atSameTime = all.filter { $0.news.start.moment == occasion.start.moment }
-        return atSameTime.first { $0.news.title == title }
-            ?? (isCopy ? atSameTime.first ?? all.first { $0.news.title == title } : nil)
+        guard let details = event.limited?.details, let start = details.event?.start.moment else { return nil }
+        let title = details.eventTitle(in: details.ownText(of: event.message)).lowercased()
+        func hasTitle(_ news: EventNews) -> Bool {
+            let other = news.title.lowercased()
+            return !other.isEmpty && other.filter(\.isNumber) == title.filter(\.isNumber)
+                && TypingErrors.count(Array(other), Array(title)) <= Self.typingErrors
+        }
+        let all = index.read { $0.events.deletions(ofEventsBy: event.user) }
+        let atSameTime = all.filter { $0.news.start.moment == start }
+        if let same = atSameTime.first(where: { hasTitle($0.news) }) { return same }
+        let recent = all.filter { clock.now < clock.time(of: $0.post) + Self.redraftWindow }
+        return isCopy ? atSameTime.first ?? recent.first { hasTitle($0.news) } ?? recent.first : nil
     }
 
     // MARK: - Replacing
@@ -145,11 +170,13 @@ struct EventAnnouncer: BlogService {
         -> NewsUpdate
     {
         guard var news = post.limited?.details.news else { return NewsUpdate() }
-        let next = NewsPause(after: change, of: news.event, by: post.user, during: pause, at: clock.now)
+        // `HeldNews` may not have removed an ended pause yet.
+        let running = pause.flatMap { $0.holdsChange || !$0.isOver(at: clock.now) ? $0 : nil }
+        let next = NewsPause(after: change, of: news.event, by: post.user, during: running, at: clock.now)
         let earlier = former?.limited?.details.news
         let isInPlace = next.holdsChange && former?.user == post.user
         // The mails of the earlier news may not have gone out yet.
-        if pause != nil, let earlier { news.change = news.change.including(earlier.change) }
+        if running != nil, let earlier { news.change = news.change.including(earlier.change) }
         news.isSilent = isInPlace ? earlier?.isSilent == true : next.holdsChange
         let isUnchanged = pause?.taken ?? .absent(space: BlogSpaces.settings, .init(NewsPause.template(of: news.event)))
         return NewsUpdate(

@@ -19,7 +19,7 @@ struct PostRight {
     /// The reason why a user has no right to a post.
     static func refusal(of user: SignedInUser, to post: Post?) -> BlogError {
         post?.user == user.name
-            ? BlogError(.notAllowed, "This event belongs to its group, which you are no longer in. Ask an owner.")
+            ? .keptByGroup
             : BlogError(.notAllowed, "Only the author and the group’s owners can do that.")
     }
 

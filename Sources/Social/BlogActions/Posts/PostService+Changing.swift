@@ -23,7 +23,8 @@ extension PostService {
                 throw BlogError(.invalid, "A post cannot become an event. Post a new event instead.")
             }
             guard let new = try await edited(post, message, details, as: user) else { return }
-            try await save(new, over: post, nil, as: user, by: right)
+            let news = try await EventAnnouncer(database: database).update(renaming: new.post)
+            try await save(new, over: post, news, as: user, by: right)
         }
     }
 
@@ -58,10 +59,10 @@ extension PostService {
                 try await right.isAuthor
                 ? edited(post, text ?? words, details, as: user) : replanned(post, words, details, as: user)
             guard let new else { return }
+            let announcer = EventAnnouncer(database: database)
             var news: NewsUpdate?
-            if let change {
-                news = try await EventAnnouncer(database: database).update(for: change, of: new.post, by: user)
-            }
+            if let change { news = try await announcer.update(for: change, of: new.post, by: user) }
+            if news == nil { news = try await announcer.update(renaming: new.post) }
             let end = isWeekly ? nil : SeriesEnd(of: id, database)
             try await save(new, over: post, news, as: user, by: right)
             await end?.tell(except: user.name)

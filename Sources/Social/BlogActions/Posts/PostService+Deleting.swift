@@ -34,6 +34,7 @@ extension PostService {
     package func remove(_ id: TupleID, canUndo: Bool = false, as user: SignedInUser) async throws {
         _ = try await retryingOnConflict {
             let (post, right) = try await lookedAfter(id, by: user)
+            try await EventAnnouncer(database: database).checkDeletion(of: post)
             // Admins remove a post for all members as moderators, so that its author can appeal.
             guard let group = right.group, group != .everybody else {
                 let steps =

@@ -57,12 +57,19 @@ package struct EventListeners {
         let carried = lastNews?.guests ?? []
         let candidates = answered.union(carried).union(group.map { readers ?? Set(state.groups.members(of: $0)) } ?? [])
             .union(state.mentions.notifiedUsers(of: post)).union(state.followers.watchers(of: author).keys)
-        let isClosed = state.limited.visibility(of: post)?.isClosed == true
+        let (isClosed, isKept) = (
+            state.limited.visibility(of: post)?.isClosed == true, state.events.isKeptByGroup(post)
+        )
+        // `ReadAccess` would deny an event that is hidden now.
+        func mayKnow(_ name: AccountName) -> Bool {
+            if isClosed { return state.access(for: .member(name)).allows(post) }
+            return readers?.contains(name) != false
+                && !(isKept ? state.people.blocks(name, author) : state.blocks.areApart(author, name))
+        }
         var names: Names = ([], [])
         for name in candidates.sorted() where name != sender && state.accounts.isActive(name) {
             let isMuted = mutes(name, sender)
-            guard readers?.contains(name) != false, answered.contains(name) || !isMuted,
-                isClosed ? state.access(for: .member(name)).allows(post) : !state.blocks.areApart(author, name),
+            guard answered.contains(name) || !isMuted, mayKnow(name),
                 hears(name, of: source, in: group, at: .max, isGuest: answered.contains(name) || carried.contains(name))
             else { continue }
             let mayBeHeldBack =

@@ -120,19 +120,22 @@ package struct Events {
         return found
     }
 
-    /// The news of the events that somebody has deleted since a time, newest first.
-    package func deletions(by name: AccountName, since time: WallTime) -> [(post: TupleID, news: EventNews)] {
-        var found: [(post: TupleID, news: EventNews)] = []
-        state.people.posts(by: name).forEach(above: state.clock.firstID(at: time), newestFirst: true) { post in
-            if state.limited.limits(of: post)?.isForListeners == true, let news = state.limited.details(of: post)?.news,
-                news.source.author == name, state.posts[news.event] == nil
+    /// The news of somebody's deleted events, newest first. Only the site's newest deletions are examined.
+    package func deletions(ofEventsBy name: AccountName) -> [(post: TupleID, news: EventNews)] {
+        var (found, rest) = ([(post: TupleID, news: EventNews)](), Self.examinedDeletions)
+        state.limited.deletions.forEach(newestFirst: true) { post in
+            if let news = state.limited.details(of: post)?.news, news.source.author == name,
+                state.posts[news.event] == nil
             {
                 found.append((post, news))
             }
-            return true
+            rest -= 1
+            return rest > 0
         }
         return found
     }
+
+    private static let examinedDeletions = 500
 
     package func newestAnswer(to post: TupleID) -> TupleID? { state.polls.votes(in: post).map(\.id).max() }
 

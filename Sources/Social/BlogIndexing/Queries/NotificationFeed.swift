@@ -95,8 +95,11 @@ package struct NotificationFeed {
                 else { return false }
             }
             var hearing = hearing(notification)
+            // A reminder comes from the event, even if its author has left the group and blocks the reader.
+            let isOfKeptEvent =
+                notification.kind == .eventReminder && notification.post.map(state.events.isKeptByGroup) == true
             hearing.mayRead =
-                (notification.kind == .report || isShown(notification.from))
+                (notification.kind == .report || isOfKeptEvent || isShown(notification.from))
                 && notification.post.map(access.allows) ?? true
             hearing.isFiltered =
                 action(on: notification, for: person) > (selection.includingFiltered ? .filter : .accept)

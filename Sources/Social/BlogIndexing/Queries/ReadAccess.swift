@@ -10,7 +10,7 @@ import TupleSpace
 /// 1. A closed site shows posts only to its members.
 /// 2. A post that the index lacks is `unknown`.
 /// 3. A block between the reader and the author, or the booster, hides the post. But no block hides a post from the
-///    owners of its group.
+///    owners of its group, and a former member's block hides no event that the group keeps.
 /// 4. A boost is hidden if the booster is suspended, or made it for followers only and the reader is none. Only the
 ///    booster sees one that lacks the author's consent.
 /// 5. Authors read their own posts, except for the events that a private group has kept: see `TopicState.keeps`.
@@ -80,7 +80,7 @@ package struct ReadAccess {
         let boost = state.facts.boost(id)
         let post = boost?.post ?? id
         guard let header = state.posts[post] else { return .unknown }
-        if isBlocked(header.author), !ownsGroup(of: post) { return .denied }
+        if isBlocked(header.author), !passesBlock(of: header.author, on: post) { return .denied }
         if let booster = boost?.by, !allowsBoost(id, of: post, by: booster) { return .denied }
         if header.author == person { return header.topic == .notPublic && isWithheld(post) ? .denied : .allowed }
         if isSuspended(header.author), !ownsGroup(of: post) || state.details(of: post)?.event == nil { return .denied }
@@ -117,6 +117,12 @@ package struct ReadAccess {
 
     private func ownsGroup(of post: TupleID) -> Bool {
         reader.flatMap { state.groups.id(ofPost: post, ownedBy: $0) } != nil
+    }
+
+    private func passesBlock(of author: PersonID, on post: TupleID) -> Bool {
+        ownsGroup(of: post)
+            || state.events.isKeptByGroup(post)
+                && person.map { state.people.blocks($0, state.people.name(of: author)) } != true
     }
 
     private func isWithheld(_ post: TupleID) -> Bool {

@@ -63,6 +63,9 @@ package struct StatusBuilder {
             view.group =
                 (readsGroup ? state.topicRights[group.topic]?.label : nil)
                 ?? state.groups.label(of: group, for: reader.name)
+            if reader.name == post.user, view.details.event != nil || view.details.news != nil {
+                view.isKeptByGroup = state.events.isKeptByGroup(post.id)
+            }
             if let reader, state.groups.id(ofPost: post.id, ownedBy: reader) != nil {
                 view.isInOwnedGroup = true
                 view.isPinnedInGroup = state.groups.isPinned(post.id, in: group)

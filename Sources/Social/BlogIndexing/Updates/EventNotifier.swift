@@ -19,16 +19,39 @@ struct EventNotifier {
     }
 
     func notify(_ names: some Collection<AccountName>, ofEdit edit: TupleID, of post: TupleID, by author: AccountName) {
-        guard !names.isEmpty, let plan = state.details(of: post)?.event else { return }
+        guard !names.isEmpty, state.details(of: post)?.event != nil else { return }
         func notifyAll() {
             for name in names where state.events.hears(name, ofEdit: edit, of: post) {
-                state.notifier.notify(name, .init(id: NotificationID(edit), kind: .update, from: author, post: post))
+                state.notifier.notify(name, Self.notification(ofEdit: edit, of: post, by: author))
             }
         }
-        // Quick corrections of the words replace the listed notification, but phones and streams get only the first.
-        let former = state.claims.newestEdits(of: post, upTo: 2).dropFirst().first
-        let isQuick = former.map { state.clock.time(of: edit) < state.clock.time(of: $0) + NewsPause.length } ?? false
-        if isQuick, plan.announcer == nil { state.newNotifications.ignoring(notifyAll) } else { notifyAll() }
+        guard let due = timeToReport(lastEditOf: post) else { return notifyAll() }
+        state.newNotifications.ignoring(notifyAll)
+        if state.clock.now < due { state.polls.schedule(end: due, of: post, isPresent: true) }
+    }
+
+    /// Gives phones and streams the last of several quick edits, if it is due at this time.
+    func reportLastEdit(of post: TupleID, by author: AccountName, at time: WallTime) {
+        guard timeToReport(lastEditOf: post) == time, let edit = state.claims.newestEdits(of: post, upTo: 1).first
+        else { return }
+        for name in state.polls.voters(in: post) where state.events.hears(name, ofEdit: edit, of: post) {
+            state.newNotifications.add(Self.notification(ofEdit: edit, of: post, by: author), for: name)
+        }
+    }
+
+    /// Lists show each edit of the words at once. But one that closely follows another edit is reported only when no further
+    /// one has come for a while.
+    /// - Returns: nil if the last edit is reported at once.
+    private func timeToReport(lastEditOf post: TupleID) -> WallTime? {
+        let times = state.claims.newestEdits(of: post, upTo: 2).map { state.clock.time(of: $0) }
+        guard times.count == 2, times[0] < times[1] + NewsPause.length, state.details(of: post)?.event?.announcer == nil
+        else { return nil }
+        return times[0] + NewsPause.length
+    }
+
+    private static func notification(ofEdit edit: TupleID, of post: TupleID, by author: AccountName) -> BlogNotification
+    {
+        .init(id: NotificationID(edit), kind: .update, from: author, post: post)
     }
 
     /// An answer can arrive after its reminder was due, at a server that lags. In a new index, it can arrive after a later edit.

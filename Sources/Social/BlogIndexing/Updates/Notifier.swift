@@ -162,6 +162,7 @@ struct Notifier {
                 state.polls.schedule(end: end, of: post, isPresent: false)
                 if let plan = state.details(of: post)?.event, let author = state.author(ofPost: post) {
                     state.eventNotifier.remind(of: plan, in: post, by: author, at: end)
+                    state.eventNotifier.reportLastEdit(of: post, by: author, at: end)
                     continue
                 }
                 notifyOfEnd(end, ofPollIn: post)

@@ -1,7 +1,7 @@
 import RecordCoding
 import TupleSpace
 
-/// The minutes after an event's news has notified people. Further changes by the same person only rewrite the news post,
+/// The minutes after an event's news has notified people. Further changes only rewrite the news post,
 /// and one more notification follows when the pause ends. So quick changes flood nobody, and everybody learns the last state.
 package struct NewsPause: Equatable, Sendable {
     enum Column: Int, CaseIterable { case event, sender, map }
@@ -13,16 +13,19 @@ package struct NewsPause: Equatable, Sendable {
     /// The first cancellation and its undoing never wait.
     private static let urgentReversals = 2
 
-    package var event: TupleID
-    package let sender: AccountName
-    private let start: WallTime
+    package private(set) var event: TupleID
+    /// The person who made the last change.
+    package private(set) var sender: AccountName
+    private var start: WallTime
     /// Whether the event has changed since the last notification.
     package private(set) var holdsChange = false
     /// How often a cancellation or its undoing has notified at once, since the changes began.
-    private let reversals: Int
+    private var reversals = 0
+    /// Whether a second person's change has notified at once. So an owner's correction need not wait for a member's changes.
+    private var isOverruled = false
 
-    private init(event: TupleID, sender: AccountName, start: WallTime, reversals: Int) {
-        (self.event, self.sender, self.start, self.reversals) = (event, sender, start, reversals)
+    private init(event: TupleID, sender: AccountName, start: WallTime) {
+        (self.event, self.sender, self.start) = (event, sender, start)
     }
 
     /// The pause after a change. The change notifies at once unless the result `holdsChange`.
@@ -30,17 +33,15 @@ package struct NewsPause: Equatable, Sendable {
         after change: EventNews.Change, of event: TupleID, by sender: AccountName, during former: NewsPause?,
         at now: WallTime
     ) {
+        self = former ?? NewsPause(event: event, sender: sender, start: now)
         let isReversal = change == .cancelled || change.undoesCancellation
-        guard let former, former.sender == sender else {
-            self.init(event: event, sender: sender, start: now, reversals: isReversal ? 1 : 0)
-            return
-        }
-        if former.isOver(at: now) || isReversal && former.reversals < Self.urgentReversals {
-            self.init(event: event, sender: sender, start: now, reversals: former.reversals + (isReversal ? 1 : 0))
-        } else {
-            self = former
-            (self.event, holdsChange) = (event, true)
-        }
+        let isUrgent = isReversal && reversals < Self.urgentReversals
+        let overrules = sender != self.sender && !isOverruled
+        holdsChange = former?.isOver(at: now) == false && !isUrgent && !overrules
+        (self.event, self.sender) = (event, sender)
+        guard !holdsChange else { return }
+        start = now
+        if isUrgent { reversals += 1 } else if overrules { isOverruled = true }
     }
 
     /// A clock that was put back must not hold a change up.
@@ -48,7 +49,9 @@ package struct NewsPause: Equatable, Sendable {
 
     /// The pause after the held change has notified people.
     package func renewed(at now: WallTime) -> NewsPause {
-        NewsPause(event: event, sender: sender, start: now, reversals: reversals)
+        var next = self
+        (next.start, next.holdsChange) = (now, false)
+        return next
     }
 
     // MARK: - The record
@@ -61,8 +64,9 @@ package struct NewsPause: Equatable, Sendable {
         guard let row = Self.layout.row(stored), let event = row[.event].tupleID, let sender = row[.sender].name,
             let entries = row[.map].entries, let start = entries["start"]?.time
         else { return nil }
-        self.init(event: event, sender: sender, start: start, reversals: entries["reversals"]?.int ?? 0)
-        holdsChange = entries["held"] == .bool(true)
+        self.init(event: event, sender: sender, start: start)
+        reversals = entries["reversals"]?.int ?? 0
+        (holdsChange, isOverruled) = (entries["held"] == .bool(true), entries["overruled"] == .bool(true))
     }
 
     package var written: Transaction.Step { .write(fields, to: Self.layout.space) }
@@ -74,7 +78,11 @@ package struct NewsPause: Equatable, Sendable {
             switch $0 {
             case .event: .id(event)
             case .sender: .name(sender)
-            case .map: .map(["start": .time(start), "reversals": .int(Int64(reversals)), "held": .bool(holdsChange)])
+            case .map:
+                .map([
+                    "start": .time(start), "reversals": .int(Int64(reversals)), "held": .bool(holdsChange),
+                    "overruled": .bool(isOverruled),
+                ])
             }
         }
     }

@@ -67,6 +67,8 @@ extension BlogError {
         .invalid,
         "This topic has been used as a private group, and opening it would publish its posts. Add readers, or use another topic."
     )
+    package static let keptByGroup = BlogError(
+        .notAllowed, "This event belongs to its group, which you are no longer in. Ask an owner.")
     package static let staysPrivate = BlogError(
         .invalid, "A private group stays private. Create an open group instead.")
 }

@@ -151,6 +151,8 @@ package struct PostContent: Equatable, Sendable {
     package var isPinned = false
     /// Whether the reader owns the post's group.
     package var isInOwnedGroup = false
+    /// Whether the reader wrote this event, but its group has kept it: see `TopicState.keeps`.
+    package var isKeptByGroup = false
     /// Only the group's owners are told this.
     package var isPinnedInGroup = false
     /// The reader's filters that match the post.
@@ -197,7 +199,7 @@ package struct PostContent: Equatable, Sendable {
         content.isBookmarked = false
         content.isMuted = false
         content.isPinned = false
-        (content.isInOwnedGroup, content.isPinnedInGroup) = (false, false)
+        (content.isInOwnedGroup, content.isPinnedInGroup, content.isKeptByGroup) = (false, false, false)
         content.isAuthorMuted = false
         content.filters = []
         content.quotePolicy = .everybody

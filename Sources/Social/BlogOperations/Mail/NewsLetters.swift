@@ -81,7 +81,11 @@ struct NewsLetters: BlogService {
         let ofEvent = isReminder ? Phrase("An event begins soon") : Phrase("There is a new event")
         let subject =
             news.map { Self.subject(of: $0.change) } ?? (plan == nil ? Self.subject(isCancellation: false) : ofEvent)
-        var letter = Letter(subject: subject, path: "/posts/\(id)")
+        // The next change replaces a news post, so the link leads to the event while that exists.
+        let event = news.flatMap { news in
+            index.read { $0.access(for: .member(mailbox.name)).allows(news.event) } ? news.event : nil
+        }
+        var letter = Letter(subject: subject, path: "/posts/\(event ?? id)")
         if let plan, clock.now < plan.closingTime {
             letter.answerPath = try await links.path(toAnswer: news?.event ?? id, mailbox)
         }

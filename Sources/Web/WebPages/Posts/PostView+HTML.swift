@@ -209,7 +209,7 @@ extension PostView {
         // The last group changes the post, or the reader's relation to it and its author.
         beginsGroup = true
         for mark in more { press("/posts/\(id)/\(mark.action)", mark.label, mark.value) }
-        if isOwn {
+        if mayChange {
             link("/posts/\(id)/edit", say("Edit"))
             press("/posts/\(id)/delete", say("Delete"))
         }

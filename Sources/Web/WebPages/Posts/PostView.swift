@@ -199,6 +199,7 @@ package struct PostView: Sendable {
     /// The page to which the forms lead back.
     var back: String
     var isOwn: Bool
+    var mayChange: Bool
     /// The author's user name, if the reader can mute and block them.
     var otherPerson: String?
     var isAuthorMuted: Bool
@@ -315,6 +316,7 @@ package struct PostView: Sendable {
         if source.surroundings.hidesParent { parent = nil }
         replies = post.replies
         isOwn = reader.name == account.name
+        mayChange = isOwn && !post.isKeptByGroup
         otherPerson =
             isOwn || !reader.isSignedIn || account.isStranger && account.remote == nil ? nil : account.name.text
         isAuthorMuted = post.isAuthorMuted

@@ -93,21 +93,36 @@ struct EventListenerTests {
         }
     }
 
-    @Test("A re-draft withdraws the cancellation, and keeps the guests informed", arguments: [false, true])
-    func redraft(isCopy: Bool) async throws {
+    @Test(
+        "A re-draft withdraws the cancellation, but another event at the same time does not",
+        arguments: [
+            ("Quiz night 1", false, true), ("Party", true, true), ("Party", false, false),
+            ("Quiz nihgt 2", false, false),
+        ])
+    func redraft(title: String, isCopy: Bool, replaces: Bool) async throws {
         try await TestRehearsal.use { club in
-            let id = try await club.post("Quiz nihgt", in: nil, as: club.carol)
+            let id = try await club.post("Quiz nihgt 1", in: nil, as: club.carol)
             _ = try await club.blog.posts.vote([0], in: id, as: club.bob)
             try await club.blog.posts.remove(id, as: club.carol)
-            let copy = try await club.post("Quiz night", in: nil, isCopy: isCopy, as: club.carol)
-            let heard = try await club.heard(by: "bob")
-            // Another event at the same time and place replaces nothing.
-            #expect(
-                heard.count == 1
-                    && heard[0].hasPrefix(isCopy ? "No longer cancelled: Quiz night" : "Cancelled: Quiz nihgt"))
+            let copy = try await club.post(title, in: nil, isCopy: isCopy, as: club.carol)
+            let heard = try await club.heard(by: "bob").map { $0.prefix { $0 != "," } }
+            #expect(heard == [replaces ? "No longer cancelled: \(title)" : "Cancelled: Quiz nihgt 1"])
             try await club.endPause()
             try await club.blog.events.setCancelled(true, copy, as: club.carol)
-            #expect(try await club.heard(by: "bob").contains { $0.hasPrefix("Cancelled: Quiz night") } == isCopy)
+            #expect(try await club.heard(by: "bob").contains { $0.hasPrefix("Cancelled: \(title)") } == replaces)
+        }
+    }
+
+    @Test("A re-draft also withdraws an owner's cancellation")
+    func redraftOfCancelled() async throws {
+        try await TestRehearsal.use { club in
+            try await club.blog.events.setCancelled(true, club.id, as: club.bob)
+            try await club.blog.posts.remove(club.id, as: club.carol)
+            _ = try await club.post("Rehearsal", in: club.group.topic, isCopy: true, as: club.carol)
+            #expect(
+                try await club.heard(by: "mallory").map { $0.prefix { $0 != "," } } == [
+                    "No longer cancelled: Rehearsal"
+                ])
         }
     }
 }

@@ -56,6 +56,20 @@ struct KeptEventTests {
         }
     }
 
+    @Test("A former member cannot hide it by a block")
+    func blockByAuthor() async throws {
+        try await TestRehearsal.use { club in
+            try await club.answer(.coming, as: club.mallory)
+            try await club.blog.relationships.relate("mallory", .block, true, as: club.carol)
+            #expect(!club.reads(club.id, "mallory"))
+            try await club.blog.groups.remove("carol", from: club.group, by: .user(club.bob))
+            try await club.change(as: club.bob) { $0.place = "Church" }
+            club.go(to: club.start - .days(1))
+            #expect(club.reads(club.id, "mallory"))
+            #expect(club.told(of: .eventChange) == ["mallory"] && club.told(of: .eventReminder).contains("mallory"))
+        }
+    }
+
     @Test("Moderators still remove the event of a former member")
     func moderation() async throws {
         try await TestRehearsal.use { club in

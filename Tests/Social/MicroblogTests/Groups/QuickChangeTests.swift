@@ -1,5 +1,7 @@
 import BlogEvents
 import BlogStore
+import IndexRuntime
+import StarlingCollections
 import Testing
 import TupleSpace
 
@@ -27,13 +29,14 @@ struct QuickChangeTests {
         try await TestRehearsal.use { club in
             var phone = Phone(club: club)
             for number in 1...8 {
-                if deletesNews, let news = club.news().first { try await club.blog.posts.remove(news, as: club.carol) }
+                if deletesNews, number == 2 { try await club.blog.posts.remove(club.news()[0], as: club.carol) }
                 try await club.change(as: club.carol) { $0.place = "Room \(number)" }
                 phone.look()
                 let texts = try await club.blog.timelines.statuses(club.news(), for: "mallory").map(
                     \.original.post.message)
                 #expect(texts.count == 1 && texts[0].hasSuffix("Room \(number)") && phone.rung.count == 1)
             }
+            await expectProblem(.invalid) { try await club.blog.posts.remove(club.news()[0], as: club.carol) }
             for _ in 0..<2 {
                 try await club.endPause()
                 phone.look()
@@ -63,6 +66,62 @@ struct QuickChangeTests {
             phone.look()
             #expect(counts + [phone.rung.count] == [2, 3, 3, 3, 3, 4])
             #expect(try await club.heard(by: "mallory").map { $0.prefix(20) } == ["Cancelled: Rehearsal"])
+        }
+    }
+
+    @Test("An owner's first change goes at once, but two people cannot take turns")
+    func twoPeople() async throws {
+        try await TestRehearsal.use { club in
+            var phone = Phone(club: club)
+            for number in 1...8 {
+                try await club.change(as: number.isMultiple(of: 2) ? club.bob : club.carol) {
+                    $0.place = "Room \(number)"
+                }
+                phone.look()
+                #expect(phone.rung.count == min(number, 2) && club.news().count == 1)
+            }
+            try await club.endPause()
+            #expect(try await club.heard(by: "mallory").map { $0.suffix(6) } == ["Room 8"])
+        }
+    }
+
+    @Test("Quick edits of the words reach phones twice, and the news gets the last title")
+    func words() async throws {
+        try await TestRehearsal.use { club in
+            let blog = club.blog
+            try await club.change(as: club.carol) { $0.place = "Church" }
+            try await club.answer(.coming, as: club.mallory)
+            try await club.endPause()
+            let feed = blog.index.changeFeed.listen {
+                if case .notified("mallory", let one) = $0 {
+                    one.kind == .update || one.kind == .mention
+                } else {
+                    false
+                }
+            }
+            for number in 1...5 { try await blog.posts.edit(club.id, "Code \(number)", PostDetails(), as: club.carol) }
+            #expect(try await club.heard(by: "mallory").map { $0.prefix(13) } == ["Moved: Code 5"])
+            try await club.endPause()
+            _ = try await blog.posts.post(Draft(message: "@mallory The end"), as: club.bob)
+            var reported: [BlogNotification] = []
+            for await changes in feed {
+                for case .notified(_, let one) in changes { reported.append(one) }
+                if reported.last?.kind == .mention { break }
+            }
+            let last = blog.index.read { $0.claims.newestEdits(of: club.id, upTo: 1) }
+            #expect(reported.map(\.kind) == [.update, .update, .mention] && [reported[1].id.tuple] == last)
+        }
+    }
+
+    @Test("A later move is no longer part of the quick changes, even if their pause is still stored")
+    func afterPause() async throws {
+        try await TestRehearsal.use { club in
+            for isCancelled in [true, false] {
+                try await club.blog.events.setCancelled(isCancelled, club.id, as: club.carol)
+            }
+            club.go(to: club.blog.clock.now + .days(1))
+            try await club.change(as: club.carol) { $0.place = "Church" }
+            #expect(try await club.heard(by: "mallory").map { $0.prefix(6) } == ["Moved:"])
         }
     }
 
