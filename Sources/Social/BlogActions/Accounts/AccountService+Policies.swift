@@ -27,21 +27,26 @@ extension AccountService {
 
     /// Replaces the policies of an earlier program as soon as all servers can read today's. Ends when that is done.
     package func renewPolicies() async {
-        while !Task.isCancelled {
-            let isDone = await log.attempt(to: "upgrade the policies") { () -> Bool in
-                guard try await hasAccounts() else { return false }
-                // If an earlier program made the first account, it did not delete the setup secrets, which only newer servers know.
-                try await forgetSetupSecrets()
-                try await dropHeldByStrangers()
-                try await database.closeLimited()
-                try await renewFormerPolicies()
-                try await database.openLimited()
-                guard database.offers(.eventsOfGroups) else { return false }
-                try await database.renewLimitedPolicy()
-                return true
-            }
-            if isDone == true { return }
-            // This server gets no event when another one makes the first account, or when the last old program is gone.
+        await repeatUntilDone {
+            guard try await hasAccounts() else { return false }
+            // If an earlier program made the first account, it did not delete the setup secrets, which only newer servers know.
+            try await forgetSetupSecrets()
+            try await dropHeldByStrangers()
+            try await database.closeLimited()
+            try await renewFormerPolicies()
+            try await database.openLimited()
+            return true
+        }
+        await repeatUntilDone {
+            guard database.offers(.eventsOfGroups) else { return false }
+            try await database.renewLimitedPolicy()
+            return true
+        }
+    }
+
+    /// This server gets no event when another one makes the first account, or when the last old program is gone.
+    private func repeatUntilDone(_ step: () async throws -> Bool) async {
+        while !Task.isCancelled, await log.attempt(to: "upgrade the policies", step) != true {
             await Task.pause(for: .seconds(5))
         }
     }
