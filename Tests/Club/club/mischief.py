@@ -1,6 +1,7 @@
 """The stories of a careless and of an unfriendly member. Neither owns a group."""
 
-from collections import Counter
+import re
+from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import suppress
 
@@ -53,6 +54,8 @@ def flood(club: Driver, event: Event) -> None:
     """Everybody gets the first change and the last one, and the group has one post about them."""
     club.note(f"{event.author} changes the place of {event.word} {CHANGES} times")
     club.inboxes.repeated.add(event.word)
+    # Otherwise the night could pass between two of the changes.
+    wait_until(lambda: club.site.now() > club.clock.now() - 5, "the server's clock has followed")
     for number in range(1, CHANGES + 1):
         club.site.change(event, "edit", place=f"Room {number}")
     club.model.tell(Kind.MOVED, event)
@@ -64,17 +67,27 @@ def flood(club: Driver, event: Event) -> None:
         if (one.word, one.kind) == (event.word, Kind.MOVED) and one.channel in (Channel.MAIL, Channel.PUSH)
     }
 
-    def messages(place: str) -> Counter[tuple[str, Channel]]:
+    def places() -> dict[tuple[str, Channel], list[str]]:
+        """The place in each mail and push about the event, by member and channel."""
         mails = {mail.message["Message-ID"]: (reader(mail), Channel.MAIL, mail.text) for mail in club.site.mail.accepted}
         pushes = [(push.phone, Channel.PUSH, push.message["body"]) for push in club.site.push.accepted]
-        return Counter((name, channel) for name, channel, text in [*mails.values(), *pushes] if event.word in text and place in text)
+        found = defaultdict(list)
+        for name, channel, text in [*mails.values(), *pushes]:
+            if event.word in text:
+                found[name, channel] += re.findall(r"Room \d+", text)[:1]
+        return found
+
+    def missing() -> list[str]:
+        told = places()
+        return [f"{name} by {channel}" for name, channel in sorted(owed) if f"Room {CHANGES}" not in told[name, channel]]
 
     with suppress(Failed):
-        wait_until(lambda: owed <= messages(f"Room {CHANGES}").keys(), "everybody learns the last place", club.patience)
-    if missing := owed - messages(f"Room {CHANGES}").keys():
-        club.fault(f"LOST: the last place of {event.word}: {', '.join(f'{name} by {channel}' for name, channel in sorted(missing))}")
-    if (most := max(messages("Room ").values(), default=0)) > 2:
-        club.fault(f"FLOOD: a member has {most} messages about the changes of {event.word}")
+        wait_until(lambda: not missing(), "everybody learns the last place", club.patience)
+    if names := missing():
+        club.fault(f"LOST: the last place of {event.word}: {', '.join(names)}")
+    if flooded := [(who, told) for who, told in sorted(places().items()) if len(told) > 2]:
+        (name, channel), told = flooded[0]
+        club.fault(f"FLOOD: {name} has {len(told)} messages by {channel}, beginning with {told[:3]}. Such inboxes: {len(flooded)}")
     if (posts := sum("Room " in status["content"] and not status["poll"] for status in club.site.statuses(event.group, event.word))) != 1:
         club.fault(f"FLOOD: {event.word} has {posts} news posts")
 

@@ -4,6 +4,7 @@ import re
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
+from datetime import datetime
 from typing import Any
 
 from servers import Cluster, Failed, Program, Server, mail_server, wait_until
@@ -13,7 +14,7 @@ from servers.page import Page
 from servers.person import PASSWORD, Person
 from servers.push_service import PushService
 
-from .model import ADMIN, ALL_MEMBERS, Answer, Event, Member, Post
+from .model import ADMIN, ALL_MEMBERS, HOUR, Answer, Event, Member, Post
 
 GROUPS, CONFIRMATION = "/api/starling/groups", "/account/email/confirm"
 AT_ONCE = 100
@@ -74,6 +75,12 @@ class Site:
     def catch_up(self) -> None:
         """This route waits until its server's index has all earlier writes."""
         self.admin.api("GET", GROUPS)
+
+    def now(self) -> float:
+        """The server's time, which follows a jump of the machines' clocks a moment later. A new filter's end shows it."""
+        made = self.admin.api("POST", "/api/v2/filters", title="clock", context=["home"], expires_in=HOUR)
+        self.admin.api("DELETE", f"/api/v2/filters/{made['id']}")
+        return datetime.fromisoformat(made["expires_at"]).timestamp() - HOUR
 
     def kill(self, server: Server) -> None:
         server.kill()
