@@ -48,7 +48,7 @@ struct Club {
     }
 
     /// The ids of the whole posts on a page.
-    static func posts(on page: String) -> [String] { page.matches(of: #/id="post-(\d+)"/#).map { String($0.1) } }
+    static func posts(on page: String) -> [String] { ParsedPage(page).posts.map(\.id) }
 
     static func nextAddress(on page: String) -> String? {
         page.firstMatch(of: #/rel="next" href="([^"]+)"/#).map { String($0.1) }

@@ -100,11 +100,12 @@ struct GroupPageTests {
             let path = try await club.alice.found("Choir", with: "bob")
             try await club.alice.submit(path + "/members/bob", ["role": "none"])
             let refused = try await club.bob.submit("/posts", ["message": "Off key", "visibility": option(of: path)])
-            #expect(refused.status >= 400 && refused.body.contains("Off key</textarea>"))
-            #expect(refused.body.contains("value=\"\(option(of: path))\" selected"))
-            #expect(!refused.body.contains("value=\"public\" selected>Public</option><option value=\"unlisted\""))
+            let form = try #require(refused.page.form(to: "/posts"))
+            #expect(refused.status >= 400 && form["message"] == "Off key")
+            #expect(form["visibility"] == option(of: path) && form.options(of: "visibility").contains("public"))
             try await club.bob.submit("/posts", ["message": "Off key", "visibility": "group:?"])
-            #expect(try await !club.carol.page("/@bob").contains("Off key"))
+            let shown = try await club.bob.post("In tune")
+            #expect(try await club.carol.browser.page("/@bob").posts.map(\.id) == [shown])
         }
     }
 
