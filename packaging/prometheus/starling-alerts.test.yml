@@ -275,7 +275,7 @@ tests:
         alertname: StarlingSiteClosed
         exp_alerts:
           - exp_labels: {severity: critical, job: starling}
-            exp_annotations: {summary: "The site is closed because of a restore", description: "starling cluster status says what to do. docs/administration/troubleshooting.md"}
+            exp_annotations: {summary: "The site is closed because of a restore or an unfinished upgrade", description: "starling cluster status says what to do. docs/administration/troubleshooting.md"}
       - eval_time: 3m
         alertname: StarlingMemoryFull
         exp_alerts: []

@@ -75,7 +75,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "The site is closed because of a restore"
+          summary: "The site is closed because of a restore or an unfinished upgrade"
           description: "starling cluster status says what to do. docs/administration/troubleshooting.md"
       - alert: StarlingMemoryFull
         expr: max by (job) (starling_memory_full{job=~"starling.*"}) == 1

@@ -24,7 +24,7 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
         do {
             let status = try await Self.settledStatus(own)
             clock = status.clock
-            featureLevel = status.supportedFeatureLevel
+            featureLevel = status.featureLevel
             served = status.publicAddress.map { ServedAddress(server: status.server, address: $0) }
         } catch {
             await own.close()
@@ -47,12 +47,13 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
         return status
     }
 
-    /// - Parameter needsAddress: whether the body reads the site's address, which a new server may not have recorded yet.
+    /// - Parameters:
+    ///   - needsAddress: whether the body reads the site's address, which a new server may not have recorded yet.
+    ///   - duringUpgrade: whether the body also works with servers before the previous release.
     static func use<Result>(
-        _ connection: ConnectionOptions, needsAddress: Bool = false, _ body: (Microblog) async throws -> Result
-    ) async throws
-        -> Result
-    {
+        _ connection: ConnectionOptions, needsAddress: Bool = false, duringUpgrade: Bool = false,
+        _ body: (Microblog) async throws -> Result
+    ) async throws -> Result {
         let store = try await OperatorStore(try connection.settings())
         do {
             var settings = Microblog.Settings(featureLevel: { [level = store.featureLevel] in level })
@@ -62,6 +63,10 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
                 )
             }
             let microblog = Microblog(store: store, settings: settings)
+            if !duringUpgrade, let refusal = microblog.view.upgradeRefusal {
+                throw CLIError(
+                    .unavailable, "\(refusal) Upgrade the other servers, and start or remove any that is down")
+            }
             if needsAddress, let served = store.served,
                 try await !microblog.site.awaitRecord(of: served, within: .seconds(30))
             {
@@ -102,5 +107,5 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
         await server.close()
     }
 
-    func acting(as credential: Credential) -> any TupleStore { credential == .user(BlogSpaces.server) ? server : own }
+    func acting(as credential: Credential) -> any TupleStore { Credential.isServer(credential.text) ? server : own }
 }

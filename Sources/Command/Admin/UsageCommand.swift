@@ -25,7 +25,7 @@ struct UsageCommand: AsyncParsableCommand {
 
     func run() async throws {
         if let deleteTuples { return try await delete(deleteTuples) }
-        let (pictures, tuples) = try await OperatorStore.use(connection) { microblog in
+        let (pictures, tuples) = try await OperatorStore.use(connection, duringUpgrade: true) { microblog in
             (try await microblog.pictures.countPictures(), try await microblog.site.tupleUsage())
         }
         let others = tuples.keys.filter { name in !pictures.contains { $0.name == name } }.sorted()
@@ -49,7 +49,9 @@ struct UsageCommand: AsyncParsableCommand {
     }
 
     private func delete(_ name: AccountName) async throws {
-        let count = try await OperatorStore.use(connection) { try await $0.site.deleteTuples(of: name) }
+        let count = try await OperatorStore.use(connection, duringUpgrade: true) {
+            try await $0.site.deleteTuples(of: name)
+        }
         if json { return Terminal.json(["deleted": .count(Int(clamping: count))]) }
         Terminal.line("\(count, "tuple") of \(name) \(Plural.form(for: count, "is", "are")) deleted")
     }

@@ -188,9 +188,4 @@ struct BackupBucket: BackupLocation {
         try await files.get(Self.latestState(of: cluster), upTo: count)
     }
 
-    /// A bucket has no lock. If another server writes a newer state between these two requests, it writes that again a minute later.
-    func save(latestState: [UInt8], of cluster: ClusterID) async throws {
-        guard try await stampOfLatestState(of: cluster) <= LatestStateStamp(latestState) else { return }
-        try await files.put(Self.latestState(of: cluster), latestState)
-    }
 }

@@ -278,17 +278,4 @@ struct BackupFolder: BackupLocation {
         }
     }
 
-    func save(latestState: [UInt8], of cluster: ClusterID) async throws {
-        try await blocking { () throws in
-            try make(path)
-            // Servers may share the folder. If it has no locks, the server with the newer state writes that again a minute later.
-            let folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-            defer { close(folder) }
-            flock(folder, LOCK_EX)
-            let file = "\(path)/\(Self.latestState(of: cluster))"
-            let there = try OptionalFile.contents(file, upTo: LatestStateStamp.byteCount) ?? []
-            guard LatestStateStamp(there) <= LatestStateStamp(latestState) else { return }
-            try NewFile.replace(file, latestState, mode: 0o600, forSameReaders: false)
-        }
-    }
 }

@@ -49,8 +49,6 @@ protocol BackupLocation: Sendable, CustomStringConvertible {
     /// The latest state that a server of this cluster wrote here, before all its servers had release 0.5.0: see `RestoreService`.
     /// - Parameter count: the number of bytes to read from its beginning; nil for all.
     func latestState(of cluster: ClusterID, upTo count: Int?) async throws -> [UInt8]?
-    /// Writes the latest state, unless the one here is newer.
-    func save(latestState: [UInt8], of cluster: ClusterID) async throws
     func deleteLatestState(of cluster: ClusterID) async throws
 }
 

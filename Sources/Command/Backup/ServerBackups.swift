@@ -8,7 +8,6 @@ import Localization
 import Microblog
 import PluralNouns
 import Raft
-import Sodium
 import Synchronization
 import StarlingThreads
 import TupleSpace
@@ -22,10 +21,6 @@ final class ServerBackups: SiteBackups {
     private let data: String
     private let log: ServerLog
     private let onRestart: @Sendable () -> Void
-    /// The hash of the latest state that was copied last, and when, by place.
-    private let copied = Mutex<[String: (hash: [UInt8], time: ContinuousClock.Instant)]>([:])
-    /// Each copy to a bucket costs a little. The nightly look, once a minute, copies what was left out.
-    private static let bucketPause = Duration.seconds(50)
 
     private let copier: LogCopier
     /// For the folder of the last backup, if somebody saved that by hand. A disk that hangs gets no second request.
@@ -150,7 +145,6 @@ final class ServerBackups: SiteBackups {
 
     /// A state that is older than all backups helps no restore, and has the passwords of deleted accounts.
     private func deleteLatestStates(of clusters: Set<String>, before time: WallTime) async {
-        guard server.featureLevel ?? 0 >= Feature.copiedLog.level else { return }
         for cluster in clusters.compactMap({ UInt64($0, radix: 16).map(ClusterID.init) }) {
             // The next backup tries again.
             guard let stamp = try? await location.stampOfLatestState(of: cluster), stamp.time > .epoch,
@@ -210,32 +204,6 @@ final class ServerBackups: SiteBackups {
         let folder = UserDirectories.parent(last.file)
         guard last.keeper?.place == nil, last.file.hasPrefix("/"), last.machine == Self.machine else { return nil }
         return folder == URL(fileURLWithPath: place).standardizedFileURL.path ? nil : folder
-    }
-
-    func copyLatestState(beside last: Backup?) async throws {
-        guard let state = try OptionalFile.contents(RestoreService.latestStateFile(inData: data)) else { return }
-        if let last, last.machine == Self.machine, UserDirectories.parent(last.file) != place,
-            await blocking({ FileManager.default.fileExists(atPath: last.file) })
-        {
-            // The server may lack the right to write to a folder that somebody else chose.
-            try? await copy(state, to: BackupFolder(path: UserDirectories.parent(last.file)))
-        }
-        // Nobody may want backups here.
-        var isUsed = isNamed
-        if !isUsed { isUsed = try await !location.backups().isEmpty }
-        // All servers may share a bucket, and one copy is enough.
-        if isUsed, !(location is BackupBucket) || turn == 0 { try await copy(state, to: location) }
-    }
-
-    private func copy(_ state: [UInt8], to place: any BackupLocation) async throws {
-        let (hash, last) = (SHA256.hash(state), copied.withLock { $0["\(place)"] })
-        if place is BackupBucket, let last, .now - last.time < Self.bucketPause { return }
-        // Another server may have put an older state in the place of this one.
-        if last?.hash == hash, try await place.stampOfLatestState(of: server.cluster) >= LatestStateStamp(state) {
-            return
-        }
-        try await place.save(latestState: state, of: server.cluster)
-        copied.withLock { $0["\(place)"] = (hash, .now) }
     }
 
     // MARK: - Restoring

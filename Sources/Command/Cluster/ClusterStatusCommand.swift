@@ -1,5 +1,6 @@
 import CommandArguments
 import ClusterStatus
+import Microblog
 import Raft
 import StarlingClient
 
@@ -55,6 +56,13 @@ struct ClusterStatusCommand: AsyncParsableCommand {
             )
         }
         if let level = status.featureLevel { Terminal.line("feature level \(level)") }
+        // An old server does not know that the upgraded ones pause.
+        if status.own?.version != Version.number, status.featureLevel ?? 0 < Feature.previousRelease.level,
+            case let upgraded = status.members.filter({ $0.version == Version.number }).map(\.name), !upgraded.isEmpty
+        {
+            Terminal.line(
+                "the microblog answers 503 at \(upgraded.joined(separator: ", ")) until all servers are upgraded")
+        }
         for (name, latency) in [("commit", status.commitLatency), ("durable", status.durableLatency)] {
             guard !latency.isEmpty else { continue }
             let figures = latency.map { "\($0.name) \(Figures.decimal($0.milliseconds, 2)) ms" }

@@ -88,7 +88,7 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
     private func tellAdmins(of target: String) async {
         let file = URL(fileURLWithPath: target).standardizedFileURL.path
         do {
-            try await OperatorStore.use(connection) {
+            try await OperatorStore.use(connection, duringUpgrade: true) {
                 try await $0.site.remember(Backup(file: file, machine: ServerBackups.machine))
             }
         } catch {

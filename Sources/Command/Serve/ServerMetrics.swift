@@ -173,7 +173,8 @@ enum ServerMetrics {
     private static func state(_ status: ServerStatus) -> [MetricFamily] {
         [
             .gauge(
-                "starling_site_closed", "1 if the site is closed before, during or after a restore.",
+                "starling_site_closed",
+                "1 if the site is closed before, during or after a restore, or by an unfinished upgrade.",
                 status.cluster.conditions.contains(where: \.closesSite) ? 1 : 0),
             .gauge(
                 "starling_memory_full", "1 if the memory for tuples is so full that writes may be refused.",

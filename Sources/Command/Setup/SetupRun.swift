@@ -191,7 +191,9 @@ struct SetupRun {
         Terminal.line("Server \(plan.name) runs: \(plan.page)")
         Terminal.line("Its log: sudo journalctl -u starling@\(plan.name)")
         for condition in status.conditions { Terminal.line("But \(condition.text).") }
-        if hasOperatorFile, try await OperatorStore.use(connection, { try await $0.accounts.confirmNoAccounts() }) {
+        if hasOperatorFile,
+            try await OperatorStore.use(connection, duringUpgrade: true, { try await $0.accounts.confirmNoAccounts() })
+        {
             try await sayHowToBegin()
         }
         let names = Self.names(machines - status.members.count, besides: status.members.map(\.name))

@@ -65,16 +65,6 @@ package struct ClusterStatus: Sendable, Equatable {
     package var own: MemberStatus? { members.first { $0.name == server } }
     package var voters: [MemberStatus] { members.filter(\.isVoter) }
 
-    /// The level that all members support; nil if it is unknown. A server that reports no level must have heard the
-    /// version of every member.
-    package var supportedFeatureLevel: UInt32? {
-        if let featureLevel { return featureLevel }
-        // Three releases call themselves 0.1.0, so the first one's level counts. Later ones than these support more.
-        let levelByVersion: [String: UInt32] = ["0.1.0": 5, "0.2.0": 9]
-        let levels = members.compactMap(\.version).map { levelByVersion[$0] ?? 10 }
-        return levels.count == members.count ? levels.min() : nil
-    }
-
     /// The members that still have to get picture or video files.
     package var lackingPictures: [MemberStatus] { members.filter { $0.missingPictures ?? 0 > 0 } }
     /// At least this many files have too few copies. There may be more if several members lack different files.

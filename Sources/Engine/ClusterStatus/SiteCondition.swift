@@ -7,12 +7,13 @@ package enum SiteCondition: String, Sendable, CaseIterable {
     case awaitsRestore = "awaits-restore"
     case restoring
     case closedAfterRestore = "closed-after-restore"
+    case upgrading
     case memoryFull = "memory-full"
     case postsFull = "posts-full"
 
     package var closesSite: Bool {
         switch self {
-        case .awaitsRestore, .restoring, .closedAfterRestore: true
+        case .awaitsRestore, .restoring, .closedAfterRestore, .upgrading: true
         case .memoryFull, .postsFull: false
         }
     }
@@ -24,6 +25,8 @@ package enum SiteCondition: String, Sendable, CaseIterable {
         case .restoring: "the site is closed until its restore has finished"
         case .closedAfterRestore:
             "the site is closed after a restore: check what has returned, then run `starling admin reopen`"
+        case .upgrading:
+            "this server's microblog answers 503 while a member runs a release before 0.5.0: upgrade the other servers, and start or remove any that is down"
         case .memoryFull:
             "the memory is full, so writes may be refused: see `starling admin usage`, or give the smallest server more memory"
         case .postsFull: "the room for posts is full, so posts may be refused: enlarge the smallest disk"
@@ -36,6 +39,7 @@ package enum SiteCondition: String, Sendable, CaseIterable {
         case .awaitsRestore: "the site no longer waits for a restore"
         case .restoring: "the restore has finished"
         case .closedAfterRestore: "the site is open again"
+        case .upgrading: "all servers are upgraded, and the microblog is back"
         case .memoryFull: "the memory has room again"
         case .postsFull: "there is room for posts again"
         }

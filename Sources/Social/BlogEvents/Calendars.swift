@@ -16,7 +16,6 @@ package struct Calendars: BlogService {
     let timelines: TimelineService
 
     package var title: String { index.read { $0.settings.site.name } }
-    package var hasAddresses: Bool { database.offers(.calendarAddresses) }
 
     // MARK: - The address
 
@@ -25,7 +24,6 @@ package struct Calendars: BlogService {
 
     /// Keeps an address that exists, because a calendar may already have it.
     package func createAddress(as user: SignedInUser) async throws {
-        try database.require(.calendarAddresses)
         let steps: [Transaction.Step] = [
             .absent(space: BlogSpaces.credentials, .init(CalendarAddress.template(of: user.name))),
             .write(CalendarAddress.newFields(for: user.name), to: BlogSpaces.credentials),

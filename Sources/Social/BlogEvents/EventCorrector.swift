@@ -23,7 +23,6 @@ package final class EventCorrector {
     /// Examines the next events.
     /// - Returns: whether any needs a correction.
     package func search() -> Bool {
-        guard posts.database.offers(.eventCorrections) else { return false }
         let now = posts.clock.now
         // An event that seems to have ended may not have by the new rules.
         let events = posts.index.read { $0.events.plans(endingAfter: now - .days(1), from: &cursor) }

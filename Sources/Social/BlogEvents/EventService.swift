@@ -35,10 +35,7 @@ package struct EventService: BlogService {
         self.posts = posts
     }
 
-    package var areOffered: Bool { database.offers(.events) }
-    package var mayRepeat: Bool { database.offers(.weeklyEvents) }
     package var calendars: Calendars { Calendars(database: database, timelines: posts.timelines) }
-    package var areCorrected: Bool { database.offers(.eventCorrections) }
 
     // MARK: - Reading
 
@@ -108,7 +105,7 @@ package struct EventService: BlogService {
     package func change(_ id: TupleID, to new: EventPlan, saying text: String?, as user: SignedInUser) async throws {
         try await revise(id, saying: text, as: user) { plan in
             let former = plan.occasion.zone == new.occasion.zone ? plan.edition : nil
-            plan.edition = (areCorrected ? new.edition?.orNewer(former) : nil) ?? former
+            plan.edition = new.edition?.orNewer(former) ?? former
             plan.change(to: new.occasion)
         }
     }

@@ -18,7 +18,6 @@ package final class HiddenEvents {
     /// Examines the next events.
     /// - Returns: whether anybody must be told.
     package func search() -> Bool {
-        guard posts.database.offers(.eventNews) else { return false }
         found = posts.index.read { state in
             state.events.plans(endingAfter: posts.clock.now, from: &cursor).filter {
                 $0.plan.isHidden != state.events.isHidden($0.post)

@@ -15,7 +15,6 @@ struct GroupChange {
 
     /// For somebody who joins or leaves.
     init(of id: GroupID, by actor: Administrator, in database: BlogDatabase) async throws {
-        try database.require(.groups)
         if case .user(let user) = actor {
             try await database.catchUp(.linearizable)
             guard let found = database.index.read({ $0.groups[id] }), found.isVisible(to: user) else {

@@ -54,8 +54,8 @@ extension GroupService {
 
     private func shown(to user: SignedInUser, _ select: (BlogIndex.State) -> [TopicState]) -> [BlogGroup] {
         let (groups, known, accounts) = index.read { (select($0), $0.groups.known(to: user.name), $0.accounts.count) }
-        let (names, isOffered) = (GroupNames(of: user.name, known: known), database.offers(.groups))
-        let visible = groups.filter { $0.isVisible(to: user) && (isOffered || $0.id.isHashtag) }
+        let names = GroupNames(of: user.name, known: known)
+        let visible = groups.filter { $0.isVisible(to: user) }
         return Self.sorted(visible.map { BlogGroup($0, for: user, names: names, accounts: accounts) })
     }
 

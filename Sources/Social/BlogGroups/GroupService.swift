@@ -23,7 +23,6 @@ package struct GroupService: BlogService {
         let template = Template(exactly: GroupCreation.byMembers)
         let found = try await server.count(template, in: BlogSpaces.settings, consistency: .linearizable).count
         guard isAllowed != (found > 0) else { return }
-        try database.require(.groups)
         var steps: [Transaction.Step] = [.takeIfAny(space: BlogSpaces.settings, .init(template))]
         if isAllowed { steps.append(.write(GroupCreation.byMembers, to: BlogSpaces.settings)) }
         steps.append(
@@ -32,15 +31,13 @@ package struct GroupService: BlogService {
     }
 
     package func mayCreate(_ user: SignedInUser) async throws -> Bool {
-        guard database.offers(.groups) else { return false }
-        return user.role == .admin ? true : try await membersMayCreate()
+        user.role == .admin ? true : try await membersMayCreate()
     }
 
     /// - Parameter owner: the first member, if an operator creates the group.
     package func create(_ settings: GroupSettings, owner: AccountName? = nil, by actor: Administrator) async throws
         -> GroupID
     {
-        try database.require(.groups)
         let founder = try await founder(owner, for: actor)
         let group = TopicState(.random())
         let profile = try Self.profile(settings, of: group)
@@ -240,7 +237,7 @@ package struct GroupService: BlogService {
     /// See `GroupMark.unconfirmed`.
     private func needsConfirmation(_ actor: Administrator) -> Bool {
         guard case .user(let user) = actor else { return false }
-        return user.account.role != .admin && database.offers(.unconfirmedMembers)
+        return user.account.role != .admin
     }
 
     private func checkRoom(for names: [AccountName], in group: TopicState) async throws {

@@ -15,9 +15,6 @@ extension BlogIndex {
         read(\.polls.hasEnded) ? write { $0.polls.takeEnded() } : nil
     }
 
-    /// See `LocalPosts.trackRemovals`.
-    package func trackRemovals(from now: WallTime) -> WallTime { write { $0.localPosts.trackRemovals(from: now) } }
-
     /// See `SearchBacklog.resume`.
     package func resumeSearchBacklog() -> SearchBacklog.Mark { write { $0.searchBacklog.resume() } }
 

@@ -3,25 +3,16 @@ import Localization
 import RecordCoding
 import TupleSpace
 
-/// The space for posts that not every client may receive. It opens as soon as all servers hide such posts from other users.
+/// The space for posts that not every client may receive. Anybody could write there until it got its policy.
 extension BlogDatabase {
     private static let mark = LimitedSpaceMark.layout.template([.choice: .string("closed")])
 
-    /// Keeps users from writing tuples that servers would take for posts. Servers of any version obey this policy.
-    package func closeLimited() async throws {
-        guard try await admin.policy(of: BlogSpaces.limited).policy == nil,
-            let closed = BlogPolicies.all.first(where: { $0.space == BlogSpaces.limited })
-        else { return }
-        _ = try await admin.setPolicy(closed.policy, of: BlogSpaces.limited)
-    }
-
-    /// - Throws: `notReady` while a server of an earlier version is a member.
+    /// Prepares the space for the first use.
     package func openLimited() async throws {
         if limitedIsOpen.value { return }
         // The first account resets the policy and deletes the mark. If the space counted as open by then, the next server to start would write a
         // new mark, and delete all posts before it.
         guard try await isSetUp(.linearizable) else { return }
-        try require(.limitedPosts)
         try await renewLimitedPolicy()
         try await clearLimited()
         limitedIsOpen.set()
@@ -29,14 +20,9 @@ extension BlogDatabase {
 
     /// Sets the policy for the cluster's feature level.
     package func renewLimitedPolicy() async throws {
-        let policy = offers(.eventsOfGroups) ? BlogPolicies.limited : BlogPolicies.limitedUpToLevel12
+        let policy = upgrade.offers(.eventsOfGroups) ? BlogPolicies.limited : BlogPolicies.limitedUpToLevel12
         guard try await admin.policy(of: BlogSpaces.limited).policy != policy else { return }
         _ = try await admin.setPolicy(policy, of: BlogSpaces.limited)
-    }
-
-    /// Like `openLimited`, for callers that can do without the space.
-    package func canUseLimited() async -> Bool {
-        await log.attempt(to: "open the space for limited posts") { try await openLimited() } != nil
     }
 
     /// Deletes what anybody could write before the space had its policy. The first server writes a mark, and all real posts are newer than that.

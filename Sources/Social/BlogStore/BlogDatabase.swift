@@ -17,16 +17,14 @@ import TupleSpace
     /// See `Microblog.Settings.foundPosition`.
     let foundPosition: (@Sendable () -> Position)?
     @usableFromInline package let log: FailureLog
-    /// See `Feature`.
-    let featureLevel: @Sendable () -> UInt32?
+    package let upgrade: UpgradeGate
     let limitedIsOpen = Latch()
 
     package init(
         store: any SharedTupleStore, index: BlogIndex, log: FailureLog,
-        foundPosition: (@Sendable () -> Position)? = nil,
-        featureLevel: @escaping @Sendable () -> UInt32?
+        foundPosition: (@Sendable () -> Position)? = nil, upgrade: UpgradeGate
     ) {
-        self.featureLevel = featureLevel
+        self.upgrade = upgrade
         self.store = store
         self.index = index
         self.foundPosition = foundPosition
@@ -39,9 +37,9 @@ import TupleSpace
     /// The tuplespace with the rights of an operator, who may set policies and register tokens.
     var admin: any TupleStore { store.acting(as: .operator) }
 
-    /// The tuplespace with the rights of a server, and with a user's shares once all servers support that.
+    /// The tuplespace with the rights of a server, and with a user's shares.
     package func server(chargingTo payer: AccountName) -> any TupleStore {
-        offers(.chargedWrites) ? store.acting(as: .server(chargingTo: payer.text)) : server
+        store.acting(as: .server(chargingTo: payer.text))
     }
 
     /// Whether a user's share of the memory has room left, as far as this server knows.
@@ -83,8 +81,6 @@ import TupleSpace
         ]
     }
 
-    /// The cluster's secret, as far as this server knows it. It exists wherever there are accounts.
-    package var knownSecret: [UInt8]? { index.read { $0.settings.secret } }
 }
 
 extension Secret {

@@ -19,7 +19,7 @@ package enum BlogPolicies {
         (BlogSpaces.sessions, Policy(write: serverOnly, read: ownersOnly, take: serverOnly)),
         // Servers check the bytes of a picture before they write it.
         (BlogSpaces.media, Policy(write: serverOnly, read: owners, take: serverOnly)),
-        // `limited` replaces this policy as soon as all servers hide such posts from other users.
+        // `openLimited` replaces this policy.
         (BlogSpaces.limited, Policy(write: serverOnly, read: owners, take: serverOnly)),
         (BlogSpaces.credentials, closed), (BlogSpaces.topics, closed), (BlogSpaces.settings, closed),
         (BlogSpaces.invitations, closed), (BlogSpaces.reports, closed), (BlogSpaces.audit, closed),

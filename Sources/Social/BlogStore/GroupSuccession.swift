@@ -11,7 +11,7 @@ package struct GroupSuccession: BlogService {
     /// Empty if the group keeps an owner.
     /// - Parameter leaver: somebody whom earlier steps of the transaction dismiss.
     package func steps(in group: TopicState, after leaver: AccountName? = nil) -> [Transaction.Step] {
-        guard database.offers(.ownersOfPosts), leaver.map(group.owners.contains) ?? true,
+        guard leaver.map(group.owners.contains) ?? true,
             let heir = group.heir(after: leaver), let membership = group.readers[heir]
         else { return [] }
         let steps = GroupSteps(group)
@@ -26,7 +26,7 @@ package struct GroupSuccession: BlogService {
             + AccountEvent.inheritedGroup.steps(toTell: heir, key: membership, group.label.title)
     }
 
-    package var isDue: Bool { database.offers(.ownersOfPosts) && !orphans.isEmpty }
+    package var isDue: Bool { !orphans.isEmpty }
 
     /// Writes the successions that follow from a deleted account, a restore, or release 0.4.0. Each transaction checks the present state.
     package func settle() async throws {

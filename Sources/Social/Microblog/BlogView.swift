@@ -12,16 +12,30 @@ package struct BlogView: BlogService {
     package let database: BlogDatabase
 
     /// Whether this server may serve the site, and why not. Any thread may ask, and it costs one short lock.
-    package var state: ViewState { index.view }
+    package var state: ViewState {
+        let state = index.view
+        return state == .serving && !database.upgrade.isOpen ? .upgrading : state
+    }
 
-    package var isServing: Bool { index.isServing }
+    package var isServing: Bool { state == .serving }
 
     /// Changes whenever visible content changes. A caller that reads the revision before it calls a service sees at
     /// least all changes up to it.
     package var revision: UInt64 { index.revision }
 
     /// Returns the state after a short wait, if the view may be about to serve.
-    package func awaitState() async -> ViewState { await index.awaitView() }
+    package func awaitState() async -> ViewState {
+        let state = await index.awaitView()
+        guard state == .serving else { return state }
+        return await database.upgrade.opensSoon() ? .serving : .upgrading
+    }
+
+    /// Background work of the layers above must begin with this: see `UpgradeGate`.
+    /// - Returns: false if the task was cancelled first.
+    package func awaitUpgrade() async -> Bool { await database.upgrade.waitUntilOpen() }
+
+    /// Why commands must not touch the site; nil if they may.
+    package var upgradeRefusal: BlogError? { database.upgrade.isOpen ? nil : ViewState.upgrading.refusal }
 
     /// Sets a reason not to serve that the index cannot know; nil removes it.
     package func withhold(as state: ViewState?) { index.withhold(as: state) }

@@ -24,7 +24,7 @@ struct IrreversibleJobs: BlogService {
         let jobs: [@Sendable () async -> Void] = [
             publishScheduledPosts, deleteOldPosts, finishPostDeletions, finishAccountDeletions, endDecisions,
             pruneDecisions, pruneReports, prunePreviews, maintainFederation, pruneRemoteData, deleteUnusedFiles,
-            resizeProfilePictures, giveUpConversions, keepLatestState, continueImports, correctEvents, passGroupsOn,
+            resizeProfilePictures, giveUpConversions, continueImports, correctEvents, passGroupsOn,
             tellOfHiddenEvents, repeatEvents, releaseHeldNews,
         ]
         await withTaskGroup(of: Void.self) { group in
@@ -98,18 +98,14 @@ struct IrreversibleJobs: BlogService {
         await runner.run("finish the deletion of accounts", every: .seconds(30), if: isDue) { permit in
             for account in blog.accounts.deletedAccounts(except: finished) {
                 await log.attempt(to: "finish the deletion of an account") {
-                    // Until all servers are upgraded, the account's delayed tuples can still appear.
-                    let isFinal = database.offers(.droppingHiddenTuples)
                     try await blog.accounts.finishDeletion(of: account, permit)
-                    if isFinal { finished.insert(account.id) }
+                    finished.insert(account.id)
                 }
             }
         }
     }
 
     private func continueImports() async { await ImportWorker(blog.imports).run(runner) }
-
-    private func keepLatestState() async { await blog.restoring.keepLatestState(runner) }
 
     // MARK: - Moderation
 
@@ -163,7 +159,7 @@ struct IrreversibleJobs: BlogService {
 
     private func resizeProfilePictures() async {
         var done: Set<TupleID> = []
-        await runner.run("resize profile pictures", every: Self.hour, if: { await blog.pictures.blobs.isOpen() }) {
+        await runner.run("resize profile pictures", every: Self.hour) {
             await blog.pictures.resizeProfilePictures(except: &done, $0)
         }
     }

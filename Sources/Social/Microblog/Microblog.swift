@@ -136,7 +136,8 @@ package final class Microblog: Sendable {
                 blobs: settings.blobs, clock: BlogClock(store.clock), keeper: settings.indexKeeper, log: log,
                 shares: settings.indexShares, patience: settings.viewPatience, onAbsentRead: settings.onAbsentIndexRead,
                 mayDeleteBlobs: { [blobDeletion] in blobDeletion.isOpen }),
-            log: log, foundPosition: settings.foundPosition, featureLevel: settings.featureLevel)
+            log: log, foundPosition: settings.foundPosition,
+            upgrade: UpgradeGate(level: settings.featureLevel, patience: settings.viewPatience))
         let pictures = PictureService(
             database: database, blobs: settings.blobs, processor: settings.pictures, videos: settings.videos,
             withoutVideo: settings.withoutVideo, uploads: UploadSpace(directory: directory),
@@ -213,6 +214,19 @@ package final class Microblog: Sendable {
             group.addTask { [self] in
                 await index.follow(database.store) { self.log.record($0, failingTo: "update the index") }
             }
+            group.addTask { await self.restoreChoice.run() }
+            group.addTask { await self.backups.run() }
+            group.addTask { await self.logCopy.run() }
+            group.addTask { await self.runAfterUpgrade() }
+            await timelines.words.follow(database.store, index)
+        }
+    }
+
+    /// The background work that servers before the previous release must not meet: see `UpgradeGate`. New work belongs here.
+    private func runAfterUpgrade() async {
+        guard await database.upgrade.waitUntilOpen() else { return }
+        restoring.deleteLatestStateFile()
+        await withDiscardingTaskGroup { group in
             group.addTask { await self.accounts.renewPolicies() }
             group.addTask { await self.relationships.renewFollows() }
             group.addTask { await self.notifications.groups.beginTopicNewsAfterUpgrade() }
@@ -223,17 +237,10 @@ package final class Microblog: Sendable {
             group.addTask { await self.relationships.endMutes() }
             group.addTask { await IrreversibleJobs(self).run() }
             group.addTask { await self.restoring.finishRestore() }
-            group.addTask { await self.restoreChoice.run() }
-            group.addTask { await self.backups.run() }
-            group.addTask { await self.logCopy.run() }
             group.addTask { await self.mail.run() }
-            await timelines.words.follow(database.store, index)
         }
     }
 
     /// Saves the last changes beside the backups while a stopping server still answers.
-    package func saveBeforeStop() async {
-        await logCopy.copyBeforeStop()
-        await restoring.saveBeforeStop(IrreversibleJobs(self).runner)
-    }
+    package func saveBeforeStop() async { await logCopy.copyBeforeStop() }
 }

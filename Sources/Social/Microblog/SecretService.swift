@@ -31,8 +31,6 @@ package struct SecretService: BlogService {
 
     /// Each step is safe to repeat, so an operator runs this again if it fails.
     package func replace(byOperator who: AccountName) async throws -> SecretReplacement {
-        // An older server would go on with the old secrets.
-        try database.require(.secretVersions)
         guard try await database.isSetUp(.linearizable) else {
             throw BlogError(.invalid, "There are no accounts yet, so there are no secrets to replace.")
         }

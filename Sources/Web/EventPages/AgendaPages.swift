@@ -48,9 +48,9 @@ struct AgendaPages: PageArea {
         let view = AgendaView(
             frame: await frames.frame(say("Events"), at: "/events" + query, viewer, place: .events),
             group: group?.label.shownTitle(say),
-            newURL: events.areOffered && group?.mayPost != false ? "/events/new" + query : nil,
+            newURL: group?.mayPost != false ? "/events/new" + query : nil,
             list: NextEvents.list(next, namesGroups: group == nil, now: clock.now, say), isEmpty: next.isEmpty,
-            isFull: next.count == EventService.listed, offersAddress: events.calendars.hasAddresses)
+            isFull: next.count == EventService.listed)
         return .page(view, template: "agenda")
     }
 
@@ -73,7 +73,6 @@ private struct AgendaView: FramedView {
     var list: HTML
     var isEmpty: Bool
     var isFull: Bool
-    var offersAddress: Bool
 }
 
 private struct AddressView: FramedView {

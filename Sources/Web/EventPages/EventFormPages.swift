@@ -66,7 +66,7 @@ struct EventFormPages: PageArea {
         draft.quotePolicy = viewer.quotePolicy
         draft.details.isMembersOnly = readers.areMembers
         draft.details.language = viewer.writtenLanguage ?? viewer.say.code
-        draft.details.question = .event(events.areCorrected ? plan : EventPlan(plan.occasion))
+        draft.details.question = .event(plan)
         do {
             let audience = try await posts.audience(of: draft, as: user)
             guard
@@ -128,7 +128,7 @@ struct EventFormPages: PageArea {
         let audiences = event == nil ? possibleReaders(viewer, user).map { (value: $0.value, label: $0.label) } : nil
         let keptTitle = event.flatMap { $0.status.account.name == user.name ? nil : $0.title }
         let isSeries = event?.plan.occasion.isWeekly == true
-        let mayRepeat = isSeries || events.mayRepeat && keptTitle == nil && event?.plan.hasNextDate != true
+        let mayRepeat = isSeries || keptTitle == nil && event?.plan.hasNextDate != true
         var view = EventFormView(
             frame: await frames.frame(heading, at: action, viewer), heading: heading, action: action,
             keptTitle: keptTitle, key: entered[.key], problem: problem?.text,

@@ -19,7 +19,7 @@ package struct NextEvents: PagePart {
     package func html(inTopic topic: String, mayPost: Bool, except shown: [UInt64], _ viewer: Viewer) async throws
         -> HTML
     {
-        guard let reader = viewer.user?.reader, events.areOffered else { return "" }
+        guard let reader = viewer.user?.reader else { return "" }
         let (say, query) = (viewer.say, "?group=\(PercentCoding.encode(topic))")
         let next = try await events.next(inTopic: topic, for: reader, limit: Self.onGroupPage + 1)
         var links: [HTML] =

@@ -245,6 +245,10 @@ package struct GatewayServer: Sendable {
     /// Why the site is closed; nil if it is open.
     /// - Throws: if this server cannot tell now.
     package func closure() async throws -> SiteCondition? {
+        // The level of a new cluster is lower than that of any release, and rises in a moment.
+        if view == .upgrading, await cluster.snapshot().featureLevel ?? 0 >= FeatureLevels.released {
+            return .upgrading
+        }
         if await awaitsRestore() { return .awaitsRestore }
         guard let stage = try await microblog.restoring.stage(), try await microblog.accounts.hasAccounts() else {
             return nil
@@ -289,7 +293,7 @@ package struct GatewayServer: Sendable {
             async let renewing: Void = keepCertificate()
             async let telling: Void = streams.run()
             async let beating: Void = pageStreams.sendHeartbeats()
-            async let previewing: Void = previews.run()
+            async let previewing: Void = microblog.view.awaitUpgrade() ? previews.run() : ()
             await microblog.run()
             await telling
             await beating
@@ -298,7 +302,8 @@ package struct GatewayServer: Sendable {
             await remembering
             await renewing
         }
-        let pushing = Task { [push, federation] in
+        let pushing = Task { [microblog, push, federation] in
+            guard await microblog.view.awaitUpgrade() else { return }
             async let delivering: Void = federation.run()
             await push.run()
             await delivering

@@ -140,7 +140,8 @@ struct OperationsRoutes: Sendable {
         // Read this first: the server knows which files it needs only once the index is complete.
         let problem: String? =
             switch microblog.view.state {
-            case .serving, .forbidden: nil
+            // The next server must be able to stop, or the upgrade would never end.
+            case .serving, .upgrading, .forbidden: nil
             case .starting: "this server still reads what was written before it started, which needs a leader"
             case .loading: "this server is loading its index of posts"
             case .superseded(let server): "server \(server) has a newer history of this site"
@@ -153,7 +154,9 @@ struct OperationsRoutes: Sendable {
 
     /// Only an upgrade counts. After a restore, all servers build the file at once, and must serve meanwhile.
     private func searchChecks() async -> [HealthCheck] {
-        guard microblog.timelines.words.isUpgrading, microblog.view.isServing, await hasOtherServers() else {
+        guard microblog.timelines.words.isUpgrading, [.serving, .upgrading].contains(microblog.view.state),
+            await hasOtherServers()
+        else {
             return []
         }
         return [HealthCheck(Self.searchCheck, problem: "this server is building its search file after an upgrade")]

@@ -25,15 +25,6 @@ struct OperatorSignalTests {
         }
     }
 
-    @Test("commands go by the cluster's feature level, and not by the servers' versions")
-    func featureLevel() async throws {
-        try await withCluster(servers: 1, ["--feature-level", "9"]) { cluster in
-            let refused = try await cluster.run(["admin", "replace-secrets"])
-            #expect(refused.errors.contains("have been updated"))
-            #expect(try await cluster.run(["cluster", "status"]).output.contains("feature level 9\n"))
-        }
-    }
-
     @Test("a full memory shows in all signals")
     func fullMemory() async throws {
         try await withCluster(servers: 1, ["--memory-mebibytes", "4"]) { cluster in

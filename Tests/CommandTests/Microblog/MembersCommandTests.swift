@@ -34,11 +34,4 @@ struct MembersCommandTests {
         }
     }
 
-    @Test("a site does not close while an older server would stay open", .thorough)
-    func upgrade() async throws {
-        try await withCluster(servers: 1, ["--feature-level", "8"]) { cluster in
-            _ = try await cluster.run(["admin", "user", "create", "ada", "--role", "admin"], input: password)
-            #expect(try await cluster.run(["admin", "access", "closed"]).errors.contains("have been updated"))
-        }
-    }
 }

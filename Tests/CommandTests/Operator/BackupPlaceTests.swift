@@ -73,7 +73,6 @@ private final class PlaceInMemory: BackupLocation {
         _ = state.withLock { $0.pictures.remove(picture) }
     }
     func latestState(of cluster: ClusterID, upTo count: Int?) async throws -> [UInt8]? { nil }
-    func save(latestState: [UInt8], of cluster: ClusterID) async throws {}
     func deleteLatestState(of cluster: ClusterID) async throws {}
     func prepareLog() async throws {}
     func logFiles(of history: SiteHistory?, from index: LogIndex) async throws -> [LogFile] { [] }
@@ -195,8 +194,10 @@ struct BackupPlaceTests {
     func latestStates() async throws {
         let directory = try TemporaryDirectory()
         let folder = BackupFolder(path: directory.path)
-        try await folder.save(latestState: [1], of: ClusterID(1))
-        try await folder.save(latestState: [2], of: ClusterID(2))
+        for cluster: UInt8 in [1, 2] {
+            let name = BackupFolder.latestState(of: ClusterID(UInt64(cluster)))
+            try Data([cluster]).write(to: URL(fileURLWithPath: directory.path + "/" + name))
+        }
         #expect(try await folder.latestState(of: ClusterID(1)) == [1])
         #expect(try await folder.latestState(of: ClusterID(3)) == nil)
         #expect(try await folder.backups().isEmpty)
@@ -256,7 +257,7 @@ struct BackupPlaceTests {
     }
 
     @Test(
-        "An older latest state never replaces a newer one, whatever the clocks say, and an unreadable one is not absent"
+        "The newer latest state is found whatever the clocks say, and an unreadable one is not absent"
     )
     func olderState() async throws {
         func state(time: UInt64, logIndex: UInt64?) -> [UInt8] {
@@ -271,8 +272,7 @@ struct BackupPlaceTests {
         let directory = try TemporaryDirectory()
         let folder = BackupFolder(path: directory.path)
         for (older, newer) in zip(ascending, ascending.dropFirst()) {
-            for each in [newer, older] { try await folder.save(latestState: each, of: ClusterID(1)) }
-            #expect(try await folder.latestState(of: ClusterID(1)) == newer)
+            #expect(LatestStateStamp(older) < LatestStateStamp(newer))
         }
         let loop = directory.path + "/" + BackupFolder.latestState(of: ClusterID(2))
         try FileManager.default.createSymbolicLink(atPath: loop, withDestinationPath: loop)

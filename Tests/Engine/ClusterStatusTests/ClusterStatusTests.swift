@@ -21,20 +21,6 @@ struct ClusterStatusTests {
         return status
     }
 
-    @Test("if a server reports no feature level, it is unknown until all versions are known")
-    func featureLevel() {
-        var status = status()
-        status.members[0].version = "0.3.0"
-        status.members[1].version = "0.4.0"
-        #expect(status.supportedFeatureLevel == nil)
-        status.members[2].version = "0.2.0"
-        #expect(status.supportedFeatureLevel == 9)
-        status.members[2].version = "0.3.0"
-        #expect(status.supportedFeatureLevel == 10)
-        status.featureLevel = 9
-        #expect(status.supportedFeatureLevel == 9)
-    }
-
     @Test("predicts from the other servers' reports whether removing a server would lose pictures")
     func pictureForesight() {
         func foresight(_ missing: [UInt64?], _ leaving: String, reachable: [Bool] = [true, true, true])

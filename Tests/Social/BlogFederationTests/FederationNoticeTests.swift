@@ -2,7 +2,7 @@ import BlogStore
 import Federation
 @testable import Microblog
 @testable import MicroblogFixtures
-import Synchronization
+import RecordCoding
 import Testing
 import TupleSpace
 
@@ -16,19 +16,16 @@ struct FederationNoticeTests {
         "Members with remote followers learn once that followers-only posts reach them, and older posts keep their readers"
     )
     func followersOnly() async throws {
-        let level = Mutex<UInt32>(9)
-        try await TestMicroblog.use({
-            $0.featureLevel = { level.withLock { $0 } }
-            $0.endpoint = { FederatedMicroblog.endpoint }
-        }) { test in
+        try await TestMicroblog.use({ $0.endpoint = { FederatedMicroblog.endpoint } }) { test in
             let site = FederatedMicroblog(
                 test: test, alice: try await test.signIn("alice"), bob: try await test.signIn("bob"))
             try await site.prepare()
             try await site.federationAdmin.turnOn(by: site.alice)
             try await site.federationMaintenance.runMaintenance()
             await site.receive(.follow("bob"))
+            // Now the site is as release 0.2.0 left it.
+            try await site.blog.database.takeAll(FollowersOnlyChange.layout.template(), BlogSpaces.settings)
             let old = try await site.post("old", .private)
-            level.withLock { $0 = 10 }
             for _ in 0..<2 { try await site.federationMaintenance.runMaintenance() }
             let new = try await site.post("new", .private)
             #expect([old, new].map(site.outbox.reachesRemoteFollowers) == [false, true])

@@ -44,18 +44,6 @@ struct FederationTurningOnTests {
         }
     }
 
-    @Test("a server of an earlier version prevents it")
-    func outdated() async throws {
-        try await TestMicroblog.use { test in
-            let blog = Microblog(store: test.store, settings: .init(featureLevel: { 7 }))
-            let isRemembered = try await test.microblog.site.remember(address: "https://blog.example", of: "a")
-            #expect(isRemembered)
-            #expect(try await blog.federationAdmin.overview().problems == [.outdatedServer])
-            await expectProblem(.invalid) { try await blog.federationAdmin.turnOn(byOperator: "olga") }
-            #expect(test.microblog.federation.setting == nil)
-        }
-    }
-
     private final class Place: Sendable {
         let current = Mutex(FederatedMicroblog.endpoint)
     }

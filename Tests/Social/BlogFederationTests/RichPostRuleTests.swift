@@ -130,38 +130,4 @@ struct RichPostRuleTests {
         }
     }
 
-    @Test("feature level 8 writes no outbox entry that older servers would drop")
-    func olderSenders() async throws {
-        try await TestMicroblog.use({ ($0.featureLevel, $0.endpoint) = ({ 8 }, { FederatedMicroblog.endpoint }) }) {
-            test in
-            let site = FederatedMicroblog(
-                test: test, alice: try await test.signIn("alice"), bob: try await test.signIn("bob"))
-            try await site.prepare()
-            try await site.federationAdmin.turnOn(by: site.alice)
-            let remote = try await site.deliver(try FederatedMicroblog.note("hi"))
-            var draft = Draft(message: "Look")
-            draft.quoted = QuotedAddress(remote, url: "https://blog.example/posts/\(remote)")
-            try await site.blog.accounts.pin(try await site.blog.posts.post(draft, as: site.bob), true, as: site.bob)
-            #expect(try await site.takeEntries().map(\.action) == [.post])
-        }
-    }
-
-    @Test("feature level 8 refuses the data that older servers would drop")
-    func olderServers() async throws {
-        try await TestMicroblog.use({ $0.featureLevel = { 8 } }) { test in
-            let (blog, alice) = (test.microblog, try await test.signIn("alice"))
-            var drafts = [Draft(message: "a"), Draft(message: "b")]
-            drafts[0].details.isMarkdown = true
-            drafts[1].details.replyPolicy = .followers
-            for draft in drafts { await expectProblem(.notReady) { _ = try await blog.posts.post(draft, as: alice) } }
-            var site = blog.site.current
-            site.postLength = 501
-            await expectProblem(.notReady) { try await blog.site.setSite(site, by: alice) }
-            await expectProblem(.notReady) { try await blog.pictures.addEmoji("fern", picture: TupleID(1), by: alice) }
-            await expectProblem(.notReady) {
-                try await blog.federationAdmin.subscribe(toRelay: "https://b.example/inbox", by: alice)
-            }
-            _ = try await blog.posts.post(Draft(message: "plain"), as: alice)
-        }
-    }
 }

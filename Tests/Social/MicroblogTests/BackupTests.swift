@@ -52,7 +52,6 @@ final class CountedBackups: SiteBackups {
         guard !fails.withLock({ $0 }) else { throw Full() }
         return logState.withLock { $0 }
     }
-    func copyLatestState(beside last: Backup?) async throws {}
     func restore(_ name: String, to goal: RestoreGoal) async throws {}
     func restart() {}
     func warn(_ sentence: String) { said.withLock { $0.append(sentence) } }

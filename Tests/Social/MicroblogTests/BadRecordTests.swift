@@ -153,11 +153,7 @@ struct BadRecordTests {
             var later = try await blog.restoring.latestState()
             var rights = try #require(later.rights)
             rights.records = CarriedRecords()
-            let policies = CarriedQuotePolicies(database: blog.database, limits: (10, .max))
-            var late = LateQuotePolicies(perMember: 5)
-            // The next update continues this one.
-            late.update(from: blog.index)
-            try await policies.add(to: &rights, isLarge: false, late: &late)
+            try await CarriedQuotePolicies(database: blog.database, limits: (10, .max), perMember: 5).add(to: &rights)
             #expect(rights.records.all.count == 6)
             later.rights = rights
             try await backup.restore(later: later.encoded(try await blog.database.clusterSecret())) { restored in
@@ -180,12 +176,6 @@ struct BadRecordTests {
             let (bytes, last) = (carried.reduce(0) { $0 + $1.encodedBytes }, Array(carried.suffix(2)))
             #expect(bytes <= CarriedShares.limits.bytes && last == blocks.suffix(2).map(\.fields))
         }
-    }
-
-    @Test("No amount of work makes the pause between two states long")
-    func pause() {
-        let work: [Duration] = [.zero, .milliseconds(50), .seconds(9)]
-        #expect(work.map(RestoreService.pause) == [.seconds(2), .seconds(5), .seconds(15)])
     }
 
     @Test("Batches end at their bytes or their steps, and split no group")

@@ -212,22 +212,6 @@ struct DecisionTests {
         }
     }
 
-    @Test("beside older servers, only suspensions without an end work")
-    func olderServers() async throws {
-        try await TestMicroblog.use({ $0.featureLevel = { 8 } }) { test in
-            let (blog, alice) = (test.microblog, try await test.signIn("alice"))
-            for measure in [Measure(.warning, text: "stop"), Measure(.limit), Measure(.suspension, days: 1)] {
-                await expectProblem(.notReady) {
-                    try await blog.decisions.decide(measure, about: "bob", by: .user(alice))
-                }
-            }
-            await expectProblem(.notReady) { try await blog.accounts.setSignUp(.approval, by: alice) }
-            try await blog.decisions.decide(Measure(.suspension), about: "bob", by: .user(alice))
-            await expectProblem(.notAllowed) { _ = try await test.signIn("bob") }
-            #expect(try await blog.database.decisions(about: nil).isEmpty)
-        }
-    }
-
     @Test("a restore repeats later decisions once, with their ends")
     func restore() async throws {
         try await TestMicroblog.use(level: FeatureLevels.highest) { test in

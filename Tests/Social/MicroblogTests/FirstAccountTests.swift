@@ -138,24 +138,6 @@ struct FirstAccountTests {
         }
     }
 
-    @Test("with an older server, which cannot drop held tuples, setup fails until no tuple is held")
-    func olderServers() async throws {
-        let test = TestMicroblog()
-        let (microblog, moment) = test.interrupted()
-        moment.refuse { operation in
-            if case .dropHeld = operation { Failure(.unsupported, "this needs feature level 7") } else { nil }
-        }
-        let giveBack = try await plant(in: [BlogSpaces.accounts], .reservation, test)
-        await expectProblem(.conflict) {
-            _ = try await microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
-        }
-        // Programs without a token go on meanwhile.
-        _ = try await test.store.write(Tuple([.int(1)]), to: "jobs", key: nil)
-        try await giveBack()
-        _ = try await microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
-        #expect(try await count(in: BlogSpaces.accounts, test) == 0)
-    }
-
     @Test("held tuples are also dropped if an earlier release created the first account")
     func earlierProgram() async throws {
         let test = TestMicroblog()

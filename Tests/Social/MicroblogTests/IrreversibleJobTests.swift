@@ -63,43 +63,6 @@ struct IrreversibleJobTests {
         }
     }
 
-    @Test("A latest state has the time of its last permit, and an old index saves none")
-    func latestState() async throws {
-        try await withDirectory { path in
-            try await TestMicroblog.use { test in
-                var settings = Microblog.Settings()
-                (settings.directory, settings.featureLevel) = (path, { Feature.copiedLog.level - 1 })
-                let (lines, log) = AsyncStream<String>.makeStream()
-                settings.log = { log.yield($0) }
-                let other = Microblog(store: test.store, settings: settings)
-                func saved() -> [UInt8] {
-                    Array(FileManager.default.contents(atPath: path + "/latest-state") ?? Data())
-                }
-                try await test.following(other) {
-                    #expect(await !other.restoring.saveLatestState(nil))
-                    #expect(try await other.restoring.saveLatestState(other.database.permit(at: 7)))
-                    let first = LatestStateStamp(saved())
-                    _ = try await test.signIn("bob")
-                    #expect(await other.restoring.saveLatestState(nil))
-                    #expect(LatestStateStamp(saved()).time == 7 && LatestStateStamp(saved()) > first)
-                    #expect(LatestState(saved(), other.database.knownSecret ?? [])?.sessions.count == 1)
-                    _ = try await test.signIn("mallory")
-                    try await other.database.catchUp(.local)
-                }
-                _ = try await test.signIn("carol")
-                #expect(await IrreversibleJobs(other).runner.permit() == nil)
-                #expect(await !other.restoring.saveLatestState(nil))
-                await other.saveBeforeStop()
-                log.finish()
-                #expect(await lines.contains { $0.hasPrefix("could not save the latest state before the stop") })
-                try await eventually("a stop saves what the index knows, with the earlier time") {
-                    let state = LatestState(saved(), other.database.knownSecret ?? [])
-                    return state?.time == 7 && state?.sessions.values.contains { $0.name == "mallory" } == true
-                }
-            }
-        }
-    }
-
     private func withPicture(_ blog: Microblog, as user: SignedInUser) async throws -> Draft {
         var draft = Draft(message: "regretted")
         draft.details.attachments = [try await blog.pictures.upload(Array(smallGIF().utf8), description: "", as: user)]

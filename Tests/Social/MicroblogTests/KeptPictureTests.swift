@@ -16,22 +16,21 @@ import Waiting
 /// Blobs in memory that write down what they are told.
 private final class NotedBlobs: BlobStore {
     private let inner = BlobsInMemory()
-    private let state = Mutex((isOpen: true, referred: Set<BlobID>()))
+    private let state = Mutex(Set<BlobID>())
 
-    var referred: Set<BlobID> { state.withLock { $0.referred } }
-    func open(_ isOpen: Bool) { state.withLock { $0.isOpen = isOpen } }
+    var referred: Set<BlobID> { state.withLock { $0 } }
 
     var room: UInt64? { inner.room }
-    func isOpen() async -> Bool { state.withLock { $0.isOpen } }
+    func isOpen() async -> Bool { true }
     func add(_ content: [UInt8]) async throws(BlobFailure) -> BlobID { try await inner.add(content) }
     func open(_ id: BlobID) async throws(BlobFailure) -> (any OpenBlob)? { try await inner.open(id) }
 
     func refer(_ change: BlobReferences) {
         state.withLock { state in
             switch change {
-            case .all(let all): state.referred = Set((UInt8.min...UInt8.max).flatMap(all.blobs))
-            case .added(let blob): state.referred.insert(blob)
-            case .removed(let blob): state.referred.remove(blob)
+            case .all(let all): state = Set((UInt8.min...UInt8.max).flatMap(all.blobs))
+            case .added(let blob): state.insert(blob)
+            case .removed(let blob): state.remove(blob)
             }
         }
     }
@@ -78,7 +77,6 @@ struct KeptPictureTests {
     @Test("media that 0.1.0 stored in tuples move to blobs, and keep their ids, descriptions and leases")
     func moving() async throws {
         let blobs = NotedBlobs()
-        blobs.open(false)
         try await TestMicroblog.use {
             $0.blobs = blobs
         } _: { test in
@@ -89,10 +87,6 @@ struct KeptPictureTests {
                 ids.append(try await server.write(old(content), to: BlogSpaces.media, key: nil).id)
             }
             let loose = try await server.write(old([7]), to: BlogSpaces.media, lease: 600_000, key: nil).id
-            // While an older server is there, new ones are kept as it can read them.
-            let new = try await send(Self.gif, test, as: try await test.signIn("bob"))
-            #expect(try await blog.pictures.image(new.id)?.files == nil)
-            blobs.open(true)
             for (id, content) in zip(ids, contents) {
                 try await eventually("\(id) has moved") { try await blog.pictures.image(id)?.files != nil }
                 let picture = try #require(try await blog.pictures.picture(id, key: nil, for: "bob"))
@@ -131,21 +125,6 @@ struct KeptPictureTests {
         }
     }
 
-    @Test("a picture must fit into a tuple while an older server is in the cluster")
-    func closed() async throws {
-        let blobs = NotedBlobs()
-        blobs.open(false)
-        try await TestMicroblog.use {
-            $0.blobs = blobs
-        } _: { test in
-            let bob = try await test.signIn("bob")
-            let large = Self.gif + [UInt8](repeating: 0, count: PictureFile.tupleByteLimit)
-            await expectProblem(.invalid) { _ = try await send(large, test, as: bob) }
-            blobs.open(true)
-            #expect(try await test.microblog.pictures.image(send(large, test, as: bob).id) != nil)
-        }
-    }
-
     @Test("access to a picture is checked without its bytes, which may be on another server")
     func found() async throws {
         try await TestMicroblog.use { test in
@@ -179,14 +158,9 @@ struct KeptPictureTests {
 
     @Test("a rotated photo that 0.1.0 stored is reported with its upright width and height")
     func onItsSide() async throws {
-        let blobs = NotedBlobs()
-        blobs.open(false)
-        try await TestMicroblog.use {
-            $0.blobs = blobs
-        } _: { test in
+        try await TestMicroblog.use { test in
             let (blog, photo) = (test.microblog, try samplePicture("photo.jpg"))
             let id = try await test.raw(BlogSpaces.server).write(old(photo), to: BlogSpaces.media, key: nil).id
-            blobs.open(true)
             // A post that was written before says of it what 0.1.0 did.
             let posted = AttachedPicture(id: id, description: "", width: 48, height: 32)
             try await eventually("it has moved") {

@@ -154,10 +154,9 @@ struct LeavingTests {
     }
 
     @Test(
-        "take their delayed and reserved tuples with them, and tuples of unknown kinds",
-        arguments: [10, FeatureLevels.highest])
-    func hiddenTuples(level: UInt32) async throws {
-        try await TestMicroblog.use(level: level, { $0.featureLevel = { level } }) { test in
+        "take their delayed and reserved tuples with them, and tuples of unknown kinds")
+    func hiddenTuples() async throws {
+        try await TestMicroblog.use { test in
             let (blog, bob, server) = (test.microblog, try await test.signIn("bob"), test.raw(BlogSpaces.server))
             let posts = Timeline.everyone.template
             _ = try await blog.posts.post(.init(message: "reserved"), as: bob)
@@ -173,8 +172,6 @@ struct LeavingTests {
             }
             try await blog.accounts.deleteAccount(of: bob, password: TestMicroblog.password)
             await test.store.pass(milliseconds: 600_000)
-            // Beside servers of release 0.3.0, the posts appear until the job's next round.
-            if level == 10 { try await blog.accounts.finishDeletion(of: bob.account) }
             #expect(
                 try await blog.database.readAll(posts, from: BlogSpaces.posts).map(\.tuple) == [
                     Tuple(["carol", "tea", "later"].map(Value.string))

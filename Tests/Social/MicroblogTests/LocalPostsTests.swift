@@ -1,7 +1,7 @@
 @testable import BlogIndexing
 @testable import BlogOperations
 @testable import IndexFixtures
-import Microblog
+@testable import Microblog
 @testable import MicroblogFixtures
 import TestIDs
 import Testing
@@ -16,7 +16,7 @@ struct LocalPostsTests {
         return posts
     }
 
-    @Test("a small site lists all its posts, and their last edits")
+    @Test("a state lists all its posts, and their last edits")
     func small() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -29,56 +29,39 @@ struct LocalPostsTests {
         }
     }
 
-    @Test("a large site lists its newest posts, and tells a restore the same as a whole list", arguments: [1, 4, 7])
+    @Test(
+        "the file of a large site before 0.5.0, which lists only its newest posts, tells a restore the same",
+        arguments: [1, 4, 7])
     func large(limit: Int) async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             let posts = try await post(8, test, as: bob)
-            let backup = try await blog.restoring.latestState(limit: nil)
+            let backup = try await blog.restoring.latestState()
             _ = try await post(3, test, as: bob)
-            try await blog.posts.edit(posts[1], "edited", PostDetails(), as: bob)
-            for post in [posts[0], posts[7]] { _ = try await blog.posts.delete(post, as: bob) }
-            let state = try await blog.restoring.latestState(limit: limit)
+            let removed = [posts[0], posts[7]]
+            for post in removed { _ = try await blog.posts.delete(post, as: bob) }
+            var state = try await blog.restoring.latestState()
+            let listed = Array(state.posts.suffix(limit))
+            state.packedPosts = PackedIDs(listed)
+            state.older = .init(
+                below: listed[0], count: 9 - limit, removed: removed.filter { $0 < listed[0] }, since: .epoch)
             let later = try #require(LatestState(state.encoded([1]), [1]))
-            #expect(later == state && later.posts.count == limit && later.older?.count == 9 - limit)
-            #expect(backup.posts(deletedIn: later, blog.clock) == [posts[0], posts[7]])
+            #expect(later == state)
+            #expect(backup.posts(deletedIn: later, blog.clock) == removed)
             #expect(backup.lostPosts(of: later) == 3)
         }
     }
 
-    @Test("a new index lists all posts until there is a backup after which it has seen all removals")
-    func newIndex() {
+    @Test("a state lists more posts than one batch")
+    func batches() {
         let index = BlogIndex()
-        index.write { state in for id in TupleID(1)...12_000 { state.localPosts.add(id) } }
+        index.write { state in for id in TupleID(1)...12_000 { state.localPosts.set(id, isPresent: true) } }
         var state = LatestState(time: 1)
-        (state.rights, state.lastBackup) = (CarriedRights(), nil)
-        state.updatePosts(from: index, limit: 10)
-        let since = state.older?.since ?? 0
-        #expect(since > 0 && state.posts == Array(11_991...12_000))
-        for (time, count) in [(since - 1, 12_000), (since, 10)] {
-            state.lastBackup = Backup(file: "a", machine: "m")
-            state.lastBackup?.time = time
-            state.updatePosts(from: index, limit: 10)
-            #expect(state.posts == Array((TupleID(1)...12_000).suffix(count)))
-        }
-        // Release 0.2.0 may have to read a state without rights.
-        state.rights = nil
-        state.updatePosts(from: index, limit: 10)
-        #expect(state.posts.count == 12_000 && state.older == nil)
+        state.updatePosts(from: index)
+        #expect(state.posts == Array(TupleID(1)...12_000))
     }
 
-    @Test("the oldest removals are forgotten, and the state then says since when it has all")
-    func manyRemovals() {
-        let posts = LocalPosts()
-        #expect(posts.trackRemovals(from: .epoch) == .epoch)
-        for id in 1...UInt64(LocalPosts.removalLimit + 1) { posts.remove(TupleID(id), at: WallTime(milliseconds: id)) }
-        let forgotten = UInt64(LocalPosts.removalLimit / 4)
-        #expect(
-            posts.knowsRemovalsSince.milliseconds == forgotten
-                && posts.newestRemoved(.max, below: nil).suffix(1) == [TupleID(forgotten + 1)])
-    }
-
-    @Test("a large site carries only the quote policies that were changed, and a restore repeats these")
+    @Test("a site with many quote policies carries only those that were changed, and a restore repeats these")
     func quotePolicies() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -87,7 +70,9 @@ struct LocalPostsTests {
             let (_, changed) = (try await blog.posts.post(draft, as: bob), try await blog.posts.post(draft, as: bob))
             try await eventually("a millisecond has passed") { blog.clock.now > blog.clock.time(of: changed) }
             try await blog.posts.setQuotePolicy(.nobody, of: changed, as: bob)
-            let later = try #require(try await blog.restoring.latestState(limit: 1).rights)
+            var later = try #require(try await blog.restoring.latestState().rights)
+            later.records = CarriedRecords()
+            try await CarriedQuotePolicies(database: blog.database, limits: (1, .max)).add(to: &later)
             func policies(_ records: [CarriedRights.Record]) -> [[Value]] {
                 records.map(\.fields).filter { $0[0].text == FactKind.quotePolicy.rawValue }
             }

@@ -30,21 +30,6 @@ struct PolicyRenewalTests {
         }
     }
 
-    @Test(
-        "With servers of the first release, setup installs policies that those servers can read")
-    func olderServers() async throws {
-        let test = TestMicroblog()
-        let (microblog, moment) = test.interrupted()
-        moment.refuse { operation in
-            guard case .setPolicy(_, let policy?) = operation, policy.neededLevel > FeatureLevels.released else {
-                return nil
-            }
-            return Failure(.unsupported, "this needs feature level \(policy.neededLevel)")
-        }
-        _ = try await microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
-        #expect(try await policy(nil, test) == BlogPolicies.fallback)
-    }
-
     @Test("Old default policies are upgraded and keep the rights granted under them, and custom policies stay")
     func renewed() async throws {
         let test = TestMicroblog()

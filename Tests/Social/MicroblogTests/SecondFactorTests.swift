@@ -176,16 +176,6 @@ struct SecondFactorTests {
         }
     }
 
-    @Test("Nobody adds a factor while an older server would ignore it")
-    func upgrade() async throws {
-        try await TestMicroblog.use({ $0.featureLevel = { 8 } }) { test in
-            let bob = try await test.signIn("bob")
-            await #expect(throws: BlogError.self) {
-                try await test.microblog.sessions.enrolment.begin(for: bob, password: password)
-            }
-        }
-    }
-
     enum LaterState: CaseIterable { case current, missing, olderThanBackup }
 
     @Test("A restore brings back no removed passkey and no used recovery code", arguments: LaterState.allCases)

@@ -114,16 +114,6 @@ struct VideoTests {
         }
     }
 
-    @Test("no video is taken while an earlier release runs, because it would delete the parts")
-    func oldCluster() async throws {
-        try await TestMicroblog.use({ ($0.videos, $0.featureLevel) = (VideoProcessor(launcher: nil), { 8 }) }) { test in
-            await expectProblem(.invalid) {
-                _ = try await test.microblog.pictures.upload(
-                    SampleVideo.bytes(SampleVideo.clip), description: "", as: test.signIn("bob"))
-            }
-        }
-    }
-
     @Test("a small server refuses to convert a large video, and leaves it to the server that accepted it")
     func smallServer() async throws {
         try await withUpload { _, large, bob, draft in

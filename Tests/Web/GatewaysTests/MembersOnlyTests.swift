@@ -24,15 +24,11 @@ struct Club {
 
     static func use(
         store: any SharedTupleStore = InMemoryTupleStore(), heartbeat: Duration = .seconds(15),
-        level: UInt32 = FeatureLevels.highest,
         _ body: (Club) async throws -> Void
     ) async throws {
         try await withServer(
             store: store, heartbeat: heartbeat,
-            configured: {
-                $0.limitsRequests = false
-                $0.microblog.featureLevel = { level }
-            }
+            configured: { $0.limitsRequests = false }
         ) { client in
             let (admin, member) = (TestBrowser(client, "zenobia"), TestBrowser(client, "bob"))
             try await admin.setUp()
@@ -144,14 +140,4 @@ struct MembersOnlyTests {
         }
     }
 
-    @Test("are refused while an older server would publish them")
-    func upgrade() async throws {
-        try await Club.use(level: 8) { club in
-            let post = try await club.adminsApp.ask("POST", "/api/v1/statuses", #"{"status":"x","local_only":true}"#)
-            let closing = try await club.admin.send(
-                "/admin/access", [("token", try await club.admin.token()), ("access", "closed")])
-            #expect(post.status == 503 && closing.status == 503)
-            #expect(try await !club.admin.get("/compose").body.contains("members-public"))
-        }
-    }
 }

@@ -29,7 +29,6 @@ private final class OneBackup: SiteBackups {
         BackupReport(.init(name: "new", time: time, byteCount: 1), file: "/data/backups/new", machine: "atlas")
     }
     func find(_ last: Backup) async throws -> BackupFinding { last.file == "/deleted" ? .gone : .unchanged }
-    func copyLatestState(beside last: Backup?) async throws {}
     func restore(_ name: String, to goal: RestoreGoal) async throws {
         restored.withLock { $0.append(name) }
         goals.withLock { $0.append(goal) }
@@ -60,22 +59,19 @@ struct BackupPageTests {
         }
     }
 
-    @Test("The admins' first page names the records that the latest state leaves out")
+    @Test("The admins' first page names the records that pages leave out")
     func leftOutRecords() async throws {
-        let (store, directory) = (InMemoryTupleStore(), NSTemporaryDirectory() + "/left-out-\(UUID())")
-        try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(atPath: directory) }
-        // Servers save that state only while one of them may be of an earlier release.
-        try await withServer(
-            store: store, configured: { ($0.microblog.directory, $0.microblog.featureLevel) = (directory, { 11 }) }
-        ) { client in
+        let store = InMemoryTupleStore()
+        try await withServer(store: store) { client in
             let alice = TestBrowser(client, "alice")
             try await alice.setUp()
             #expect(try await !alice.get("/admin").body.contains("Left out"))
-            let mute = Tuple(["mute", "alice", String(repeating: "x", count: 600_000)].map { Value.string($0) })
-            _ = try await store.acting(as: .user(BlogSpaces.server)).write(mute, to: BlogSpaces.own, key: nil)
-            try await eventually("the page names it") { try await alice.get("/admin").body.contains("mute (@alice)") }
-            #expect(try await alice.get("/admin").body.contains("Left out"))
+            let post = Tuple(["alice", String(repeating: "x", count: 100_000), "hello"].map { Value.string($0) })
+            _ = try await store.acting(as: .operator).write(post, to: BlogSpaces.posts, key: nil)
+            try await eventually("a page shows it") { try await alice.page("/@alice").posts.count == 1 }
+            let warning = try await alice.page("/admin").links.first { $0.address == "/admin/people?q=alice" }
+            #expect(warning != nil)
+            #expect(try await alice.page("/admin").text.contains("part of a post (@alice)"))
         }
     }
 

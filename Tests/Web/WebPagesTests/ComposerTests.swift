@@ -20,17 +20,6 @@ struct ComposerTests {
         }
     }
 
-    @Test("threads and times are offered only if every server understands them", arguments: [8, 9, 10] as [UInt32])
-    func upgrading(level: UInt32) async throws {
-        try await withServer(configured: { $0.microblog.featureLevel = { level } }) { client in
-            let alice = TestBrowser(client, "alice")
-            try await alice.setUp()
-            let page = try await alice.get("/compose").body
-            for field in ["part2", "time"] { #expect(page.contains("name=\"\(field)\"") == (level >= 9)) }
-            #expect(page.contains("name=\"picture1-2\"") == (level == 10))
-        }
-    }
-
     @discardableResult
     private func send(
         _ fields: [(String, String)], file: (name: String, content: String)? = nil, to path: String = "/posts",

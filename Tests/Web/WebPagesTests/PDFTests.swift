@@ -56,15 +56,6 @@ struct PDFTests {
         }
     }
 
-    @Test("waits for the upgrade of all servers")
-    func upgrading() async throws {
-        try await withServer(configured: { $0.microblog.featureLevel = { 11 } }) { client in
-            let alice = TestBrowser(client, "alice")
-            try await alice.setUp()
-            #expect(try await post(pdf, named: "a.pdf", by: alice).body.contains("once all servers"))
-        }
-    }
-
     @Test("is recognized by its content")
     func recognition() {
         for start in ["", "\u{FEFF}", "\r\n ", "A printer's header\n"] {

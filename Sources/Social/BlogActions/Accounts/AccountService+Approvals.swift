@@ -19,7 +19,6 @@ extension AccountService {
     package func apply(
         _ applicant: Applicant, password: String, in app: (name: String, scopes: Scopes)? = nil
     ) async throws -> String? {
-        try database.require(.signUpApprovals)
         guard try await signUpRule() == .approval else {
             throw BlogError(.notAllowed, "Nobody can sign up here by themselves.")
         }

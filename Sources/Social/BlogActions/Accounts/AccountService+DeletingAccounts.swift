@@ -109,7 +109,7 @@ extension AccountService {
     package func finishDeletion(of account: Account, _: JobPermit) async throws {
         // Each start examines all deleted accounts. Hidden tuples are in memory, so most accounts need no command.
         if try await server.memory(of: [account.name.text]).users != [0] {
-            try await dropHiddenTuples(of: account.name)
+            _ = try await admin.dropHidden(of: account.name.text)
         }
         // A delayed post or like may have appeared while an earlier release was running.
         let posts = try await server.count(
@@ -140,11 +140,7 @@ extension AccountService {
     /// Makes sure that no more tuples appear in an account's name. Its last wills and waiting transactions are void without its tokens.
     private func shutOut(_ name: AccountName) async throws {
         try await sessions.endSessions(of: name)
-        try await dropHiddenTuples(of: name)
-    }
-
-    private func dropHiddenTuples(of name: AccountName) async throws {
-        if database.offers(.droppingHiddenTuples) { _ = try await admin.dropHidden(of: name.text) }
+        _ = try await admin.dropHidden(of: name.text)
     }
 
     /// Carries out the `DeletionRule` of every kind of record. This may run repeatedly, and at several servers at once.

@@ -32,8 +32,6 @@ extension AccountService {
         let name = name.plain
         try Self.check(name: name, password: password)
         guard try await confirmNoAccounts() else { throw BlogError(.conflict, "There are accounts here already.") }
-        if access != .open { try await waitUntilOffered(.closedSites) }
-        // Do this first: it may be refused, and nothing has changed yet.
         try await dropHeld(before: TupleID(.max))
         // Set the policies before there are accounts, because nobody may act without them afterwards.
         try await setPolicies()
@@ -60,12 +58,6 @@ extension AccountService {
             }
             throw error
         }
-    }
-
-    /// A new cluster raises its feature level a moment after its start. No event tells of that, so this polls for five seconds.
-    private func waitUntilOffered(_ feature: Feature) async throws {
-        for _ in 0..<50 where !database.offers(feature) { try await Task.sleep(for: .milliseconds(100)) }
-        try database.require(feature)
     }
 
     private static let turn = SetupTurn.layout.template()
@@ -117,19 +109,9 @@ extension AccountService {
     }
 
     /// Drops tuples that strangers hold by a reservation or in a session. They could otherwise return in spite of the policies.
-    /// - Throws: `conflict` if there are such tuples, and older servers that would return them.
     private func dropHeld(before id: TupleID) async throws {
-        for space in BlogSpaces.emptyAtFirst {
-            guard try await admin.countHeld(in: space, before: id) > 0 else { continue }
-            do throws(Failure) {
-                _ = try await admin.dropHeld(in: space, before: id)
-            } catch {
-                guard error.code == .unsupported else { throw error }
-                throw BlogError(
-                    .conflict,
-                    "Somebody holds tuples of the space \(space), and an older server of this cluster would give them back. Create the first account when all servers run this version."
-                )
-            }
+        for space in BlogSpaces.emptyAtFirst where try await admin.countHeld(in: space, before: id) > 0 {
+            _ = try await admin.dropHeld(in: space, before: id)
         }
     }
 

@@ -8,8 +8,7 @@ import TupleSpace
 extension AccountService {
     /// Asks for a check in the background, unless the admins have turned off both link previews and federation.
     package func verifyLinks(of account: Account) {
-        // Older servers could no longer change an account whose profile has a key that they do not know.
-        guard !account.profile.verifiableLinks.isEmpty, database.offers(.verifiedLinks),
+        guard !account.profile.verifiableLinks.isEmpty,
             index.read({ $0.previewCards.makesPreviews || $0.federation.isOn })
         else { return }
         savedProfiles.add(account.name)

@@ -6,39 +6,26 @@ import TupleSpace
 
 /// The policies of the microblog's spaces, and their upgrade from earlier versions.
 extension AccountService {
-    /// Sets today's policies, or former ones where older servers cannot read today's.
     func setPolicies() async throws {
-        // The policy of posts comes first, because only the newest servers can read it. If it is refused, there are older servers.
-        var hasOlderServers = false
-        for (space, today) in BlogPolicies.all {
-            let former = BlogPolicies.former.first { $0.space == space }?.policy
-            do throws(Failure) {
-                _ = try await admin.setPolicy(hasOlderServers ? former ?? today : today, of: space)
-            } catch {
-                guard error.code == .unsupported, let former else { throw error }
-                hasOlderServers = true
-                _ = try await admin.setPolicy(former, of: space)
-            }
-        }
+        for (space, policy) in BlogPolicies.all { _ = try await admin.setPolicy(policy, of: space) }
         if try await admin.policy(of: nil).policy == nil {
             _ = try await admin.setPolicy(BlogPolicies.fallback, of: nil)
         }
     }
 
-    /// Replaces the policies of an earlier program as soon as all servers can read today's. Ends when that is done.
+    /// Replaces the policies of an earlier program. Ends when that is done.
     package func renewPolicies() async {
         await repeatUntilDone {
             guard try await hasAccounts() else { return false }
             // If an earlier program made the first account, it did not delete the setup secrets, which only newer servers know.
             try await forgetSetupSecrets()
             try await dropHeldByStrangers()
-            try await database.closeLimited()
             try await renewFormerPolicies()
             try await database.openLimited()
             return true
         }
         await repeatUntilDone {
-            guard database.offers(.eventsOfGroups) else { return false }
+            guard database.upgrade.offers(.eventsOfGroups) else { return false }
             try await database.renewLimitedPolicy()
             return true
         }

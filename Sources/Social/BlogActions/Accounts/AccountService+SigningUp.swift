@@ -129,12 +129,10 @@ extension AccountService {
 
     /// Sets the rule for an operator.
     package func setSignUp(_ rule: SignUpRule, by who: AccountName) async throws {
-        if rule == .approval { try database.require(.signUpApprovals) }
         try await database.submit(BlogTransaction(Self.change(to: rule, by: who)))
     }
 
     package func setSignUp(_ rule: SignUpRule, by user: SignedInUser) async throws {
-        if rule == .approval { try database.require(.signUpApprovals) }
         try await database.commit(BlogTransaction(for: user, atLeast: .admin, Self.change(to: rule, by: user.name)))
     }
 

@@ -27,7 +27,6 @@ package struct GroupLinks: BlogService {
 
     /// Keeps a link that still works, because people may already have it.
     package func create(for id: GroupID, by user: SignedInUser) async throws {
-        try database.require(.groupLinks)
         let former = try await links(of: id, for: user)
         guard former.allSatisfy({ $0.code == nil }) else { return }
         guard !index.read({ $0.moderation.isLimited(user.name) }) else {

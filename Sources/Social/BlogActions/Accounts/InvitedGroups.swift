@@ -37,7 +37,6 @@ package struct InvitedGroups: BlogService {
     /// This needs no index.
     func check(_ ids: [GroupID], of host: Account?) async throws {
         for id in ids {
-            try database.require(.groups)
             guard Self.admits(try await database.topicState(id), guestsOf: host) else {
                 throw BlogError(
                     .invalid, "One of these groups is full or gone, or you cannot add people to it. Leave it out.")

@@ -70,8 +70,6 @@ package struct AutoDeletionService: BlogService {
     }
 
     private func check(_ rule: AutoDeletionRule) throws(BlogError) {
-        // Older servers have no page on which the user could turn the rule off.
-        try database.require(.autoDeletion)
         let days = BlogLimits.autoDeletionDays
         guard days.contains(rule.days) else {
             throw BlogError(.invalid, "Choose an age from \(days.lowerBound) to \(days.upperBound) days.")

@@ -10,9 +10,9 @@ extension BlogDatabase {
             .count > 0
     }
 
-    /// Tells the members whom the change concerns, once no server has the former rule. It is safe to repeat.
+    /// Tells the members whom the change concerns. It is safe to repeat.
     package func announceFollowersOnly() async throws {
-        guard offers(.followersOnlyNotice), try await !hasAnnouncedFollowersOnly() else { return }
+        guard try await !hasAnnouncedFollowersOnly() else { return }
         let names = index.read { state in state.federation.follows.followedUsers.filter { !state.requests.approves($0) }
         }
         for name in names { try await tell(name, .event(.followersOnlyChange, key: 0, detail: nil)) }

@@ -23,7 +23,6 @@ extension FederationService {
     }
 
     package func sendRefreshes() async throws {
-        guard database.offers(.remotePolls) else { return }
         for (post, end) in memory.endedPolls.withLock({ $0 }) {
             let digest = SHA256.hash("final totals \(post) \(end)")
             if try await !isMarked(digest) {

@@ -80,7 +80,6 @@ extension ModerationService {
         let former = report.template
         if let category { report.category = try Report.checked(category: category) }
         if let rules {
-            if !rules.isEmpty { try database.require(.reportHistory) }
             report.rules = try await database.cite(rules: rules)
         }
         var transaction = try BlogTransaction(for: user, atLeast: .moderator)

@@ -30,12 +30,7 @@ extension ModerationService {
         var transaction = try BlogTransaction(for: user, atLeast: .user)
         if isForwarded { try await addSteps(toForward: posts, by: name, comment, &transaction) }
         var new = Report(name: name, reporter: user.name, category: category, comment: comment, posts: posts)
-        if database.offers(.reportHistory) {
-            new.rules = rules
-        } else {
-            // An older server could not resolve a report that has rules.
-            new.comment = ([comment] + rules.map(\.text)).filter { !$0.isEmpty }.joined(separator: "\n")
-        }
+        new.rules = rules
         let (report, written) = try await file(new, in: &transaction)
         try await copy(posts, about: name, by: user.name)
         let id = try await commit(transaction, writing: report, at: written)
@@ -184,12 +179,12 @@ extension ModerationService {
         return try await server.readAll(template, from: BlogSpaces.reports, page: page).tuples.compactMap(Report.init)
     }
 
-    /// Resolves as many reports about a user as fit beside a decision, also at older servers. The caller releases their posts.
+    /// Resolves as many reports about a user as fit beside a decision. The caller releases their posts.
     package func resolveFirstReports(
         about name: AccountName, by user: SignedInUser, in transaction: inout BlogTransaction
     ) async throws -> [Report] {
         let first = try await reports(about: name).prefix((Limits.fewSteps - 4) / 4)
-        transaction.add(contentsOf: try first.flatMap { try steps(toResolve: $0, by: user) })
+        transaction.add(contentsOf: first.flatMap { steps(toResolve: $0, by: user) })
         return Array(first)
     }
 
@@ -199,9 +194,9 @@ extension ModerationService {
     }
 
     /// Keeps the resolved report, with its id as a sixth field. The copies of its posts stay only as long as an undo needs them.
-    private func steps(toResolve report: Report, by user: SignedInUser) throws -> [Transaction.Step] {
-        // An older server's Undo reopens all resolved reports about a person. Nothing is kept about deleted accounts.
-        let isKept = try database.supports(.reportHistory) && !accounts.isDeleted(report.name)
+    private func steps(toResolve report: Report, by user: SignedInUser) -> [Transaction.Step] {
+        // Nothing is kept about deleted accounts.
+        let isKept = !accounts.isDeleted(report.name)
         let lease = isKept ? .days(BlogLimits.resolvedReportDays) : posts.undoWindow
         return [
             .takeIfAny(space: BlogSpaces.reports, .init(report.template)), Self.step(toRelease: report.id),
@@ -235,8 +230,7 @@ extension ModerationService {
         for row in rows { try checkReports(about: row[.user].name ?? "", by: user) }
         for row in rows {
             var report = Report.resolved(StoredTuple(id: .zero, tuple: Tuple(row.fields)))
-            // Servers of 0.2.0 could not resolve a report that keeps its id.
-            if database.offers(.reopenedReports) { report?.isReopened = true }
+            report?.isReopened = true
             if let report {
                 try await copy(report.posts, about: report.name, by: report.reporter)
                 try await holdPosts(of: report, for: .longestLease)

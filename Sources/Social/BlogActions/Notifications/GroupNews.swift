@@ -24,7 +24,6 @@ package struct GroupNews: BlogService {
     }
 
     package func setAlerts(_ alerts: GroupAlerts, in group: GroupID, as user: SignedInUser) async throws {
-        try database.require(.groups)
         // The user may have joined, or made the last choice, at another server.
         try await database.catchUp(.linearizable)
         let name = user.name
@@ -93,16 +92,15 @@ package struct GroupNews: BlogService {
 
     // MARK: - Private topics
 
-    /// Waits for the upgrade, and then lets the private topics of earlier releases notify.
+    /// Lets the private topics of earlier releases notify.
     package func beginTopicNewsAfterUpgrade() async {
         while !Task.isCancelled {
-            if index.isServing, database.offers(.groups) {
+            if index.isServing {
                 guard index.read({ $0.groupNews.topicsSince == nil && !$0.topicRights.privateHashtags.isEmpty }) else {
                     return
                 }
                 await log.attempt(to: "begin the notifications of private topics") { try await beginTopicNews() }
             }
-            // No event tells that the last server has been upgraded.
             await Task.pause(for: .seconds(1))
         }
     }

@@ -108,10 +108,6 @@ extension NotificationService {
             index.read { $0.person(name)?.notificationNumbers } ?? (NotificationNumbers(entries: []), [])
         }
         var found = numbers()
-        guard database.offers(.notificationNumbers) else {
-            found.all.areIDs = true
-            return found.all
-        }
         for _ in 0..<3 + found.new.count / BlogLimits.notifications where !found.new.isEmpty {
             // Without a majority of the servers, nothing can be stored. The next server that can will most likely store the same numbers.
             let new = Array(found.new.prefix(BlogLimits.notifications))

@@ -27,8 +27,8 @@ package final class PushTokenKey: BlogService {
         self.members = members
     }
 
-    /// False without encryption between the servers, and while a server of release 0.2.0 must be able to read the tokens.
-    package var isUsed: Bool { own != nil && database.offers(.sealedPushTokens) }
+    /// False without encryption between the servers.
+    package var isUsed: Bool { own != nil }
 
     /// The key; nil if there is none, or if this server has no copy yet.
     package func known(_ consistency: Consistency = .local) async throws -> [UInt8]? {

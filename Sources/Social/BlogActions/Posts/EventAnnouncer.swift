@@ -47,7 +47,7 @@ struct EventAnnouncer: BlogService {
         guard let plan = event.limited?.details.event else { return NewsUpdate() }
         let (former, pause) = try await present(of: event.id)
         // Somebody else may remove the event because of its title. And an earlier release would show that to everybody.
-        let keepsTitle = event.user == user.name && database.offers(.newsForListeners)
+        let keepsTitle = event.user == user.name && database.upgrade.offers(.newsForListeners)
         func limited(_ post: Post) -> Post { Self.forListeners(post, keepingTitle: keepsTitle) }
         if plan.isCancelled {
             // The mails of the cancellation may still be waiting.
@@ -94,7 +94,7 @@ struct EventAnnouncer: BlogService {
         -> EventNews?
     {
         guard let details = event.limited?.details, let plan = details.event, clock.now < plan.lastMoment,
-            database.offers(.eventNews), PostRight(of: user, to: event, in: index) != nil
+            PostRight(of: user, to: event, in: index) != nil
         else { return nil }
         return index.read { state in
             guard state.topicRules.isVisible(event.topic.key, to: user.name),

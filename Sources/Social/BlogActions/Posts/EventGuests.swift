@@ -16,7 +16,6 @@ struct EventGuests: BlogService {
         guard now < plan.closingTime else {
             throw BlogError(.invalid, "This event has begun, so answers can no longer change.")
         }
-        if now >= plan.start.moment { try database.require(.answersDuringEvents) }
         var vote = Vote(by: user.name, post: post, choices: choices, question: EventAnswer.question)
         guard let answer = EventAnswer(vote) else {
             throw BlogError(.invalid, "Choose one of the options 0 to \(EventAnswer.allCases.count - 1).")

@@ -9,7 +9,6 @@ struct FirstPost: BlogService {
 
     /// A private topic can no longer be opened, which would publish the post. And a new thread confirms the membership.
     func prepare(in id: GroupID, isReply: Bool, by user: SignedInUser) async throws {
-        guard database.offers(.groups) else { return }
         for _ in 0..<2 {
             guard let steps = index.read({ Self.steps(in: $0.groups[id], isReply: isReply, by: user) }) else { break }
             guard !steps.isEmpty else { return }

@@ -32,7 +32,6 @@ package struct GroupPins: BlogService {
     private func steps(toPin post: TupleID, by author: AccountName, in group: GroupID) throws -> [Transaction
         .Step]
     {
-        try database.require(.ownersOfPosts)
         let (pins, shown) = index.read { ($0.groupNews.pins(in: group), $0.groups.pinnedPosts(in: group)) }
         let empty = (0..<GroupLimits.pins).first { slot in !pins.contains { $0.slot == slot } }
         // The pin of a deleted post gives way last, because the deletion may be undone.

@@ -108,8 +108,6 @@ extension PostService {
         if let expected = draft.expected, resolved(expected) != resolved(destination.audience) {
             throw BlogError.otherReaders
         }
-        if destination.audience.isMembersOnly { try database.require(.membersOnlyPosts) }
-        if destination.topic.isGroup { try database.require(.groups) }
         draft.topic = destination.topic.text
         draft.visibility = destination.audience.visibility
         draft.details.isMembersOnly = destination.audience.isMembersOnly
@@ -145,7 +143,6 @@ extension PostService {
         let readsTopics = draft.topic == nil || !draft.isTopicFinal && index.read { !$0.topicRights.isEmpty }
         let hashtags = readsTopics ? draft.details.hashtags(in: words) : []
         if readsTopics { signs.namedTopics = privateTopics(in: words, draft.details, hashtags, of: user) }
-        let deliversToAll = database.offers(.postsToAllMembers)
         index.read { state in
             func topic(_ name: PostTopic) -> AudienceSigns.Topic { state.topic(name.text, for: user) }
             signs.namedTopics += groups.map { state.topic($0.topic, for: user) }
@@ -159,7 +156,7 @@ extension PostService {
                 .init(by: $0.user, $0.visibility, isMembersOnly: $0.isMembersOnly, in: topic($0.topic))
             }
             if let everybody = state.groups[.everybody] {
-                signs.reachesAllMembers = deliversToAll && everybody.mayPost(user)
+                signs.reachesAllMembers = everybody.mayPost(user)
                 if parent?.limited?.details.goesToAllMembers == true, !signs.reachesAllMembers {
                     signs.parent?.isAnnouncement = everybody.settings.onlyOwnersPost
                 }

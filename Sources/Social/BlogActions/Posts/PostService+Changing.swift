@@ -47,11 +47,11 @@ extension PostService {
             guard right.isAuthor || wasWeekly || !isWeekly else {
                 throw BlogError(.notAllowed, "Only the author can change a post.")
             }
-            let change = database.offers(.eventNews) ? EventNews.Change(from: former, to: plan) : nil
+            let change = EventNews.Change(from: former, to: plan)
             // Guests are told of other words as of any edit, unless there is news.
             let isOnlyWords = change == nil && text ?? words != words
-            plan.announcer = isOnlyWords || !database.offers(.eventNews) ? nil : user.name
-            if database.offers(.eventNews), !plan.isOnSameDay(as: former) {
+            plan.announcer = isOnlyWords ? nil : user.name
+            if !plan.isOnSameDay(as: former) {
                 plan.askedAfter = index.read { $0.events.newestAnswer(to: id) }
             }
             details.question = .event(plan)
@@ -126,7 +126,8 @@ extension PostService {
         if post.limited != nil {
             new.limited?.details = details
             new.limited?.audience = audience.people
-        } else if !details.warning.isEmpty || details.changesNames(in: new.message), await database.canUseLimited() {
+        } else if !details.warning.isEmpty || details.changesNames(in: new.message) {
+            try await database.openLimited()
             // Clients that do not support content warnings must not receive the hidden text.
             new.limited = LimitedPost(tuple: .zero, details: details)
         }
@@ -190,7 +191,6 @@ extension PostService {
         guard let right = PostRight(of: user, to: post, in: index) else {
             throw PostRight.refusal(of: user, to: post)
         }
-        if !right.isAuthor { try database.require(.ownersOfPosts) }
         return (post, right)
     }
 
@@ -269,7 +269,6 @@ extension PostService {
         }
         // The server writes limited posts for their authors.
         let isPlain = new.limited == nil
-        if !isPlain { try await checkRoom(of: user) }
         var transaction =
             try isPlain ? BlogTransaction(as: user, steps) : BlogTransaction(for: user, atLeast: role, steps)
         news?.add(to: &transaction)

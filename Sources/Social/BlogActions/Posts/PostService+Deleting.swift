@@ -146,7 +146,8 @@ extension PostService {
         // Earlier releases let programs store posts whose copy would not fit into the transaction.
         let mayCopy = canUndo && fields.encodedBytes <= Limits.statementBytes / 2
         // The copy counts against its author's share, also if a moderator deletes the post.
-        if mayCopy, await database.canUseLimited(), try await database.hasMemory(for: post.user) {
+        if mayCopy, try await database.hasMemory(for: post.user) {
+            try await database.openLimited()
             let copy = Transaction.Step.write(fields, to: BlogSpaces.limited, lease: .lasting(undoWindow))
             isKept = try await Self.fits { try await remove(keeping: copy, [remains.written]) }
         }
@@ -264,7 +265,7 @@ extension PostService {
 
     private func deleted(_ id: TupleID, by user: SignedInUser) async throws -> [Value]? {
         // Before the space was closed, anybody could have written such a tuple.
-        guard await database.canUseLimited() else { return nil }
+        try await database.openLimited()
         let template = LimitedPost.deletedLayout.template([.id: .id(id), .deleter: .name(user.name)])
         return try await database.read(template, from: BlogSpaces.limited, lasting: undoWindow)?.tuple.fields
     }

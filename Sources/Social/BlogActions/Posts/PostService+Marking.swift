@@ -21,9 +21,7 @@ extension PostService {
             throw BlogError(.notAllowed, "This post is not for everybody, so nobody can boost it.")
         }
         switch permission(toBoost: post.id, for: name) {
-        case .given: break
-        // Older servers would show and send the boost at once.
-        case .needsApproval: try database.require(.boostApprovals)
+        case .given, .needsApproval: break
         case .refused: throw BlogError(.notAllowed, "The author has limited who can boost this post.")
         }
     }

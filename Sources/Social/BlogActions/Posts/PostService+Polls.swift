@@ -25,7 +25,6 @@ extension PostService {
         }
         let vote = Vote(by: user.name, post: post, choices: choices, question: results.question.digest)
         let same = Vote.template(by: user.name, post: post, question: vote.question)
-        if status.original.account.name.isRemote { try database.require(.remotePolls) }
         do {
             try await database.commit(
                 BlogTransaction(

@@ -96,7 +96,6 @@ extension PostService {
         }
         try UnclearNames.check(post, draft.details, by: user, in: index)
         try await database.checkForSpam(post, draft.details)
-        if post.limited != nil { try await checkRoom(of: user) }
         if audience.kind == .group, !post.isBackfilled, let group = audience.group {
             try await FirstPost(database: database).prepare(in: group, isReply: parent != nil, by: user)
         }
@@ -107,7 +106,7 @@ extension PostService {
         guard draft.visibility != .direct, index.read({ $0.details(of: parent)?.replyRule != nil }) else { return }
         switch index.read({ $0.replyRules.permission(toReplyTo: parent, for: user.name) }) {
         case .refused: throw BlogError(.notAllowed, "The author has limited who can reply to this post.")
-        case .needsApproval: try database.require(.remoteConsent)
+        case .needsApproval: break
         case .given:
             _ = try await database.clusterSecret()
             draft.details.replySeal = index.read { $0.replyRules.seal(ofReplyTo: parent, by: user.name) }
@@ -133,13 +132,6 @@ extension PostService {
         }.get()
     }
 
-    /// Checks the user's share of the room for posts, as long as the state machine cannot do that for a server's writes.
-    func checkRoom(of user: SignedInUser) async throws {
-        guard !database.offers(.chargedWrites) else { return }
-        let report = try await server.disk(of: [user.name.text])
-        if let refusal = report.refusalOfPost(by: 0) { throw refusal }
-    }
-
     /// The cleaned-up text of a post, or `wordlessMessage` if it has only pictures or a quoted post.
     static func ownText(_ message: String, _ details: PostDetails, quoting quoted: TupleID?) -> String {
         let words = details.ownText(of: PostRules.plain(message: message), quoting: quoted)
@@ -154,12 +146,7 @@ extension PostService {
             audience.visibility == .public && !audience.isMembersOnly && draft.written == nil
             && draft.details.event == nil
         guard !isForAll || !draft.details.warning.isEmpty || draft.details.changesNames(in: message) else { return nil }
-        do {
-            try await database.openLimited()
-        } catch let problem as BlogError where problem.kind == .notReady && isForAll {
-            // Post it without limits: older servers cannot hide the text behind a warning, and never could.
-            return nil
-        }
+        try await database.openLimited()
         return LimitedPost(
             tuple: .zero, visibility: audience.visibility, audience: audience.people, details: draft.details,
             isBackfilled: draft.written != nil)
@@ -314,11 +301,8 @@ extension PostService {
     }
 
     func check(_ details: PostDetails) throws {
-        if details.isMarkdown || details.replyRule != nil { try database.require(.richPosts) }
         try details.checkLimits()
         if details.event != nil {
-            try database.require(.events)
-            if details.event?.occasion.isWeekly == true { try database.require(.weeklyEvents) }
             guard details.attachments.isEmpty else {
                 throw BlogError(.invalid, "An event cannot have pictures. Add them in a reply.")
             }

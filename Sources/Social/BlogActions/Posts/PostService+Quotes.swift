@@ -39,7 +39,6 @@ extension PostService {
         let (id, _, post) = quoted.original
         draft.quoted?.post = id
         draft.details.needsQuoteApproval = post.details.quoteRule != nil
-        if draft.details.needsQuoteApproval { try database.require(.remoteConsent) }
         return quoted
     }
 
@@ -104,7 +103,7 @@ extension PostService {
             throw BlogError(.notAllowed, "Only the author of the quoted post can withdraw it.")
         }
         let fact = Fact.withdrawnQuote(by: user.name, post: quote, of: known)
-        guard database.offers(.remoteConsent), let site = index.read({ $0.federation.isOn ? $0.federation.site : nil })
+        guard let site = index.read({ $0.federation.isOn ? $0.federation.site : nil })
         else {
             try await database.set(fact, isWithdrawn, as: user)
             return

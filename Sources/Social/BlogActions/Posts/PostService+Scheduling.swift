@@ -30,7 +30,7 @@ extension PostService {
         // The change of `time` moves the end of the poll, so that it will be open as long as it would be now.
         var later = ScheduledPost(by: user.name, draft, at: clock.now)
         later.time = time
-        if database.offers(.storedAudiences) { later.audience = audience }
+        later.audience = audience
         try later.check(by: user.name, in: index)
         let images = draft.details.attachments.map(\.id)
         var transaction = BlogTransaction(as: user)

@@ -63,7 +63,7 @@ extension RelationshipService {
         for name in people { try checkCanCollect(name, in: .zero, for: user) }
         var transaction = BlogTransaction(as: user, federating: .nothing)
         let written = transaction.add(collection.record(by: user.name).written)
-        // Older servers accept only few steps. The people beyond them follow.
+        // The people beyond the steps of one transaction follow.
         let first = people.prefix(Limits.fewSteps - 1)
         let kind = PersonalRecord.Kind.collected
         for name in first {
@@ -136,7 +136,7 @@ extension RelationshipService {
     }
 
     private func steps(toStore refusal: CollectionRefusal) async throws -> [Transaction.Step] {
-        guard refusal.user != refusal.owner, try database.supports(.collectionMarks) else { return [] }
+        guard refusal.user != refusal.owner else { return [] }
         // A program that deletes a collection leaves its refusals behind. They must not pile up.
         let earlier = try await database.readAll(
             CollectionRefusal.template(by: refusal.user, owner: refusal.owner), from: BlogSpaces.settings)
@@ -175,6 +175,6 @@ extension PeopleCollection: ChangeableRecord {
     package func steps(toAnnounceChangeOf former: Self, by name: AccountName, in database: BlogDatabase) -> [Transaction
         .Step]
     {
-        saysTheSame(as: former) || !database.offers(.collectionMarks) ? [] : CollectionUpdate(of: id, owner: name).steps
+        saysTheSame(as: former) ? [] : CollectionUpdate(of: id, owner: name).steps
     }
 }

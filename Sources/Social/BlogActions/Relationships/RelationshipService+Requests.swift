@@ -121,14 +121,11 @@ extension RelationshipService {
 
 extension BlogDatabase {
     /// Sets whether somebody approves each new follower. The record must not change without need: its id tells since when follows wait.
-    ///
-    /// Servers of earlier releases would show posts for followers to everybody who follows. So this fails while there is such a server.
     func approveFollowers(_ isSet: Bool, as user: SignedInUser) async throws {
         let record = PersonalRecord.approvesFollowers(by: user.name)
         let (space, template) = (record.kind.space, Transaction.TemplateExpression(record.template))
         var transaction = try BlogTransaction(for: user, atLeast: .user, federating: .changeProfile(of: user.name, nil))
         if isSet {
-            try require(.followerApprovals)
             transaction.add(.absent(space: space, template))
             transaction.add(record.written)
         } else {

@@ -29,7 +29,6 @@ package struct AccessService: BlogService {
         var transaction = try BlogTransaction(by: administrator, atLeast: .admin, access.steps)
         transaction.add(.auditEntry("access", administrator.name, access.rawValue))
         transaction.federate(.nothing)
-        if access != .open { try database.require(.closedSites) }
         if access == .closed {
             transaction.add(try await stepWithoutFederation())
             try await guardPolicies()

@@ -97,7 +97,6 @@ package struct AnnouncementService: BlogService {
 
     /// - Parameter days: the time after which the announcement ends; nil if it stays.
     package func publish(_ text: String, days: Int? = nil, by admin: Administrator) async throws {
-        try database.require(.announcements)
         let (text, others) = (try Self.checked(text), try await read())
         guard (1...BlogLimits.announcementDays).contains(days ?? 1) else {
             throw BlogError(.invalid, "An announcement ends after 1 to \(BlogLimits.announcementDays) days, or never.")
@@ -123,8 +122,8 @@ package struct AnnouncementService: BlogService {
             id = transaction.add(.write(post.fields, to: post.space)).id
             transaction.federate(.nothing)
         } else {
-            new.notifies = database.offers(.groups)
-            if new.notifies, case .user(let user) = admin { new.publisher = user.account.id }
+            new.notifies = true
+            if case .user(let user) = admin { new.publisher = user.account.id }
         }
         transaction.add(
             .write(space: BlogSpaces.settings, new.tuple(ofPost: id), lease: duration.map { .lasting($0) } ?? .forever))
@@ -133,7 +132,6 @@ package struct AnnouncementService: BlogService {
 
     /// Operators have no account, so their posts have the name of the longest-standing admin. Only an owner's post would notify.
     private func author(for admin: Administrator) async throws -> AccountName? {
-        guard database.offers(.announcedPosts) else { return nil }
         let group = try await database.topicState(.everybody)
         if case .user(let user) = admin { return group.isOwner(user.account) ? user.name : nil }
         return try await database.readAll(Account.activeAdmins, from: BlogSpaces.accounts).compactMap(Account.init)

@@ -35,7 +35,6 @@ extension SiteService {
         let privacy = privacy.map { PostRules.plain(message: $0) }
         try site.check(privacy: privacy ?? "")
         let former = try await readSite()
-        if site.postLength != former.postLength { try database.require(.longPosts) }
         site.isAboutMarkdown = former.isAboutMarkdown || site.about != former.about
         site.areRulesMarkdown = former.areRulesMarkdown || site.rules != former.rules
         var steps: [Transaction.Step] = [
@@ -44,7 +43,6 @@ extension SiteService {
         ]
         if site.fields == former.fields, try await readPrivacy() == privacy ?? "" { steps = [] }
         if let privacy, try await readPrivacy() != privacy {
-            try database.require(.privacyText)
             steps.append(.takeIfAny(space: BlogSpaces.settings, .init(Site.privacyLayout.template())))
             if !privacy.isEmpty {
                 steps.append(.write(Site.privacyFields(text: .string(privacy)), to: BlogSpaces.settings))

@@ -15,9 +15,6 @@ package struct SiteService: BlogService {
         self.data = data
     }
 
-    /// Whether all servers are known to support a feature.
-    package func offers(_ feature: Feature) -> Bool { database.offers(feature) }
-
     /// Whom people can ask about a decision: the site's contact, or else its first admins.
     package var moderationContact: String { database.moderationContact }
 }

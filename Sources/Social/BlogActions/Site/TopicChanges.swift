@@ -25,7 +25,7 @@ struct TopicChanges {
         self.changes = opens ? [.isPrivate(false)] + changes.filter { $0 != .isPrivate(false) } : changes
         (self.topic, self.actor, self.database, self.group, self.opens) = (topic, actor, database, group, opens)
         steps = GroupSteps(group, spelling: topic)
-        isGroup = database.offers(.groups) && !opens && (group.isPrivate || changes.contains(.isPrivate(true)))
+        isGroup = !opens && (group.isPrivate || changes.contains(.isPrivate(true)))
         if opens, group.profile == nil {
             try actor.require(.admin)
             openingSteps = try await TopicOpening(database: database).steps(toOpen: group)
@@ -75,7 +75,7 @@ struct TopicChanges {
         case .reader(let name, true) where group.isMember(name):
             return isGroup ? steps.set(.joined, name, true) : []
         case .reader(let name, true):
-            let welcome = database.offers(.groups) ? GroupWelcome.steps(for: name, in: group.id, by: actor) : []
+            let welcome = GroupWelcome.steps(for: name, in: group.id, by: actor)
             guard isGroup else { return steps.set(TopicRight.reader, name, true) + welcome }
             return [steps.require(.left, name, false)] + steps.admit(name, withPosting: false) + welcome
         case .reader(let name, false):

@@ -14,7 +14,6 @@ extension FederationAdmin {
     /// - Parameter address: the relay's inbox, or its actor.
     package func subscribe(toRelay address: String, by user: SignedInUser) async throws {
         guard user.role == .admin else { throw BlogError.needs(.admin) }
-        try database.require(.relays)
         guard case .on(let site) = await federation.state(), let finder = federation.memory.finder else {
             throw BlogError(.invalid, "Turn federation on first.")
         }

@@ -58,10 +58,6 @@ extension FederationAdmin {
         change.publicComment = try change.publicComment.map { (text) throws(BlogError) in
             try RuleChange.plain(comment: text, isCut: false)
         }
-        // Servers of 0.2.0 could not change such a rule, and would publish its whole name.
-        if change.isObfuscated == true || change.publicComment?.isEmpty == false {
-            try database.require(.publicRuleDetails)
-        }
         let rule = try await write(change, for: host, by: administrator)
         if rule.rule.kind == .block, case .user = administrator {
             // The maintenance does this within a second anyway.
@@ -72,8 +68,7 @@ extension FederationAdmin {
 
     func rule(after change: RuleChange, to former: HostRule?, for host: String) -> HostRule {
         var rule = change.applied(to: former, for: host)
-        // Servers of 0.3.0 could not change a block that remembers a rule.
-        if database.offers(.replacedRules) { rule.remember(former) }
+        rule.remember(former)
         return rule
     }
 

@@ -90,7 +90,6 @@ extension FederationAdmin {
         let former = try await database.federationSetting(.linearizable)?.setting
         let (known, problems) = try await problems(former, at: address, among: servers)
         if let problem = problems.first { throw BlogError(.invalid, Self.sentence(for: problem)) }
-        if accountDomain != nil { try database.require(.accountDomains) }
         let whileOpen = try await AccessService(database: database).stepWhileNotClosed()
         let domain = try accountDomain.map { try Self.checked(accountDomain: $0, former) }
         for (space, policy) in FederationPolicies.all where try await admin.policy(of: space).policy != policy {
@@ -146,8 +145,6 @@ extension FederationAdmin {
         } else {
             problems.append(.noAddress)
         }
-        // Once federation was on, no such server can become a member.
-        if former == nil, !database.offers(.federation) { problems.append(.outdatedServer) }
         if former == nil, let space = try await spaceInUse() { problems.append(.spaceInUse(space)) }
         return (address ?? "", problems)
     }
@@ -196,7 +193,6 @@ extension FederationAdmin {
             Phrase(
                 "Other instances cannot find your users until \(domain) redirects /.well-known/webfinger, with its query, to \(address)."
             )
-        case .outdatedServer: Phrase("A server runs an earlier version. Upgrade all servers first.")
         case .spaceInUse(let space): Phrase("Programs already use the space “\(space)”. Empty it first.")
         case .copy:
             Phrase(

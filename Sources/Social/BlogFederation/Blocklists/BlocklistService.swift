@@ -22,7 +22,6 @@ package struct BlocklistService: BlogService {
     /// Subscribes to a list, or asks for a new download. A new list has no effect until `accept`.
     package func request(_ address: String, by administrator: Administrator) async throws {
         try administrator.require(.admin)
-        try database.require(.blocklists)
         guard try await database.federationSetting(.linearizable)?.setting.state == .on else {
             throw BlogError(.invalid, "Turn federation on first.")
         }

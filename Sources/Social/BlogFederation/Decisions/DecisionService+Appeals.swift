@@ -14,7 +14,6 @@ extension DecisionService {
     /// Appeals for a suspended person, who has no session.
     /// - Throws: `notAllowed` only if the password is wrong.
     package func appealSuspension(of name: AccountName, password: String, text: String) async throws {
-        try database.require(.decisions)
         let proof = try await moderation.sessions.checkPassword(password, of: name, evenIfSuspended: true)
         let name = proof.account.name
         guard proof.account.standing == .suspended else {

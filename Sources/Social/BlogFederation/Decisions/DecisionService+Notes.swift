@@ -13,8 +13,6 @@ extension DecisionService {
     }
 
     package func addNote(_ text: String, about name: AccountName, by staff: Administrator) async throws {
-        // An older server would leave the notes behind when it deletes the account.
-        try database.require(.decisions)
         let name = try await subject(name, of: staff).name
         let text = try ModerationText.checked(text, upTo: BlogLimits.moderatorNoteLength, isRequired: true)
         guard try await notes(about: name, for: staff).count < BlogLimits.moderatorNotes else {

@@ -66,8 +66,8 @@ package struct DecisionService: BlogService {
         let account = try await subject(name, of: staff)
         let decision = try await decision(measure, about: account, by: staff)
         var result = (account: account, ended: Revocation())
-        if account.remote != nil, measure.kind == .suspension || !database.offers(.decisions) {
-            let change = RuleChange(measure.kind == .suspension ? .block : .limit, comment: decision.text)
+        if account.remote != nil, measure.kind == .suspension {
+            let change = RuleChange(.block, comment: decision.text)
             try await federationAdmin.change(account.handle.text, change, by: staff)
         } else {
             result = try await impose(decision, on: account, by: staff, resolvingReports: resolvingReports)
@@ -102,9 +102,6 @@ package struct DecisionService: BlogService {
             throw BlogError(
                 .invalid, "Suspending a remote account ends its follows for good. Limit it for some days instead.")
         }
-        let isKnownToOlderServers =
-            (measure.kind == .suspension || isRemote) && measure.days == nil && measure.rules.isEmpty
-        if !isKnownToOlderServers { try database.require(.decisions) }
         var decision = Decision(measure.kind, about: account.name, by: staff.name)
         decision.rules = try await database.cite(rules: measure.rules)
         decision.reportedPosts = measure.reportedPosts
@@ -125,13 +122,10 @@ package struct DecisionService: BlogService {
     ) async throws -> (account: Account, ended: Revocation) {
         var (decision, account) = (decision, account)
         var transaction = try BlogTransaction(by: staff, atLeast: .moderator)
-        // An older server would lift a suspension without ending its decision.
-        if try database.supports(.decisions) {
-            let former = try await database.decisionsInForce(decision.kind, about: account.name)
-            if decision.kind == .limit { decision.since = former.map { $0.since ?? $0.id }.min() }
-            transaction.add(decision.written)
-            transaction.end(former, at: clock.now)
-        }
+        let former = try await database.decisionsInForce(decision.kind, about: account.name)
+        if decision.kind == .limit { decision.since = former.map { $0.since ?? $0.id }.min() }
+        transaction.add(decision.written)
+        transaction.end(former, at: clock.now)
         if decision.kind == .suspension { transaction.set(.suspended, of: &account) }
         let action = decision.kind == .suspension ? "suspend" : decision.kind == .limit ? "limit" : "warn"
         transaction.add(.auditEntry(action, staff.name, account.name, PostRules.plain(title: decision.text)))

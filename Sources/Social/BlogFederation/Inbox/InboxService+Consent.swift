@@ -29,7 +29,6 @@ extension InboxService {
         _ interaction: Interaction, _ uri: String, about post: KnownPost, by name: AccountName, request: String?,
         _ transaction: inout BlogTransaction
     ) async throws -> Bool {
-        try database.require(.remoteConsent)
         var isAllowed = isAllowed(interaction, uri, about: post.id, by: name)
         if isAllowed { isAllowed = try await hasRoom(toApprove: uri, by: post.author, &transaction) }
         let actions: [OutboxEntry.Action] =
@@ -99,8 +98,7 @@ extension InboxService {
             FactKind.quote.step(by: name, [.post: post, .quoted: .value(.id(quoted.id))])
         }
         if let quoted = quotedPost(in: note, by: name) { return [link(quoted)] }
-        // Older servers do not know the refusal, and would show the quoted post.
-        guard let quoted = note.quote.flatMap(federation.post(uri:)), database.offers(.remoteConsent),
+        guard let quoted = note.quote.flatMap(federation.post(uri:)),
             index.read({ $0.federatedPosts.isPublic(quoted.id) })
         else { return [] }
         return [Approval.step(toRefuse: post, of: quoted), link(quoted)]

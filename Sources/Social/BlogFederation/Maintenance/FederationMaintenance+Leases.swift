@@ -9,12 +9,9 @@ import TupleSpace
 extension FederationMaintenance {
     private static let leasesRemoved = LeasesRemoved.layout.fields()
 
-    /// While a server of an earlier release could write new leases, this is repeated once a day. An interrupted pass
-    /// begins again.
+    /// An interrupted pass begins again.
     func removeLeases() async throws {
         let (space, mark) = (FederationSpaces.hosts, Template(exactly: Self.leasesRemoved))
-        let lease =
-            database.offers(.hostsWithoutLeases) ? Timeout.forever : .milliseconds(FederationLimits.day)
         guard try await database.readAll(mark, from: space).isEmpty else {
             return
         }
@@ -31,7 +28,7 @@ extension FederationMaintenance {
         try await removeLeases(
             of: index.read(\.federation.actors.all).map { ($0.tuple, FederationSpaces.people) })
         try await database.commitUnlessChanged(
-            BlogTransaction([.absent(space: space, .init(mark)), .write(Self.leasesRemoved, to: space, lease: lease)]))
+            BlogTransaction([.absent(space: space, .init(mark)), .write(Self.leasesRemoved, to: space)]))
     }
 
     private func removeLeases(of tuples: [(TupleID, String)]) async throws {

@@ -37,7 +37,6 @@ package struct SpamService: BlogService {
         from version: Int? = nil, by administrator: Administrator, _ body: (inout SpamRules) throws -> Void
     ) async throws -> SpamRules {
         var transaction = try BlogTransaction(by: administrator, atLeast: .admin)
-        try database.require(.spamRules)
         let (space, stored) = (BlogSpaces.settings, try await storedRules())
         let old = stored.flatMap { SpamRules($0) } ?? SpamRules()
         var new = old

@@ -15,13 +15,7 @@ struct ChangeTracker {
     /// Notes a post that was just added to `posts` or removed from it. A remote post must be in `federation.posts` in both cases.
     func noteArrivalOrRemoval(of post: TupleID) {
         state.searchBacklog.note(post)
-        if state.federation.posts[post] == nil {
-            if state.posts[post] == nil {
-                state.localPosts.remove(post, at: state.clock.now)
-            } else {
-                state.localPosts.add(post)
-            }
-        }
+        if state.federation.posts[post] == nil { state.localPosts.set(post, isPresent: state.posts[post] != nil) }
         noteChange(of: post)
         // A remote post that quotes a local one stays for good.
         if state.ledger.isInUse, state.quotes[post] != nil { state.fanOut.schedule(.retentionOfQuotes(of: post)) }

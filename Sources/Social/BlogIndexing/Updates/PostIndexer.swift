@@ -232,7 +232,7 @@ struct PostIndexer {
     func add(plainPost id: TupleID, by person: PersonID, at topic: TopicID) {
         state.people.list(post: id, by: person, isPresent: true)
         state.publicPosts.set(id, isPresent: true)
-        state.localPosts.add(id)
+        state.localPosts.set(id, isPresent: true)
         state.posts[id] = PostHeader(author: person, topic: topic)
     }
 }

@@ -31,8 +31,6 @@ package struct PDFFiles: Sendable {
     func store(_ file: TemporaryFile, named name: String, description: String, as user: SignedInUser) async throws
         -> AttachedPicture
     {
-        // Older servers would serve the file to anybody who has a picture's key.
-        try pictures.database.require(.pdfAttachments)
         guard file.byteCount <= Self.byteLimit else { throw Self.tooLarge }
         try pictures.checkRoom(for: file.byteCount, of: user)
         var files = try await pictures.videoTurns.run { try await pictures.files(of: file.bytes(), nil) }

@@ -29,7 +29,6 @@ extension PictureService {
 
     /// Makes an emoji of a picture that an admin has just uploaded. The upload itself expires.
     package func addEmoji(_ code: String, picture: TupleID, by user: SignedInUser) async throws {
-        try database.require(.customEmoji)
         let code = code.trimmed.filter { $0 != ":" }
         guard CustomEmoji.isCode(code), code.count >= 2, !code.contains("-") else {
             throw BlogError(

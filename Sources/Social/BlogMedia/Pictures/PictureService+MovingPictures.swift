@@ -20,8 +20,7 @@ extension PictureService {
         while !Task.isCancelled {
             // Choose at random, so that two servers seldom take the same picture.
             let oldest = index.read { $0.media.oldestInTuples(Self.candidates + refused.count) }
-            guard let id = oldest.filter({ !refused.contains($0) }).randomElement(), await blobs.isOpen() else {
-                // While a server of 0.1.0 is left, it may write more of them, and nothing can move.
+            guard let id = oldest.filter({ !refused.contains($0) }).randomElement() else {
                 await Task.pause(for: .seconds(2))
                 continue
             }

@@ -7,8 +7,6 @@ import TupleSpace
 extension PictureService {
     /// Gives the site a picture that an admin has just uploaded. The upload itself expires.
     package func setSitePicture(_ kind: SitePicture.Kind, to upload: TupleID, by user: SignedInUser) async throws {
-        // Older servers have no route for the picture.
-        try database.require(.siteLook)
         guard let found = try await stored(upload), found.record.owner == user.name else { throw BlogError.noRecord }
         var record = found.record
         guard record.kind.isPicture else { throw BlogError(.videoOrSound) }

@@ -22,7 +22,7 @@ extension PictureService {
             return PictureLimits(bytes: PictureFile.byteLimit, pixels: ProcessedPicture.pixelLimit, formats: formats)
         }
         return PictureLimits(
-            bytes: await blobs.isOpen() ? PictureFile.byteLimit : PictureFile.tupleByteLimit,
+            bytes: PictureFile.byteLimit,
             pixels: PictureFile.pixelLimit,
             formats: formats)
     }
@@ -55,16 +55,14 @@ extension PictureService {
             if use == .post, PictureFile.isVideoOrSound(beginning: try file.bytes(upTo: 64)) {
                 return try await uploadVideo(file, description: description, as: user)
             }
-            let isOpen = await blobs.isOpen()
             // Limit the number of pictures in memory. A picture gives up its turn before it is stored, which may take long.
             let made = try await turns.run {
                 guard file.byteCount <= PictureFile.byteLimit else {
                     throw PictureError.tooManyBytes(limit: PictureFile.byteLimit)
                 }
-                let maximum = isOpen ? PictureFile.byteLimit : PictureFile.tupleByteLimit
-                return try await processor.process(file, PictureRequest(use, byteLimit: maximum))
+                return try await processor.process(file, PictureRequest(use, byteLimit: PictureFile.byteLimit))
             }
-            return try await keep(made, isOpen: isOpen, description: description, as: user)
+            return try await keep(made, description: description, as: user)
         } catch let error as VideoError {
             throw BlogError(video: error)
         } catch let failure as BlobFailure {
@@ -97,20 +95,18 @@ extension PictureService {
     }
 
     private func keep(
-        _ made: ProcessedPicture, isOpen: Bool, description: String, as user: SignedInUser
+        _ made: ProcessedPicture, description: String, as user: SignedInUser
     ) async throws -> AttachedPicture {
         var record = PictureRecord(
             owner: user.name, type: made.full.format.rawValue, description: description, width: made.full.width,
             height: made.full.height)
-        if isOpen {
-            try checkRoom(for: made.full.bytes.count + (made.small?.bytes.count ?? 0), of: user)
-            record.files = try await files(of: made.full.bytes, made)
-        }
-        return try await write(record, isOpen ? nil : .bytes(made.full.bytes), as: user)
+        try checkRoom(for: made.full.bytes.count + (made.small?.bytes.count ?? 0), of: user)
+        record.files = try await files(of: made.full.bytes, made)
+        return try await write(record, as: user)
     }
 
     /// Writes the tuple of an upload, which expires unless something shows it.
-    func write(_ record: PictureRecord, _ content: Value? = nil, lease: Timeout? = nil, as user: SignedInUser)
+    func write(_ record: PictureRecord, lease: Timeout? = nil, as user: SignedInUser)
         async throws -> AttachedPicture
     {
         // Make sure that the secret exists, because it signs the picture's address.
@@ -118,7 +114,7 @@ extension PictureService {
         // The server writes the tuple, because it has checked the bytes.
         var transaction = try BlogTransaction(for: user, atLeast: .user)
         let written = transaction.add(
-            .write(record.fields(content), to: BlogSpaces.media, lease: lease ?? .lasting(looseImageLifetime)))
+            .write(record.fields(), to: BlogSpaces.media, lease: lease ?? .lasting(looseImageLifetime)))
         return AttachedPicture(try await database.commit(transaction).id(of: written), record)
     }
 

@@ -91,7 +91,7 @@ package struct PreviewService: BlogService {
     /// Stores the small version of a picture.
     private func record(of file: [UInt8]) async throws -> PictureRecord? {
         // People's own pictures are more important.
-        guard await pictures.blobs.isOpen(), pictures.pictureRoom.map({ $0 > BlogLimits.pictureBytesForStaff }) ?? true
+        guard pictures.pictureRoom.map({ $0 > BlogLimits.pictureBytesForStaff }) ?? true
         else { return nil }
         // Make sure that the secret exists, because it signs the picture's address.
         _ = try await database.clusterSecret()

@@ -13,8 +13,8 @@ extension PictureService {
     /// How long an upload stays that needs a conversion, unless it is posted. It may wait behind others for hours.
     private static let pendingLease = Timeout.lasting(.days(1))
 
-    /// Whether this server has passed its trial conversion, and all servers can store video. Callers that can wait call `checkVideo` first.
-    package var takesVideo: Bool { videoCheck.allowsVideo && database.offers(.video) }
+    /// Whether this server has passed its trial conversion. Callers that can wait call `checkVideo` first.
+    package var takesVideo: Bool { videoCheck.allowsVideo }
 
     /// Waits for the trial conversion.
     /// - Returns: nil if this server converts all kinds of video.

@@ -18,7 +18,7 @@ package struct EventPlan: Hashable, Sendable {
     package var isCancelled = false
     /// When the event was last moved, or its cancellation undone. Reminders begin anew then.
     package private(set) var rescheduled: WallTime?
-    /// The rules of the zone that the offsets follow. Servers below `Feature.eventCorrections` must not meet it.
+    /// The rules of the zone that the offsets follow.
     package var edition: ZoneEdition?
     /// When a server last changed the offsets, to keep the local times.
     package private(set) var corrected: WallTime?

@@ -112,8 +112,6 @@ package enum FederationProblem: Equatable, Sendable {
     case notSecure(String)
     /// The servers have different public addresses, or another one than the site had when federation was turned on.
     case otherAddress(String, expected: String)
-    /// A server of an earlier version would accept posts without federating them.
-    case outdatedServer
     /// WebFinger at the account domain does not lead to the site's address. The servers still send and receive.
     case noRedirect(from: String, to: String)
     /// Programs already use this space.

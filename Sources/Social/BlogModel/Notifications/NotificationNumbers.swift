@@ -6,8 +6,7 @@ import TupleSpace
 /// taken, the notification gets the next free one, which is stored before any app sees it. Otherwise, it would change when the other notification is
 /// withdrawn.
 ///
-/// Servers of the first releases know only ids. To them, a number would be an id from long ago, and an app that asks for what came after it would get
-/// everything again. So apps get the ids as long as there is such a server. All later servers understand both, for ever.
+/// The first releases gave apps the ids themselves, so servers understand both, for ever.
 package struct NotificationNumbers: Sendable {
     package struct Entry: Equatable, Sendable {
         /// The notification's id.
@@ -22,12 +21,9 @@ package struct NotificationNumbers: Sendable {
 
     /// Sorted by id.
     let entries: [Entry]
-    /// Whether apps get the ids instead of the numbers.
-    package var areIDs = false
 
-    package init(entries: [Entry], areIDs: Bool = false) {
+    package init(entries: [Entry]) {
         self.entries = entries
-        self.areIDs = areIDs
     }
 
     /// Higher numbers are ids of notifications. Earlier releases gave these to apps.
@@ -48,7 +44,6 @@ package struct NotificationNumbers: Sendable {
 
     /// The number for an id. If there is no such notification any more, the number lies between those of its neighbours.
     package func number(of id: NotificationID) -> UInt64 {
-        if areIDs { return id.rawValue }
         let second = Self.second(of: id)
         let next = position(of: id)
         guard next < entries.count else { return max(second, entries.last?.number ?? 0) }

@@ -28,13 +28,9 @@ package final class BackupService: BlogService {
     private struct State {
         /// When the backup in progress began.
         var workingSince: WallTime?
-        /// Copies of the latest state in progress.
-        var copies = 0
         /// Results of this server's last backup: why earlier ones cannot be read, by their names.
         var damaged: [String: String] = [:]
         var restore = RestoreState.none
-        /// The last backup, as this server last read it.
-        var lastBackup: Backup?
         /// When to try again after a failure, and when to warn again.
         var (retriesAt, warnsAt): (WallTime, WallTime) = (.epoch, .epoch)
     }
@@ -49,8 +45,6 @@ package final class BackupService: BlogService {
     private static let longestBackup = TimeSpan.hours(6)
     /// How long people, and a server that stops, wait for the disk.
     private let timeout: Duration
-    /// More copies would only wait for the same disk.
-    private static let copiesAtOnce = 4
 
     /// Longer than the time after which the page asks again.
     private static let restartDelay = Duration.seconds(4)
@@ -72,26 +66,6 @@ package final class BackupService: BlogService {
     package func last() async throws -> Backup? {
         await watch?.check(within: .seconds(1))
         return try await site.lastBackup()
-    }
-
-    /// Copies the latest state beside the backups, so that a restore on another machine finds it.
-    func copyLatestState() async {
-        // A server that stops cannot read it any more, and uses the last one that it read. `look` logs other errors.
-        if let last = try? await site.lastBackup() { state.withLock { $0.lastBackup = last } }
-        let (isFirst, last) = state.withLock { state in
-            guard state.copies < Self.copiesAtOnce else { return (false, nil as Backup?) }
-            state.copies += 1
-            return (true, state.lastBackup)
-        }
-        guard let store, isFirst else { return }
-        let copy = Task { [self] in
-            defer { state.withLock { $0.copies -= 1 } }
-            await log.attempt(to: "copy the latest state to the backups") {
-                try await store.copyLatestState(beside: last)
-            }
-        }
-        // A server that stops calls this from a cancelled task, and must still wait for the copy.
-        _ = await Task { [timeout] in await copy.result(within: timeout) }.value
     }
 
     /// The backups in this server's place, the oldest first.
@@ -236,7 +210,6 @@ package final class BackupService: BlogService {
     /// Makes the nightly backup if it is time for one.
     func look(_ now: WallTime) async {
         guard store != nil else { return }
-        await copyLatestState()
         // After an error, the next look comes a minute later.
         await log.attempt(to: "start the nightly backup") {
             let (plan, last, lost) = try await (self.plan(), site.lastBackup(), site.lostBackup())

@@ -107,9 +107,6 @@ package protocol SiteBackups: Sendable {
     ///   - last: the last backup. Somebody may have made it by hand, in another folder of this machine.
     ///   - isFinal: whether this server stops, and so must not leave the work to another one.
     func copyLog(of history: SiteHistory, beside last: Backup, isFinal: Bool) async throws -> LogCopyState
-    /// Copies the latest state of the site beside the backups, if it has changed. Only a cluster with servers of earlier releases has one.
-    /// - Parameter last: the last backup. Somebody may have made it by hand, in another folder of this machine.
-    func copyLatestState(beside last: Backup?) async throws
     /// Prepares the data of a backup, which replaces this server's own data at its next start.
     func restore(_ name: String, to goal: RestoreGoal) async throws
     /// The end of each history that has backups here, the newest first.

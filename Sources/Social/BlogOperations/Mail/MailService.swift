@@ -65,8 +65,6 @@ package struct MailService: BlogService {
 
     /// Turns mail on, or changes its settings. Mails that wait are tried again at once.
     package func set(_ entered: MailSettings, by who: Administrator) async throws {
-        // An older server would keep the address of a deleted account, and refuse mailed links.
-        try database.require(.mail)
         var new = entered
         new.sender = new.sender.trimmed
         new.server.authority = new.server.authority.split(whereSeparator: \.isNewline).joined(separator: "\n").trimmed
@@ -77,7 +75,7 @@ package struct MailService: BlogService {
         let written = Transaction.Step.write(new.fields(try await database.mailSeal()), to: BlogSpaces.credentials)
         let marker = Transaction.Step.write(MailSettings.marker, to: BlogSpaces.settings)
         var steps = [written, marker, .auditEntry("mail", who.name, "", "on")]
-        if former == nil, database.offers(.newsMail) {
+        if former == nil {
             steps += [.remove(credential: NewsMailStart.layout.template()), NewsMailStart.written]
         }
         try await replaceSettings(by: who, steps)
@@ -180,7 +178,7 @@ package struct MailService: BlogService {
         var (sender, isBusy) = (sender, false)
         while await Task.pause(for: isBusy ? .zero : transport.interval), !Task.isCancelled {
             isBusy = false
-            guard isReady, index.isServing, database.offers(.newsMail) else { continue }
+            guard isReady, index.isServing else { continue }
             isBusy = await log.attempt(to: "mail news") { try await sender.work() } ?? false
         }
     }

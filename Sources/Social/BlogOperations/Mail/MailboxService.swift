@@ -47,8 +47,7 @@ package struct MailboxService: BlogService {
         try await commit([proof.step] + confirmations.steps(toConfirm: mailbox), by: .user(user))
     }
 
-    /// A server of an earlier release would approve an applicant without the address.
-    package var areOfferedAtSignUp: Bool { index.read { $0.settings.sendsMail } && database.offers(.newsMail) }
+    package var areOfferedAtSignUp: Bool { index.read { $0.settings.sendsMail } }
 
     /// Checks the address in a sign-up form, before the account is made.
     /// - Returns: nil if there is none.

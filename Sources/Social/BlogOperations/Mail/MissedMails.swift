@@ -63,10 +63,10 @@ package struct MissedMails: BlogService {
     /// Includes the news that got no mail of its own.
     private func missed(by name: AccountName) async throws -> [BlogNotification] {
         let daily = try await unread.all(of: .member(name), only: NotificationSelection(for: .dailyMail))
-        let (excess, isMailed) = (Set(try await queue.mailedNews(of: name).excess), database.offers(.newsMail))
-        if isMailed, excess.isEmpty { return daily }
+        let excess = Set(try await queue.mailedNews(of: name).excess)
+        if excess.isEmpty { return daily }
         let news = try await unread.all(of: .member(name), only: NotificationSelection(for: .mail))
         let counted = Set(daily.map(\.id))
-        return daily + news.filter { !counted.contains($0.id) && (!isMailed || excess.contains($0.id.tuple)) }
+        return daily + news.filter { !counted.contains($0.id) && excess.contains($0.id.tuple) }
     }
 }

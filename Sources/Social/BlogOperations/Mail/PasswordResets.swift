@@ -66,8 +66,7 @@ package struct PasswordResets: BlogService {
             let quota = try await queue.steps(toUse: .daily("password"), of: mailbox.name)
         else { return [] }
         let (code, name) = (Secret(prefix: ""), mailbox.name)
-        // A server of an earlier release would send the placeholder itself.
-        let placeholder = database.offers(.mailPlaceholders) ? Secret(prefix: "").text : nil
+        let placeholder = Secret(prefix: "").text
         let letter = Letter(
             subject: Phrase("Choose a new password"),
             paragraphs: [
@@ -75,7 +74,7 @@ package struct PasswordResets: BlogService {
                     "With this link you can choose a new password, once and within a day. If you did not ask for it, ignore this mail: your password stays as it is."
                 )
             ],
-            path: "/new-password?code=\(placeholder ?? code.text)", placeholder: placeholder)
+            path: "/new-password?code=\(placeholder)", placeholder: placeholder)
         let link: [Transaction.Step] = [
             .read(space: BlogSpaces.credentials, .init(Mailbox.template(of: name, address: mailbox.address))),
             PasswordLink.removal(mailedTo: name),

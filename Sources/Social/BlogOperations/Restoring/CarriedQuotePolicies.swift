@@ -9,15 +9,16 @@ struct CarriedQuotePolicies: BlogService {
     let database: BlogDatabase
     /// The tuples that are read for a list of all policies.
     var limits = (tuples: 10_000, bytes: 1 << 20)
+    /// The late policies that are listed for each member if there are more tuples.
+    var perMember = 5_000
 
-    /// - Parameter isLarge: whether the site has too many posts for a list of all policies.
-    func add(to rights: inout CarriedRights, isLarge: Bool, late: inout LateQuotePolicies) async throws {
-        if !isLarge, let all = try await all() {
+    func add(to rights: inout CarriedRights) async throws {
+        if let all = try await all() {
             for fields in all { rights.records.add(.init(space: BlogSpaces.relations, fields: fields)) }
             return
         }
         rights.hasOnlyLateQuotePolicies = true
-        late.update(from: index)
+        let late = LateQuotePolicies(in: index, perMember: perMember)
         rights.unlistedQuotePolicies = late.unlisted
         for name in late.unlisted.keys {
             log.leftOut.report(FactKind.quotePolicy.rawValue, of: name, from: .latestState)

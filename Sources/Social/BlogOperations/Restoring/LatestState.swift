@@ -7,7 +7,7 @@ import Sodium
 import TupleSpace
 
 /// The accounts, sessions, tokens and posts that a site has now. After a restore that goes back, it tells who had signed in, and what had been
-/// ended or deleted since. A restore makes it from the end of the copied log. Servers write it to a file only for servers before release 0.5.0.
+/// ended or deleted since. A restore makes it from the end of the copied log. Releases before 0.5.0 wrote it to a file, which a restore still reads.
 struct LatestState: Equatable, Sendable {
     struct Standing: Equatable, Sendable {
         var role: Account.Role

@@ -10,18 +10,11 @@ import TupleSpace
 extension RestoreService {
     func addBlocks(to latest: inout LatestState) async throws {
         var shares = CarriedShares(index)
-        let hasEnds = latest.rights?.knows(PersonalRecord.Kind.followOptions.shape) == true
-        let hasIDs = latest.follows != nil && database.offers(.sentIDs)
+        let hasIDs = latest.follows != nil
         for template in [
             FactKind.block.template(), FactKind.mute.template(), PersonalRecord.Kind.blockedHost.template(),
         ] {
             try await database.forEach(template, in: BlogSpaces.own) { stored in
-                // A mute for a limited time must not come back for good.
-                if !hasEnds, case .mute(let name, let other)? = Fact(stored.tuple.fields),
-                    index.read({ $0.personal.followOptions(of: name, about: other)?.mutedUntil != nil })
-                {
-                    return
-                }
                 let record = CarriedRights.Record(space: BlogSpaces.own, fields: stored.tuple.fields)
                 guard shares.admits(record) else { return }
                 latest.blocks.add(record)

@@ -31,11 +31,9 @@ extension RestoreService {
         }
     }
 
-    /// - Parameter isLarge: whether the site has too many posts to read all their quote policies.
-    func carriedRights(isLarge: Bool) async throws -> CarriedRights {
+    func carriedRights() async throws -> CarriedRights {
         var rights = CarriedRights()
-        // Release 0.3.0 could not read the state, and a server may still go back to it.
-        if database.offers(.kindsInLatestState) { rights.tags = CarriedRights.currentTags }
+        rights.tags = CarriedRights.currentTags
         rights.policies = try await policies()
         let programs = programRights(under: rights.policies)
         try await forEachGrant(programs, knownTo: rights) { id, _ in rights.grants.append(id) }
@@ -47,17 +45,13 @@ extension RestoreService {
         try await forEach(of: whole.filter { $0 != quotePolicies }) { _, record in
             if shares.admits(record) { rights.records.add(record) }
         }
-        if rights.tags != nil {
-            for kind in kinds(.updatedFromLatestState, knownTo: rights) {
-                var shares = CarriedShares(index)
-                try await forEach(of: [kind]) { id, record in
-                    if !record.isOversized, shares.admits(record) { rights.contents[id] = record }
-                }
+        for kind in kinds(.updatedFromLatestState, knownTo: rights) {
+            var shares = CarriedShares(index)
+            try await forEach(of: [kind]) { id, record in
+                if !record.isOversized, shares.admits(record) { rights.contents[id] = record }
             }
         }
-        var late = saved.quotePolicies.withLock { $0 }
-        try await CarriedQuotePolicies(database: database).add(to: &rights, isLarge: isLarge, late: &late)
-        saved.quotePolicies.withLock { $0 = late }
+        try await CarriedQuotePolicies(database: database).add(to: &rights)
         rights.federation = index.read { $0.federation.setting }
         rights.names = index.read { Set($0.accounts.all.map(\.name).filter { $0.text != $0.key }) }
         return rights

@@ -11,8 +11,6 @@ extension RestoreService {
     private static let blocklistKind = "blocklist"
 
     func safeguards() async throws -> [[Value]] {
-        // An earlier release could not read the state, and a server may still go back to one.
-        guard database.offers(.safeguardsInLatestState) else { return [] }
         let signUp = SignUpSetting.layout.fields(choice: .string(try await accounts.signUpRule().rawValue))
         let (spam, needsFactor) = index.read { ($0.settings.spam, $0.settings.factors.isRequired) }
         let settings = [signUp, spam?.rules.fields, needsFactor ? StaffFactorRule.requirement : nil].compactMap { $0 }

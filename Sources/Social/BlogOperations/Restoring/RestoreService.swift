@@ -28,7 +28,6 @@ package struct RestoreService: BlogService {
     /// Nil if this server did not begin with the data of another cluster.
     let restored: RestoredData?
     let note: RestoreNote?
-    let saved = SavedState()
     /// See `stage()`.
     let isOver = Latch()
 
@@ -115,12 +114,12 @@ package struct RestoreService: BlogService {
     )
         async throws -> [String: SecondFactors]
     {
-        var now = try await latestState(limit: nil)
+        var now = try await latestState()
         // A backup that is newer than the other state has nothing to learn from it.
         guard now.isOlder(than: latest, restoredAt: restored, clock) else { return [:] }
         try await AccessService(database: database).restore(latest.access)
         let newcomers = try await recreateAccounts(of: latest, beside: now, restoredAt: restored)
-        if !newcomers.isEmpty { now = try await latestState(limit: nil) }
+        if !newcomers.isEmpty { now = try await latestState() }
         let keys = accountKeys(existingAt: latest.time).union(newcomers.map(\.key))
         for entry in latest.leftOut { writer.noteHarmless(entry.kind, of: AccountName(entry.owner)) }
         var later = latest

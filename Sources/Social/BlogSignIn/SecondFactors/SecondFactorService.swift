@@ -166,8 +166,6 @@ package struct SecondFactorService: BlogService {
     }
 
     func checkAvailable() throws(BlogError) {
-        // An older server would accept the password alone.
-        try database.require(.secondFactors)
     }
 }
 

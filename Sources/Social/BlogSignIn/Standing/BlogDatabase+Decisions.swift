@@ -56,7 +56,7 @@ extension BlogDatabase {
             }
         }
         var refusal = BlogError(.notAllowed, withContact(parts))
-        refusal.canAppeal = offers(.decisions) && decision?.appeal == nil
+        refusal.canAppeal = decision?.appeal == nil
         return refusal
     }
 
@@ -105,7 +105,7 @@ extension BlogDatabase {
     package func steps(
         toTellOfDeleting post: Post, rules: [Int], by moderator: AccountName
     ) async throws -> [Transaction.Step] {
-        guard offers(.decisions), index.read({ $0.accounts[post.user.key]?.name == post.user }) else { return [] }
+        guard index.read({ $0.accounts[post.user.key]?.name == post.user }) else { return [] }
         var decision = Decision(.deletedPost, about: post.user, by: moderator)
         decision.rules = try await cite(rules: rules)
         decision.post = post.id
@@ -121,7 +121,7 @@ extension BlogDatabase {
 
     /// Gives a local author one notice for many deleted posts. The notice names no post.
     package func tellOfDeletingPosts(of author: AccountName, by user: SignedInUser) async throws {
-        guard offers(.decisions), !author.isRemote else { return }
+        guard !author.isRemote else { return }
         let notice = Decision(.deletedPost, about: author, by: user.name)
         try await commit(BlogTransaction(by: .user(user), atLeast: .moderator, [notice.written]))
     }

@@ -179,8 +179,6 @@ extension BlogDatabase {
     /// The steps that write the outbox entries for a transaction. There are none unless federation is on.
     func outboxSteps(for transaction: BlogTransaction) async throws(Failure) -> [Transaction.Step] {
         guard let action = transaction.action, action != .nothing, try await isFederated() else { return [] }
-        // Older servers cannot send pins. Other instances still find them in the user's collection.
-        if case .pin = action, !offers(.remotePins) { return [] }
         let isByServer = transaction.credential == .user(BlogSpaces.server)
         if isByServer, let step = action.serverEntryAboutAccount { return [step] }
         return index.read { OutboxSteps(state: $0).steps(for: action, by: transaction.user, isByServer: isByServer) }

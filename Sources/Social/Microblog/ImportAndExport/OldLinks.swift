@@ -52,7 +52,7 @@ package struct OldLinks: BlogService {
             steps.append(
                 .write(OldLink.fields(key: .string(user.name.key), oldID: old, post: new), to: BlogSpaces.settings))
         }
-        let size = database.offers(.longImportBatches) ? Limits.steps / 2 : Limits.fewSteps
+        let size = Limits.steps / 2
         for start in stride(from: 0, to: steps.count, by: size) {
             try await database.commit(BlogTransaction(for: user, Array(steps[start...].prefix(size))))
         }

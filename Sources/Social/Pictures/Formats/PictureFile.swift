@@ -1,8 +1,6 @@
 /// An image as somebody sent it. Its format and size are read from its own bytes, whatever its name says. This needs no library.
 package struct PictureFile: Equatable, Sendable {
     package static let byteLimit = ProcessedPicture.byteLimit
-    /// The limit while a server of 0.1.0 is a member. The image is then in a tuple, and all tuples are in every server's memory.
-    package static let tupleByteLimit = 1_000_000
     /// The largest image that browsers must show if no server makes it smaller.
     package static let pixelLimit = 16_777_216
 

@@ -60,11 +60,7 @@ struct AdminReportRoutes: APIArea {
             let resolved = try await moderation.allReports(isResolved: true, for: user)
             guard let former = resolved.first(where: { $0.id == id }) else { throw APIError.noRecord }
             try await moderation.reopen(report: id, by: user)
-            // While servers of 0.2.0 remain, the report has another id now.
-            let reports = try await moderation.allReports(isResolved: false, for: user)
-            let report =
-                reports.first { $0.id == id }
-                ?? reports.first { $0.name == former.name && $0.reporter == former.reporter } ?? former
+            let report = try await moderation.allReports(isResolved: false, for: user).first { $0.id == id } ?? former
             return try await show(report, call)
         }
     }

@@ -209,7 +209,7 @@ struct InstanceRoutes: APIArea {
             ],
             "statuses": [
                 "max_characters": .count(site.current.postLength),
-                "local_only": .bool(site.offers(.membersOnlyPosts)),
+                "local_only": true,
                 "supported_mime_types": ["text/plain", "text/markdown"],
                 "max_media_attachments": .count(BlogLimits.picturesPerPost),
                 "characters_reserved_per_url": .count(PostRules.linkLength),

@@ -93,9 +93,7 @@ package struct WebSessions: Sendable {
 
     /// A secret that only pages contain that were made for this session.
     package func formToken(_ user: SignedInUser) async throws -> String {
-        let secret = try await formSecret(user)
-        // Servers of earlier releases take only the plain secret.
-        return microblog.site.offers(.maskedFormSecrets) ? MaskedSecret.mask(secret) : secret
+        MaskedSecret.mask(try await formSecret(user))
     }
 
     private func formSecret(_ user: SignedInUser) async throws -> String {

@@ -16,6 +16,12 @@ struct ClusterWarning: Encodable, Sendable {
             )
             warnings.append(ClusterWarning(heading: say("The servers serve two sites"), text: text))
         }
+        if status.conditions.contains(.upgrading) {
+            let text = say(
+                "Upgraded servers show no posts until all servers are upgraded. Upgrade the others, and start any that is down."
+            )
+            warnings.append(ClusterWarning(heading: say("The upgrade is not finished"), text: text))
+        }
         if status.lostPictures > 0 {
             let count = say.number(Int(clamping: status.lostPictures))
             let text = say("Picture and video files that no server has: \(count). A backup may still have them.")

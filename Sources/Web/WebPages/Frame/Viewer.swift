@@ -21,8 +21,6 @@ package struct Viewer: Sendable {
     /// The default quote policy of the viewer's posts.
     package var quotePolicy = QuotePolicy.everybody
     package var postLength = Site.postLengths.lowerBound
-    /// Whether a server of an earlier release may receive the page's forms.
-    var isUpgrading = false
     /// Whether this site exchanges posts with other instances.
     package var isFederated = false
     /// Whether the viewer approves each follower. Then posts for followers also go to other instances.
@@ -60,8 +58,6 @@ struct UploadOptions: PagePart {
     var pictureTypes: String { pictures.pictureTypes }
     var pictureFormats: String { pictures.pictureFormats.names }
     var attachmentTypes: String { pictures.attachmentTypes }
-    /// Whether the later posts of a thread can have files.
-    var threadsTakeFiles: Bool { site.offers(.filesInThreads) }
 }
 
 extension Viewer {

@@ -27,7 +27,6 @@ package struct Viewers: PagePart {
             visibility: preferences.visibility, access: access.current,
             writtenLanguage: preferences.language ?? Self.browserLanguage(context),
             quotePolicy: preferences.quotePolicy, postLength: site.current.postLength,
-            isUpgrading: !site.offers(.richPosts),
             isFederated: isFederated,
             approvesFollowers: preferences.approvesFollowers, preferences: preferences, say: say,
             notice: try await flash.notice(context, for: user)

@@ -78,9 +78,8 @@ struct FormReaders: PagePart {
         return form
     }
 
-    /// A server of an earlier release would give such a post the default readers, so the options wait for the upgrade.
     private func groupOptions(of form: PostFormView, _ viewer: Viewer) -> [GroupOption] {
-        guard let user = viewer.user, form.canChooseGroup || form.hasGroups, site.offers(.groups) else {
+        guard let user = viewer.user, form.canChooseGroup || form.hasGroups else {
             return form.groups
         }
         let labels = groups.labels(postableBy: user).filter { $0.id != .everybody }

@@ -103,10 +103,6 @@ package struct PostFormView: Encodable, Sendable {
     var poll: PollFormView
     let attachmentTypes: String
     let takesVideo: Bool
-    /// An earlier release would ignore a thread's later posts and the time, so the form does not offer them.
-    let isUpgrading: Bool
-    /// The same holds for the files of a thread's later posts.
-    let partsTakeFiles: Bool
     let videoBytes = VideoLimits.bytes
     let videoLimit = "\(VideoLimits.bytes >> 20) MB"
     let attachmentLimit = BlogLimits.picturesPerPost
@@ -137,8 +133,6 @@ package struct PostFormView: Encodable, Sendable {
         attachmentTypes = types + ",application/pdf"
         pictureFormats = viewer.pictureFormats
         takesVideo = types != viewer.pictureTypes
-        isUpgrading = viewer.isUpgrading
-        partsTakeFiles = viewer.uploads?.threadsTakeFiles ?? false
         hasOpenFollowers = viewer.isFederated && viewer.user != nil && !viewer.approvesFollowers
         sendsDirectPosts = viewer.isFederated && viewer.user != nil
         messageLimit = viewer.postLength

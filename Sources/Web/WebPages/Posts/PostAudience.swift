@@ -60,7 +60,7 @@ struct PostAudience: Equatable, Sendable {
         let staysHere = staysHere || viewer.access == .closed
         let chosen = PostAudience(visibility, isMembersOnly: isMembersOnly || staysHere)
         var all: [PostAudience] = staysHere ? [] : [.init(.public)]
-        if chosen.isMembersOnly || viewer.hasAccounts && !viewer.isUpgrading {
+        if chosen.isMembersOnly || viewer.hasAccounts {
             all.append(.init(.public, isMembersOnly: true))
         }
         all = isPrivate ? [.init(.direct)] : all + [.init(.private), .init(.direct)]

@@ -61,7 +61,7 @@ struct StoredSecretTests {
             let result = try await blog.secrets.replace(byOperator: "a test")
             try await blog.database.catchUp(.linearizable)
             #expect(result == SecretReplacement(version: 2, endedLinks: 1))
-            #expect(blog.database.knownCurrentSecret != first && blog.database.knownSecret == first)
+            #expect(blog.database.knownCurrentSecret != first && blog.index.read(\.settings.secret) == first)
             await #expect(throws: BlogError.self) { try await blog.accounts.check(invitation: invitation) }
             await #expect(throws: BlogError.expiredTicket) {
                 try await blog.sessions.secondFactors.ticket(challenge, for: .challenge)

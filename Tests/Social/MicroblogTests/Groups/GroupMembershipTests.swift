@@ -113,20 +113,6 @@ struct GroupMembershipTests {
         }
     }
 
-    @Test("Groups wait until no older server is left")
-    func olderServers() async throws {
-        try await TestMicroblog.use {
-            $0.featureLevel = { 10 }
-        } _: { test in
-            let (blog, alice) = (test.microblog, try await test.signIn("alice"))
-            #expect(blog.groups.groups(of: alice).isEmpty)
-            await expectProblem(.notReady) {
-                _ = try await blog.groups.create(GroupSettings(title: "Tea"), by: .user(alice))
-            }
-            await expectProblem(.notReady) { _ = try await blog.posts.post(Draft(message: "!everybody"), as: alice) }
-        }
-    }
-
     @Test("A restore opens no group, brings nobody back, and keeps those who have joined")
     func restore() async throws {
         try await TestChoir.use(isOpen: true) { (choir) async throws in

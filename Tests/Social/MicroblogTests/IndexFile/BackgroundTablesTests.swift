@@ -66,7 +66,6 @@ struct BackgroundTablesTests {
             #expect(IndexedBlobs(index: index).summary(ofFolder: blob.folder) == BlobSummary(of: [blob]))
             #expect(index.write { $0.searchBacklog.mark == mark && $0.searchBacklog.take(9) == [gone] })
             #expect(index.read { $0.localPosts.newest(9).sorted() } == [stays])
-            #expect(index.read { $0.localPosts.newestRemoved(9, below: nil) } == [gone])
             await process.stop()
             #expect(!IndexedBlobs(index: index).isUnused(BlobID(of: [1])), "an index that has stopped proves nothing")
         }

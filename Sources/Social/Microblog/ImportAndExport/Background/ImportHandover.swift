@@ -23,17 +23,13 @@ struct ImportHandover: BlogService {
     ) async throws {
         let lists = imports.relationships.lists(of: user.name)
         let (now, restored) = (clock.now, index.read(\.lastRestore))
-        var refused = (rows + Self.failures(skipped)).map { row in
+        let all = (rows + Self.failures(skipped)).map { row in
             var row = row
             (row.added, row.restored) = (now, restored)
             if row.kind == .list { row.list = lists.first { $0.title == row.detail }?.id }
             return row
         }
-        var stored: [ImportRow] = []
-        if database.offers(.backgroundImports) {
-            (stored, refused) = try await imports.queue.add(
-                refused, retrying: retried, due: now + Self.patience, as: user)
-        }
+        let (stored, refused) = try await imports.queue.add(all, retrying: retried, due: now + Self.patience, as: user)
         result.waiting = await attempt(stored, session: nil, within: Self.patience, &result).count
         for row in await attempt(refused, session: user, within: Self.onlyChance, &result)
         where row.kind != .block || imports.subjects.handle(of: row) == nil {

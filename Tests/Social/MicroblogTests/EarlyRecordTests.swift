@@ -2,23 +2,13 @@
 @testable import IndexFixtures
 import Microblog
 @testable import MicroblogFixtures
-import Synchronization
 import TestIDs
 import Testing
 import TupleSpace
 import Waiting
 
-@Suite("With servers of the first releases in the cluster")
-struct UpgradeTests {
-    @Test("Secrets are not replaced at a lower or unknown feature level", arguments: [9, nil] as [UInt32?])
-    func secrets(level: UInt32?) async throws {
-        try await TestMicroblog.use { test in
-            let command = Microblog(store: test.store, settings: .init(featureLevel: { level }))
-            await expectProblem(.notReady) { _ = try await command.secrets.replace(byOperator: "olga") }
-            let replaced = try await test.microblog.secrets.replace(byOperator: "olga")
-            #expect(replaced.version == 2)
-        }
-    }
+@Suite("Records in the form of the first releases")
+struct EarlyRecordTests {
 
     @Test("Preferences that older servers do not know survive a change there")
     func preferences() async throws {
@@ -58,25 +48,4 @@ struct UpgradeTests {
         #expect(try entries()["message"] == nil)
     }
 
-    @Test("Apps know notifications by the ids that older servers know, and by small numbers when the last one is gone")
-    func notifications() async throws {
-        try await TestMicroblog.use { test in
-            let post = try await test.microblog.posts.post(
-                .init(message: "@carol hello"), as: try await test.signIn("bob"))
-            let level = Mutex<UInt32>(6)
-            let other = Microblog(store: test.store, settings: .init(featureLevel: { level.withLock { $0 } }))
-            try await test.following(other) {
-                let former = await other.notifications.numbers(of: "carol")
-                #expect(former.number(of: NotificationID(post)) == post.rawValue)
-                #expect(former.name(ofGroup: "ungrouped-\(post)") == "ungrouped-\(post)")
-                level.withLock { $0 = 7 }
-                let numbers = await other.notifications.numbers(of: "carol")
-                let number = numbers.number(of: NotificationID(post))
-                #expect(number <= NotificationNumbers.highest)
-                for known in [former, numbers] {
-                    #expect(known.id(of: number)?.tuple == post && known.id(of: post.rawValue)?.tuple == post)
-                }
-            }
-        }
-    }
 }
