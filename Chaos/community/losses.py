@@ -171,7 +171,10 @@ class Losses:
         self.check(time.time())
 
     def upgrade(self) -> None:
-        """Release 0.4.0 makes the only backup. The replay must pass the entry that raises the feature level."""
+        """Release 0.4.0 makes the only backup. The replay must pass the entry that raises the feature level.
+
+        Until then, upgraded servers refuse the members' changes, but must copy those that the old servers accept.
+        """
         level, backups = self.first.metric("server_feature_level"), set(self.backups.glob("*.snapshot"))
         self.members.change_each_kind()
         for server in self.cluster.servers:

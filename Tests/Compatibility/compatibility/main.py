@@ -166,7 +166,8 @@ def upgrade_check(path, old):
         yield from upgrade_on_disk.check(*programs, f"{folder}/on-disk")
         yield from upgrade_with_workers.check(*programs, f"{folder}/workers")
 
-    return Check(f"Servers of {old} are replaced one by one, and nothing is lost, doubled or refused", "rolling upgrade", check)
+    sentence = f"Servers of {old} are replaced one by one. Nothing is lost or doubled, and only a paused microblog refuses"
+    return Check(sentence, "rolling upgrade", check)
 
 
 def readers_check(path, old):

@@ -8,6 +8,12 @@ def release(program):
     return tuple(map(int, program.must("version").split()[1].split(".")))
 
 
+def steps(names, program, old):
+    """Each server to replace, with its next program. The last but one goes back once, which is the last chance for that."""
+    *first, last = names
+    return [*((name, program) for name in first), (first[-1], old), (first[-1], program), (last, program)]
+
+
 def prepare(cluster, name, program):
     """Returns when another server leads, and this one may stop."""
     flags = cluster.connection(operator=True)

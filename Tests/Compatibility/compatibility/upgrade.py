@@ -5,6 +5,9 @@ import json
 import threading
 from pathlib import Path
 
+from servers import PATIENCE
+
+from . import pause, replacement
 from .cluster import Cluster
 from .comparison import Difference, differences
 
@@ -17,8 +20,10 @@ READING = (
     ["cluster", "status", "--json"],
     ["cluster", "members"],
 )
-# A server must answer these as soon as it is ready, although an upgrade may rebuild its index and its search file.
+# Unless it pauses, a server must answer these as soon as it is ready, although an upgrade may rebuild its index and its search file.
 PAGES = ("/search?q=post", "/about")
+# All releases have these.
+OLD_PAGES = ("/", "/api/v1/timelines/public")
 PASSWORD = "a horse on the battery"
 
 
@@ -77,19 +82,41 @@ def make_account(cluster, old):
     return ["--token-file", token]
 
 
+def check_site(cluster, program, old):
+    """Yields a difference unless each server serves the site or pauses, as the mix of programs demands."""
+    upgraded = [name for name in cluster.names if cluster.servers[name].program is program]
+    paused = []
+    if pause.is_needed(old):
+        if upgraded == cluster.names:
+            pause.wait_for_end(cluster)
+        else:
+            paused = upgraded
+        result = program.run("admin", "user", "list", *cluster.connection(operator=True))
+        is_refused = result.returncode != 0 and pause.REASON in result.stderr
+        if not (is_refused if paused else result.returncode == 0):
+            end = f"exit code {result.returncode}: {result.stderr.strip()}"
+            yield Difference(f"an admin command with {upgraded} upgraded", pause.REASON if paused else "done", end)
+    for name in cluster.names:
+        if name in paused:
+            yield from pause.check_server(cluster, name)
+        else:
+            for path in PAGES if name in upgraded else OLD_PAGES:
+                yield from differences(200, cluster.ask("GET", path, server=name)[0], f"{path} at {name} with {upgraded} upgraded")
+
+
 def replace_servers(cluster, clients, program):
     """Replaces all servers while clients go on."""
     writing = threading.Thread(target=clients.write)
     writing.start()
     try:
         # The leader last.
-        for name in reversed(cluster.names):
+        for name, next_program in replacement.steps(cluster.names[::-1], program, clients.programs["old"]):
+            program.must("cluster", "may-stop", name, "--wait", str(PATIENCE), *cluster.connection())
             cluster.stop(name)
-            cluster.servers[name].program = program
+            cluster.servers[name].program = next_program
             cluster.start(name)
             cluster.wait(name)
-            for path in PAGES:
-                yield from differences(200, cluster.ask("GET", path, server=name)[0], f"{path} at the upgraded server {name}")
+            yield from check_site(cluster, program, clients.programs["old"])
             clients.read()
     finally:
         clients.is_over.set()

@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from servers import Failed, wait_until
 
-from . import old_posts, replacement
+from . import old_posts, pause, replacement
 from .cluster import Cluster
 from .comparison import Difference, differences
 from .upgrade import PASSWORD, make_account
@@ -16,8 +16,12 @@ OLD_POSTS = 500
 STATUSES = "/api/v1/statuses"
 
 
+class Paused(Failed):
+    """The server has refused a request because of the upgrade."""
+
+
 class Apps:
-    """A request may fail only at the server that is being replaced."""
+    """A request may fail only at the server that is being replaced. Servers in `paused` may refuse the microblog, but no tuples."""
 
     def __init__(self, cluster):
         self.cluster, self.headers = cluster, {}
@@ -27,32 +31,41 @@ class Apps:
         self.failures = []
         self.rounds = Counter()  # by server
         self.away = None
+        self.paused = set()
+        self.refused = set()  # texts
         self.is_over = threading.Event()
 
     def must(self, server, method, path, body=None):
         status, answer, _ = self.cluster.ask(method, path, body, self.headers, server)
         if status >= 300:
-            raise Failed(f"{method} {path}: {status} {answer}")
+            raise (Paused if pause.is_refusal(status, answer) else Failed)(f"{method} {path}: {status} {answer}")
         return answer
 
     def post(self, server, text):
-        post = self.must(server, "POST", STATUSES, {"status": text})
+        try:
+            post = self.must(server, "POST", STATUSES, {"status": text})
+        except Paused:
+            self.refused.add(text)
+            raise
         self.acknowledged[post["id"]] = post["content"]
 
     def use(self, server, old):
         """Posts, and reads and likes an old post, until it is over."""
         for number, post in enumerate(itertools.cycle(old)):
-            was_away = self.away == server
-            # The pause keeps refused connections from taking a core.
-            if self.is_over.wait(0.1 if was_away else 0):
+            was_away, was_paused = self.away == server, server in self.paused
+            # The wait keeps refusals from taking a core.
+            if self.is_over.wait(0.1 if was_away or was_paused else 0):
                 return
             try:
+                self.must(server, "POST", "/v1/spaces/jobs/tuples", {"tuple": [server, number]})
                 self.post(server, f"new {server} {number}")
                 shown = self.must(server, "POST", f"{STATUSES}/{post}/favourite")["content"]
                 self.failures += differences(self.acknowledged[post], shown, f"the old post {post} at {server}")
                 self.rounds[server] += 1
             except (Failed, OSError) as error:
-                if not was_away and self.away != server:
+                if isinstance(error, Paused) and (was_paused or server in self.paused):
+                    self.rounds[server] += 1
+                elif isinstance(error, Paused) or (not was_away and self.away != server):
                     self.failures.append(Difference(f"a request to {server}", "done", str(error)))
 
     def wait_for_rounds(self):
@@ -66,6 +79,8 @@ class Apps:
         lost = self.acknowledged.items() - shown
         yield from differences(0, len(lost), f"acknowledged posts that {server} lacks")
         yield from differences(0, len(shown) - len({text for _, text in shown}), f"posts that {server} has twice")
+        stored = {f"<p>{text}</p>" for text in self.refused} & {text for _, text in shown}
+        yield from differences(0, len(stored), f"refused posts that {server} has")
 
 
 def fill(cluster, apps):
@@ -79,11 +94,22 @@ def fill(cluster, apps):
     cluster.run()
 
 
-def replace(cluster, apps, name, program):
-    replacement.prepare(cluster, name, program)
-    apps.away = name
-    replacement.restart(cluster, name, program)
-    apps.away = None
+def replace_servers(cluster, apps, program, old):
+    for name, next_program in replacement.steps(cluster.names, program, old):
+        replacement.prepare(cluster, name, program)
+        apps.away = name
+        if next_program is program and pause.is_needed(old):
+            apps.paused.add(name)
+        replacement.restart(cluster, name, next_program)
+        if next_program is old:
+            apps.paused.discard(name)
+        apps.away = None
+        if apps.paused == set(cluster.names):
+            pause.wait_for_end(cluster)
+            apps.paused.clear()
+        apps.wait_for_rounds()
+        for paused in apps.paused:
+            yield from pause.check_server(cluster, paused)
 
 
 def check(program, old, folder):
@@ -103,9 +129,7 @@ def check(program, old, folder):
         loads = [pool.submit(apps.use, name, on_disk) for name in cluster.names]
         try:
             apps.wait_for_rounds()
-            for name in cluster.names:
-                replace(cluster, apps, name, program)
-                apps.wait_for_rounds()
+            yield from replace_servers(cluster, apps, program, old)
         finally:
             apps.is_over.set()
         for load in loads:
@@ -116,4 +140,5 @@ def check(program, old, folder):
             yield from differences(2, link.stat().st_nlink, f"links to the tuple file of {name}")
         yield from old_posts.check_use(cluster, cluster.names)
         yield from differences([], cluster.damage(), "what servers found damaged")
-        print(f"{OLD_POSTS} posts were on disk, and {len(apps.acknowledged) - OLD_POSTS} more were acknowledged during the upgrade")
+        added = len(apps.acknowledged) - OLD_POSTS
+        print(f"{OLD_POSTS} posts were on disk. The upgrade acknowledged {added} more, and paused servers refused {len(apps.refused)}")
