@@ -7,7 +7,6 @@ A slow removal of old snapshots holds each server in the dangerous moment. The f
 
 import json
 import re
-import shutil
 import subprocess
 import sys
 import time
@@ -15,10 +14,9 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from contents import install, libraries, output
-from debian_package import comes_along
-from earlier_releases import earlier_program
-from isolation import SCRATCH, run
+from contents import install
+from earlier_releases import earlier_program, make_earlier_package
+from isolation import SCRATCH
 from machines import Machine, expect, join_lines, require, start_machines
 from visitor import ADMIN, PASSWORD, Visitor
 
@@ -51,21 +49,7 @@ int unlink(const char *path) {
 SMALL = {"memory-mebibytes": 22, "segment-mebibytes": 1, "trailing-entries": 10}
 
 
-def make_old_package(package: Path, program: Path) -> None:
-    """The new package with the program, the libraries, the maintainer scripts and the units of 0.3.0."""
-    tree = SCRATCH / "tree"
-    run("dpkg-deb", "--raw-extract", package, tree)
-    install(program, tree / "usr/lib/starling/starling", 0o755)
-    for name, path in libraries(program).items():
-        if comes_along(name, path):
-            install(path, tree / "usr/lib/starling" / name)
-    git = ("git", "-c", f"safe.directory={Path.cwd()}")
-    for source, target in (("debian", "DEBIAN"), ("systemd", "lib/systemd/system")):
-        for name in output(*git, "ls-tree", "--name-only", f"{COMMIT}:packaging/{source}").split():
-            (tree / target / name).write_text(output(*git, "show", f"{COMMIT}:packaging/{source}/{name}"), encoding="utf-8")
-    run("sed", "-i", "s/^Version: .*/Version: 0.3.0/", tree / "DEBIAN/control")
-    run("dpkg-deb", "--build", "-Znone", tree, SCRATCH / "old.deb")
-    shutil.rmtree(tree)
+def make_slow_removal() -> None:
     subprocess.run(["clang", "-shared", "-fPIC", "-o", SCRATCH / "slow.so", "-xc", "-"], input=SLOW_REMOVAL, text=True, check=True)
 
 
@@ -236,7 +220,8 @@ def main() -> None:
         return
     new = Path(sys.argv[1])
     machines = start_machines(new, a=1, b=2, c=3)
-    make_old_package(new, program)
+    make_earlier_package(new, program, COMMIT)
+    make_slow_removal()
     for scene in scenes:
         if scene.__name__ in sys.argv[2:] or not sys.argv[2:]:
             scene(*machines)

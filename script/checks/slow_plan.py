@@ -119,6 +119,9 @@ def package_jobs() -> list[Job]:
         replace(check("upgrade", f"check_upgrade.py {DEB}", *machines), requires=(ROOT, released_program("8c4b1786"))),
         replace(check("failover/upgrade", f"check_failover.py {DEB} upgrade", *machines), requires=(ROOT, released_program("13764c83"))),
     ]
+    for commit in ("13764c83", "54ea7d5a"):
+        job = check(f"one-by-one/{commit}", f"check_one_by_one.py {DEB} {commit}", *machines)
+        jobs.append(replace(job, requires=(ROOT, released_program(commit))))
     for form in ("deb", "archive"):
         jobs.append(build(form, f"script/package {form} --program {PROGRAM}", *RELEASE, "build/libvips"))
     for suite in ("bookworm", "trixie"):
