@@ -148,7 +148,7 @@ struct HistoryImport {
     private static func steps(_ copy: Copy) -> [Transaction.Step] {
         let expected = Transaction.TemplateExpression(copy.mark.fields.map { .plain(.literal($0)) })
         let mark = Transaction.TupleExpression(copy.mark.fields.map { .value($0) })
-        let tuple = Transaction.TupleExpression(Post.plain(copy.tuple).fields.map { .value($0) })
+        let tuple = Transaction.TupleExpression(PostTuple.cleaned(copy.tuple).fields.map { .value($0) })
         let steps: [Transaction.Step] = [
             .absent(space: marks, expected), .write(space: marks, mark, lease: .forever),
         ]

@@ -14,8 +14,7 @@ struct PostText {
     var post: Post
     /// The content warning. It is shown instead of the message, unless the user asks for the message.
     var warning = ""
-    var visibility = Visibility.public
-    var isMembersOnly = false
+    var audience = Audience.public()
     var time: WallTime
     /// The group, if the post's topic is only its id.
     var group: JSON?
@@ -35,8 +34,8 @@ struct PostText {
         time =
             status.member("created_at").flatMap(WallTime.init(written:)) ?? WallTime(milliseconds: post.id.milliseconds)
         warning = status.member("spoiler_text") ?? ""
-        visibility = status.member("visibility").flatMap(Visibility.init) ?? .public
-        isMembersOnly = status["local_only"]?.isTrue == true
+        audience = Audience(status.member("visibility").flatMap(Visibility.init) ?? .public).keptOnSite(
+            if: status["local_only"]?.isTrue == true)
         if post.topic.isGroup { group = status["group"] }
     }
 
@@ -49,11 +48,12 @@ struct PostText {
     }
 
     func show(_ warnings: WarningOptions, indent: String = "") {
-        let audience =
-            (visibility == .public ? "" : "  \(visibility.rawValue)") + (isMembersOnly ? "  members only" : "")
+        let visibility = audience.visibility
+        let limits =
+            (visibility == .public ? "" : "  \(visibility.rawValue)") + (audience.isMembersOnly ? "  members only" : "")
         let place = group?.member("title").map { $0.isEmpty ? "a former group" : "the group \($0.harmless())" }
         let head = "\(Self.text(time))  \(post.user) in \(place ?? post.topic.text)  (\(post.id))"
-        Terminal.line(indent + head + (place == nil ? audience : ""))
+        Terminal.line(indent + head + (place == nil ? limits : ""))
         if !warning.isEmpty {
             show("Content warning: \(warning)\(warnings.open ? "" : " (--open shows the text)")", indent)
         }
@@ -72,7 +72,7 @@ struct PostText {
         let members: JSON = [
             "id": .string(post.id.description), "time": .string(Self.text(time)), "user": .name(post.user),
             "topic": .string(post.topic.text), "message": .string(post.message), "warning": .string(warning),
-            "visibility": .string(visibility.rawValue), "local_only": .bool(isMembersOnly),
+            "visibility": .string(audience.visibility.rawValue), "local_only": .bool(audience.isMembersOnly),
         ]
         return group.map { members.adding(["group": $0]) } ?? members
     }

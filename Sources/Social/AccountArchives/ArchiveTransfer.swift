@@ -16,8 +16,7 @@ extension ImportService {
             export = opened.export
             archive = opened
         }
-        if let visibility = upload.visibility { export.limit(to: visibility) }
-        if upload.isMembersOnly { export.limitToMembers() }
+        export.limit(to: upload.widest)
         var unread = upload.leftOut
         if let archive { unread.add(archive.leftOut) }
         var result = try await importData(export, from: archive, unread: unread, as: user, progress: progress)

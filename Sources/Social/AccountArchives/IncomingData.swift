@@ -19,9 +19,8 @@ package struct ImportedData: Sendable {
     package var leftOut = SkippedItems()
     /// The archive that is still to be read, or nil if there is none.
     var packed: PackedAccount?
-    /// The widest visibility that the imported posts may have.
-    var visibility: Visibility?
-    var isMembersOnly = false
+    /// The widest audience that the imported posts may have.
+    var widest = Audience.public()
 
     /// The choices for `limit(to:)`.
     package static let audiences: [String] = Visibility.allCases.map(\.rawValue) + ["members"]
@@ -29,8 +28,7 @@ package struct ImportedData: Sendable {
     /// - Returns: false if the name is none of `audiences`.
     @discardableResult
     package mutating func limit(to audience: String) -> Bool {
-        visibility = Visibility(rawValue: audience)
-        isMembersOnly = audience == "members"
+        widest = audience == "members" ? .members() : Audience(Visibility(rawValue: audience) ?? .public)
         return Self.audiences.contains(audience)
     }
 }

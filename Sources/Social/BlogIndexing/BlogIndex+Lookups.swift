@@ -45,8 +45,11 @@ extension BlogIndex.State {
 
     /// The details of a post as its author states them, such as its warning, images and poll.
     package func details(of id: TupleID) -> PostDetails? {
-        if let limited = limited[id] { return limited.details }
-        return posts[id].flatMap { marks.value(of: .details, by: $0.author, on: id) }.flatMap(facts.details)
+        limited[id]?.details ?? claimedDetails(of: id)
+    }
+
+    fileprivate func claimedDetails(of id: TupleID) -> PostDetails? {
+        posts[id].flatMap { marks.value(of: .details, by: $0.author, on: id) }.flatMap(facts.details)
     }
 
     /// The post's author; nil if there is no such post.
@@ -95,4 +98,13 @@ extension BlogIndex.State {
 
     /// Whether a moderator or a rule for an instance limits the account.
     package func isLimited(_ name: AccountName) -> Bool { moderation.isLimited(name) || federation.isLimited(name) }
+}
+
+extension Post {
+    /// Adds what a decoded post's tuple does not say: the details of a plain one, and whether its topic is private now.
+    package mutating func complete(in state: BlogIndex.State) {
+        if isPlain, let claimed = state.claimedDetails(of: id) { details = claimed }
+        let hashtags = state.topicRights.privateHashtags
+        if !hashtags.isEmpty, hashtags.contains(topic.key) { limitToTopic() }
+    }
 }

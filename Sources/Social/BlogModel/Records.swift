@@ -8,9 +8,9 @@ import TupleSpace
 package enum Records {
     /// Posts come first, so that a deletion removes them before anything else.
     private static let layouts: [RecordShape] = [
-        Post.layout.shape,
-        LimitedPost.layout.shape,
-        LimitedPost.deletedLayout.shape,
+        PostTuple.plainLayout.shape,
+        PostTuple.layout.shape,
+        DeletedPost.layout.shape,
         PictureRecord.layout.shape,
         PictureUse.shown.layout.shape,
         PictureUse.removed.layout.shape,

@@ -40,7 +40,7 @@ extension BlogDatabase {
             Self.mark, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable)
         guard let closed = found.tuple?.id else { throw BlogError(.notReady, "Try again in a moment.") }
         let older = Page(limit: 1_000, before: closed)
-        for template in [LimitedPost.template, LimitedPost.deletedTemplate] {
+        for template in [PostTuple.template, DeletedPost.template()] {
             while try await server.takeAll(template, from: BlogSpaces.limited, page: older).more {}
         }
     }

@@ -64,13 +64,13 @@ struct EventFormPages: PageArea {
         }
         var draft = Draft(message: context.origin.withLocalNames(entered.text, isMarkdown: false), topic: readers.topic)
         draft.quotePolicy = viewer.quotePolicy
-        draft.details.isMembersOnly = readers.areMembers
+        draft.choice = readers.areMembers ? .members() : .public()
         draft.details.language = viewer.writtenLanguage ?? viewer.say.code
         draft.details.question = .event(plan)
         do {
             let audience = try await posts.audience(of: draft, as: user)
             guard
-                readers.value == Readers.allMembers ? audience.kind == .members : audience.group?.topic == readers.topic
+                readers.value == Readers.allMembers ? audience.isForAllMembers : audience.group?.topic == readers.topic
             else {
                 entered.problems[.audience] = Phrase("The text names a group. Choose that group, or remove its name.")
                 return try await page(entered, of: nil, viewer, user)
@@ -108,8 +108,8 @@ struct EventFormPages: PageArea {
 
     private func changeableEvent(_ context: RequestContext, _ user: SignedInUser) async throws -> ShownEvent {
         let event = try await events.event(try context.postID(), for: user.reader)
-        if event.post.isKeptByGroup { throw BlogError.keptByGroup }
-        guard event.status.account.name == user.name || event.post.isInOwnedGroup else {
+        if event.post.readerState[.isKeptByGroup] { throw BlogError.keptByGroup }
+        guard event.status.account.name == user.name || event.post.readerState[.isInOwnedGroup] else {
             throw BlogError(.notAllowed, "Only the author and the group’s owners can do that.")
         }
         return event
@@ -153,7 +153,7 @@ struct EventFormPages: PageArea {
         static func value(of post: PostContent) -> String {
             guard !post.visibility.isClosed else { return "" }
             if let group = post.group { return value(ofTopic: group.id.topic) }
-            return post.isInPrivateTopic ? "" : post.details.isMembersOnly ? allMembers : "public"
+            return post.audience.privateTopic != nil ? "" : post.audience.isForAllMembers ? allMembers : "public"
         }
 
         static func value(ofTopic topic: String) -> String {
@@ -171,11 +171,11 @@ struct EventFormPages: PageArea {
                 value: Readers.value(ofTopic: group.id.topic), label: group.label.audience(say) + suffix,
                 topic: group.id.topic)
         }
-        all.append(Readers(value: Readers.allMembers, label: say(AudienceKind.members.label)))
+        all.append(Readers(value: Readers.allMembers, label: say(Audience.members().label)))
         if viewer.access != .closed {
             all.append(
                 Readers(
-                    value: "public", label: say(AudienceKind.public.label) + ": " + say("Anyone on the Internet"),
+                    value: "public", label: say(Audience.public().label) + ": " + say("Anyone on the Internet"),
                     areMembers: false))
         }
         return all

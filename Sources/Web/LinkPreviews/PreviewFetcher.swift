@@ -72,7 +72,7 @@ package final class PreviewFetcher: Sendable {
     /// The post that is new, or has a new text, if it may have a link.
     private static func post(in change: BlogChange) -> TupleID? {
         switch change {
-        case .posted(let post): post.limited != nil || MessagePart.mayHaveMore(post.message) ? post.id : nil
+        case .posted(let post): !post.isPlain || MessagePart.mayHaveMore(post.message) ? post.id : nil
         case .changed(let post): post.id
         default: nil
         }

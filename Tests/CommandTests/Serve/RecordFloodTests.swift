@@ -138,8 +138,8 @@ private struct FloodingMember {
         default:
             try #require(shape.space == BlogSpaces.posts, "members can write any number of \(shape)")
             let letter = "é" + String(repeating: "\u{301}", count: PostRules.messageBytes / 2 - 1)
-            try await expect([Post.tuple(user: "bob", topic: "tea", message: letter).fields], 200)
-            try await expect([Post.tuple(user: "bob", topic: "tea", message: letter + "x").fields], 403, "bytes")
+            try await expect([PostTuple.plain(user: "bob", topic: "tea", message: letter).fields], 200)
+            try await expect([PostTuple.plain(user: "bob", topic: "tea", message: letter + "x").fields], 403, "bytes")
         }
     }
 

@@ -75,7 +75,7 @@ struct AccountFileTests {
             export.posts.append(post)
             export.scheduled.append(post)
         }
-        export.limit(to: .private)
+        export.limit(to: .followers())
         let wanted: [Visibility] = [.private, .private, .private, .direct]
         #expect(export.posts.map(\.visibility) == wanted && export.scheduled.map(\.visibility) == wanted)
     }

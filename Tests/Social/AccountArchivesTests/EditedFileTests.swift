@@ -75,7 +75,7 @@ struct EditedFileTests {
         var export = AccountExport()
         export.site = "old.example"
         export.posts = [.init(time: .epoch, topic: "tea", message: "x")]
-        export.limitToMembers()
+        export.limit(to: .members())
         export.personal.lists = [.init(title: "Choir", people: ["bob"])]
         export.personal.filters = [.init(title: "x", places: [.home], words: [.init(text: "y", isWhole: true)])]
         export.personal.collections = [.init(name: "Bakers")]

@@ -62,7 +62,7 @@ struct FederationActionTests {
             let imported = try await site.blog.posts.post(draft, as: site.bob)
             #expect(try await site.outbox.publicPost(imported, isSent: true) == nil)
             #expect(try await site.outbox.publicPost(imported, isSent: false) != nil)
-            let raw = Post.tuple(user: "bob", topic: "tea", message: "raw")
+            let raw = PostTuple.plain(user: "bob", topic: "tea", message: "raw")
             _ = try await site.test.raw("bob").write(raw, to: BlogSpaces.posts, key: nil)
             #expect(try await site.takeEntries().isEmpty)
         }

@@ -29,7 +29,8 @@ struct FederationReadingTests {
             }
             #expect(site.blog.site.counts(now: site.blog.clock.now).posts == 0)
             let own = try await site.post("I see", answers: post)
-            #expect(try await site.outbox.publicPost(own, isSent: true)?.original.post.isParentGone == false)
+            #expect(
+                try await site.outbox.publicPost(own, isSent: true)?.original.post.readerState[.isParentGone] == false)
             var answer = try Site.note("well", id: "https://b.example/p/2")
             answer.inReplyTo = "\(Site.address)/posts/\(own)"
             let below = try await site.deliver(answer)
@@ -103,7 +104,7 @@ struct FederationReadingTests {
             #expect(try await site.blog.timelines.context(of: first, for: "bob").descendants.map(\.id) == [second])
             #expect(try await site.home(of: "alice") == [second, first])
             let post = try await site.blog.timelines.status(second, for: "alice").original.post
-            #expect(post.parent?.post == first && post.remote?.answers == nil && !post.isParentGone)
+            #expect(post.parent?.post == first && post.remote?.answers == nil && !post.readerState[.isParentGone])
         }
     }
 
@@ -134,7 +135,7 @@ struct FederationReadingTests {
                         try await site.blog.timelines.context(of: ids[0], for: "bob").descendants.map(\.id) == [ids[1]]
                     }
                 }
-                let stored = try await site.blog.database.readAll(LimitedPost.template, from: BlogSpaces.limited)
+                let stored = try await site.blog.database.readAll(PostTuple.template, from: BlogSpaces.limited)
                 #expect(stored.count == 40)
             }
         }

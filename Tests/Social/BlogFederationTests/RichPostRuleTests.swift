@@ -22,7 +22,7 @@ struct RichPostRuleTests {
             content.spans = [.init(.link, 0..<4, target: "https://b.example/trap")]
             details.remote = content
             details.language = "de"
-            let tuple = Post.tuple(user: "mallory", topic: "money", message: "bank")
+            let tuple = PostTuple.plain(user: "mallory", topic: "money", message: "bank")
             let id = try await test.raw("mallory").write(tuple, to: BlogSpaces.posts, key: nil).id
             let fact = Fact.details(by: "mallory", post: id, details)
             _ = try await test.raw("mallory").write(Tuple(fact.fields), to: fact.space, key: nil)

@@ -8,6 +8,6 @@ struct IndexFormatTests {
     /// which takes minutes on a large site. If that is intended, say so in the change log, and change this number.
     @Test("is the one that release 0.6.0 writes")
     func format() {
-        #expect(IndexStore.format == 0xbcde_773c_939f_4cc7)
+        #expect(IndexStore.format == 0xdc37_3c8a_3325_56f2)
     }
 }

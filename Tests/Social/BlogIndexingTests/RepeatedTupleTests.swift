@@ -53,7 +53,7 @@ struct RepeatedTupleTests {
         return [
             "\(marks) \(answers) \(kinds.map { state.marks.count($0, on: post) })",
             "\(quotes?.count ?? 0) \(quotes?.newest ?? 0) \(edits.count) \(claims?.edited ?? 0)",
-            String(describing: claims?.parent), String(describing: claims?.details),
+            String(describing: claims?.parent), String(describing: state.details(of: post)),
             String(describing: claims?.quoted), String(describing: claims?.quotePolicy),
         ]
     }

@@ -21,7 +21,7 @@ struct PostCodingTests {
         "keeps whatever topic a program wrote, and puts no such post in a group",
         arguments: ["", "general", "General", "e\u{301}", "!everybody", "!0123456789abcdef"])
     func topicOfProgram(topic: String) throws {
-        let tuple = Post.tuple(user: "ann", topic: topic, message: "Hello")
+        let tuple = PostTuple.plain(user: "ann", topic: topic, message: "Hello")
         let post = try #require(Post(StoredTuple(id: TupleID(1), tuple: tuple)))
         #expect(post.fields == tuple.fields)
         #expect(post.group == nil)

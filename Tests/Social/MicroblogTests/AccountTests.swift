@@ -162,10 +162,11 @@ struct AccountTests {
                 name: "bob", password: TestMicroblog.password, application: "a program"
             ).user
             let store = test.store.acting(as: .token(bob.session.digest))
-            _ = try await store.write(Post.tuple(user: "bob", topic: "t", message: "by token"), to: "blog", key: nil)
+            _ = try await store.write(
+                PostTuple.plain(user: "bob", topic: "t", message: "by token"), to: "blog", key: nil)
             try await test.microblog.sessions.signOut(bob)
             await #expect {
-                _ = try await store.write(Post.tuple(user: "bob", topic: "t", message: "x"), to: "blog", key: nil)
+                _ = try await store.write(PostTuple.plain(user: "bob", topic: "t", message: "x"), to: "blog", key: nil)
             } throws: {
                 ($0 as? Failure)?.code == .unknownToken
             }
@@ -218,7 +219,7 @@ struct AccountTests {
                 .user
             #expect(try await blog.accounts.setRole(.user, of: "CAROL", by: alice).ended.sessions == 1)
             await #expect {
-                let post = Post.tuple(user: "carol", topic: "t", message: "still an admin")
+                let post = PostTuple.plain(user: "carol", topic: "t", message: "still an admin")
                 _ = try await test.store.acting(as: .token(key.session.digest)).write(post, to: "blog", key: nil)
             } throws: {
                 ($0 as? Failure)?.code == .unknownToken

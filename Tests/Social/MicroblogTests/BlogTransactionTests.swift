@@ -54,6 +54,7 @@ struct BlogTransactionTests {
             draft.visibility = visibility
             let post = try await blog.posts.prepare(draft, as: bob).post
             let isPlain = visibility == .public
+            try await blog.database.openLimited()
             let checks: [Transaction.Step] = [
                 .read(space: BlogSpaces.accounts, .init(Account.template(of: bob.account, as: nil))),
                 .absent(space: BlogSpaces.topics, .init(Template.strings(TopicRight.restricted, "tea"))),

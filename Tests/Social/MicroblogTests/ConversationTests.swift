@@ -1,3 +1,4 @@
+@testable import IndexFixtures
 @testable import BlogIndexing
 @testable import Microblog
 @testable import MicroblogFixtures
@@ -163,7 +164,7 @@ struct ConversationTests {
     func rights() {
         let state = BlogIndex.State()
         var post = Post(id: TupleID(5 << 16), user: "bob", topic: "board", message: "hi")
-        post.limited = LimitedPost(tuple: post.id, visibility: .direct, audience: ["ann"])
+        post.store(in: post.id, for: .people(.init(["ann"])))
         state.postIndexer.add(post)
         #expect(state.conversations.unreadState(for: "ann").unread == 1)
         state.postIndexer.changeRights(

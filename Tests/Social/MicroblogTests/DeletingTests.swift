@@ -59,7 +59,9 @@ struct DeletingTests {
                 let status = try await blog.timelines.status(post, for: "carol")
                 let now = status.original.post
                 #expect(status.id == post && now.message == "look here" && now.details == former.details)
-                #expect(now.isFavourite && now.isBoosted && now.isBookmarked && now.replies == 1 && now.edited != nil)
+                #expect(
+                    now.readerState[.isFavourite] && now.readerState[.isBoosted] && now.readerState[.isBookmarked]
+                        && now.replies == 1 && now.edited != nil)
                 #expect(
                     try await blog.pictures.picture(now.details.attachments[0].id, key: nil, for: nil)?.isForAll == true
                 )

@@ -107,7 +107,7 @@ struct DemoSampleTests {
             draft.visibility = .private
             let id = try await blog.posts.post(draft, as: test.signIn("alice"))
             try await Microblog(store: test.store).database.openLimited()
-            #expect(try await blog.database.server.count(LimitedPost.template, in: BlogSpaces.limited).count == 1)
+            #expect(try await blog.database.server.count(PostTuple.template, in: BlogSpaces.limited).count == 1)
             #expect(try await blog.timelines.status(id, for: "alice").id == id)
         }
     }

@@ -68,7 +68,7 @@ struct FailureLogTests {
         let post = Post(id: TupleID(1), user: "bob", topic: "secret", message: "secret")
         log.record(Failure(.notAllowed, "only some may post in \(post.topic.text)"), failingTo: "post")
         log.record(BlogError(.invalid, "There is no account \(post.message)."), failingTo: "post")
-        log.record(PostService.PostHasChanged(post: post), failingTo: "post")
+        log.record(PostWriter.PostHasChanged(post: post), failingTo: "post")
         let causes = ["not-allowed", "There is no account {1}. (invalid)", "PostHasChanged"]
         #expect(lines.all == causes.map { "could not post: \($0)" })
     }

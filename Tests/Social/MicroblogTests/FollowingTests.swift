@@ -91,7 +91,7 @@ struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {
 @Suite("A server's index")
 struct FollowingTests {
     private static func post(_ message: String, _ store: any TupleStore) async throws -> WriteResult {
-        try await store.write(Post.tuple(user: "a", topic: "t", message: message), to: "blog", key: nil)
+        try await store.write(PostTuple.plain(user: "a", topic: "t", message: message), to: "blog", key: nil)
     }
 
     @Test("is loaded once, and gets the changes that were made during the load")
@@ -175,7 +175,7 @@ struct FollowingTests {
     @Test("is built only once the server has caught up with a leader", arguments: [Failure.Code.busy, .noLeader])
     func behind(trouble: Failure.Code) async throws {
         let store = InterruptingStore(InMemoryTupleStore())
-        _ = try await store.write(Post.tuple(user: "a", topic: "t", message: "one"), to: "blog", key: nil)
+        _ = try await store.write(PostTuple.plain(user: "a", topic: "t", message: "one"), to: "blog", key: nil)
         let blog = Microblog(store: store)
         store.counter.trouble.withLock { $0.code = trouble }
         let following = Task { await blog.run() }
@@ -198,7 +198,7 @@ struct FollowingTests {
         store.counter.trouble.withLock { $0.code = .noLeader }
         store.counter.isGone.withLock { $0 = true }
         // Ends the stream, and none begins.
-        _ = try await store.write(Post.tuple(user: "a", topic: "t", message: "one"), to: "blog", key: nil)
+        _ = try await store.write(PostTuple.plain(user: "a", topic: "t", message: "one"), to: "blog", key: nil)
         try await eventually("it hears nothing") { !blog.index.isServing }
         store.counter.isGone.withLock { $0 = false }
         try await eventually("it serves again") { blog.index.isServing }
@@ -242,15 +242,19 @@ struct FollowingTests {
         try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(at: directory) }
         let store = InterruptingStore(InMemoryTupleStore())
-        let post = try await store.write(Post.tuple(user: "a", topic: "t", message: "needle"), to: "blog", key: nil).id
+        let post = try await store.write(
+            PostTuple.plain(user: "a", topic: "t", message: "needle"), to: "blog", key: nil
+        ).id
         var settings = Microblog.Settings()
         settings.directory = directory.path
         for word in ["needle", "thread"] {
             if word == "thread" {
                 let edit = Fact.edit(by: "a", post: post, message: "needle", PostDetails())
                 _ = try await store.write(Tuple(edit.fields), to: edit.space, key: nil)
-                _ = try await store.replace(post, in: "blog", with: Post.tuple(user: "a", topic: "t", message: word))
-                _ = try await store.write(Post.tuple(user: "a", topic: "t", message: "later"), to: "blog", key: nil)
+                _ = try await store.replace(
+                    post, in: "blog", with: PostTuple.plain(user: "a", topic: "t", message: word))
+                _ = try await store.write(
+                    PostTuple.plain(user: "a", topic: "t", message: "later"), to: "blog", key: nil)
             }
             let blog = Microblog(store: store, settings: settings)
             let following = Task { await blog.run() }
@@ -269,7 +273,7 @@ struct FollowingTests {
         try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(at: directory) }
         let store = InMemoryTupleStore()
-        _ = try await store.write(Post.tuple(user: "a", topic: "t", message: "needle"), to: "blog", key: nil)
+        _ = try await store.write(PostTuple.plain(user: "a", topic: "t", message: "needle"), to: "blog", key: nil)
         var settings = Microblog.Settings()
         settings.directory = directory.path
         for isDamaged in [false, true] {

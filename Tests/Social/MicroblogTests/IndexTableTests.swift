@@ -54,12 +54,13 @@ struct IndexTableTests {
         details.warning = "spiders"
         for (number, visibility) in zip(TupleID(1)..., Visibility.allCases) {
             var post = Post(id: number, user: "ann", topic: "Tea", message: "hi")
-            post.limited = LimitedPost(tuple: number + 50, visibility: visibility, audience: ["bob"])
-            if number.rawValue.isMultiple(of: 2) { post.limited?.details = details }
+            post.store(in: number + 50, for: Audience(visibility, people: ["bob"]))
+            if !visibility.isClosed { post.addressed = ["bob"] }
+            if number.rawValue.isMultiple(of: 2) { post.details = details }
             state.postIndexer.add(post)
             let known = state.limited[number]
             #expect(known?.tuple == number + 50 && known?.visibility == visibility && known?.audience == ["bob"])
-            #expect(known?.topic == "tea" && known?.details == post.limited?.details && known?.isBackfilled == false)
+            #expect(known?.topic == "tea" && known?.details == post.details && known?.isBackfilled == false)
         }
         #expect(state.limited.open(inTopic: "tea") == [1, 2] && state.limited.open(inTopic: "coffee").isEmpty)
         #expect(state.limited.remove(2)?.details == details && state.limited[2] == nil)
@@ -138,7 +139,7 @@ struct LongListShareTests {
                 let (author, other): (AccountName, AccountName) =
                     number.rawValue.isMultiple(of: 2) ? ("ann", "bob") : ("bob", "ann")
                 var post = Post(id: number << 16, user: author, topic: "general", message: "hi")
-                post.limited = LimitedPost(tuple: post.id, visibility: .direct, audience: [other])
+                post.store(in: post.id, for: .people(.init([other])))
                 state.postIndexer.add(post)
                 guard number > 1 else { continue }
                 let reply = Fact.reply(by: author, post: number << 16, to: (number - 1) << 16, author: other)

@@ -90,7 +90,7 @@ struct LeavingTests {
             #expect(blog.accounts.account(named: "dora") == nil && blog.accounts.account(id) == nil)
             #expect(blog.index.read { $0.person("bob")?.following.isEmpty } == true)
             let status = try await blog.timelines.status(answer, for: nil)
-            #expect(status.original.post.isParentGone && status.original.post.parent?.post == post)
+            #expect(status.original.post.readerState[.isParentGone] && status.original.post.parent?.post == post)
             await expectProblem(.conflict) {
                 _ = try await blog.accounts.create(name: "Dora", password: TestMicroblog.password, role: .user, by: "")
             }

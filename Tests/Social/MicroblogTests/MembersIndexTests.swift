@@ -7,7 +7,7 @@ import TupleSpace
 struct MembersIndexTests {
     private func draft(answering parent: TupleID? = nil) -> Draft {
         var draft = Draft(message: "gooseberry", inReplyTo: parent)
-        draft.details.isMembersOnly = true
+        draft.choice = draft.choice.keptOnSite()
         return draft
     }
 

@@ -145,7 +145,7 @@ struct NotificationTests {
             #expect(!blog.notifications.hasOwnView(of: answer, "carol"))
             try await blog.relationships.relate("bob", .block, true, as: try await test.signIn("carol"))
             #expect(blog.notifications.hasOwnView(of: answer, "carol"))
-            #expect(try await blog.timelines.status(answer, for: "carol").original.post.isParentGone)
+            #expect(try await blog.timelines.status(answer, for: "carol").original.post.readerState[.isParentGone])
         }
     }
 

@@ -44,11 +44,11 @@ struct PlainInputTests {
     func blog() async throws {
         let store = InMemoryTupleStore()
         let blog = PostStore(store: store)
-        _ = try await store.write(Post.tuple(user: "ann", topic: "#tea", message: "a\r\n0"), to: "blog", key: nil)
+        _ = try await store.write(PostTuple.plain(user: "ann", topic: "#tea", message: "a\r\n0"), to: "blog", key: nil)
         for number in 1...6 {
             _ = try await blog.post(user: "@ann", topic: "#tea", message: "a\r\n\(number)")
             if number % 2 == 0 {
-                let raw = Post.tuple(user: "bob", topic: "#tea", message: "raw \(number)")
+                let raw = PostTuple.plain(user: "bob", topic: "#tea", message: "raw \(number)")
                 _ = try await store.write(raw, to: "blog", key: nil)
             }
         }
@@ -76,7 +76,7 @@ struct PlainInputTests {
                 #expect(try await blog.timeline(.user(name)) == .user("alice"), "\(name)")
                 #expect(test.microblog.timelines.timeline(.user(name), for: nil) == .user("alice"), "\(name)")
             }
-            let old = Post.tuple(user: "ALICE", topic: "t", message: "before there were accounts")
+            let old = PostTuple.plain(user: "ALICE", topic: "t", message: "before there were accounts")
             _ = try await test.store.acting(as: .operator).write(old, to: "blog", key: nil)
             try await eventually("the index has heard") { test.microblog.accounts.counts(of: "ALICE").posts == 1 }
             #expect(try await blog.timeline(.user("ALICE")) == .user("ALICE"))
@@ -140,9 +140,9 @@ struct PlainInputTests {
 
     @Test("keeps its other fields when it is imported")
     func imported() {
-        let post = Post.tuple(user: "@ann", topic: "#tea", message: "a\r\nb")
-        #expect(Post.plain(post) == Post.tuple(user: "@ann", topic: "#tea", message: "a\nb"))
+        let post = PostTuple.plain(user: "@ann", topic: "#tea", message: "a\r\nb")
+        #expect(PostTuple.cleaned(post) == PostTuple.plain(user: "@ann", topic: "#tea", message: "a\nb"))
         let other = Tuple([.string("a\r\n"), .int(1)])
-        #expect(Post.plain(other) == other)
+        #expect(PostTuple.cleaned(other) == other)
     }
 }

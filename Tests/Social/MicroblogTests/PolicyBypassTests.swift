@@ -108,7 +108,7 @@ struct PolicyBypassTests {
             let bob = try await test.signIn("bob")
             let id = try await test.microblog.posts.post(.init(message: "mine"), as: bob)
             let mallory = test.raw("mallory")
-            let forged = Post.tuple(user: "bob", topic: "t", message: "I resign")
+            let forged = PostTuple.plain(user: "bob", topic: "t", message: "I resign")
             await expectRefused("a post") { _ = try await mallory.write(forged, to: "blog", key: nil) }
             await expectRefused("by a transaction") {
                 _ = try await mallory.run(
@@ -166,7 +166,7 @@ struct PolicyBypassTests {
             }
             await expectRefused("raw") {
                 _ = try await test.raw("carol").write(
-                    Post.tuple(user: "carol", topic: "board", message: "x"), to: "blog", key: nil)
+                    PostTuple.plain(user: "carol", topic: "board", message: "x"), to: "blog", key: nil)
             }
 
             #expect(try await blog.timelines.status(news, for: nil).original.post.message == "extra")
@@ -287,7 +287,7 @@ struct PolicyBypassTests {
             for round in 0..<20 {
                 let words = (0..<100).map { "#w\(round)x\($0)" }.joined(separator: " ")
                 let post = try await mallory.write(
-                    Post.tuple(user: "mallory", topic: "t\(round)", message: words), to: "blog", key: nil)
+                    PostTuple.plain(user: "mallory", topic: "t\(round)", message: words), to: "blog", key: nil)
                 _ = try await mallory.take(post.id, from: "blog")
                 for fields in [
                     [.string("follow"), .string("mallory"), .string("nobody\(round)")],
@@ -301,7 +301,8 @@ struct PolicyBypassTests {
             // This tuple reaches the index after all the others.
             let mark = try await mallory.write(
                 Tuple([.string("follow"), .string("mallory"), .string("bob")]), to: "relations", key: nil)
-            _ = try await mallory.write(Post.tuple(user: "mallory", topic: "end", message: "x"), to: "blog", key: nil)
+            _ = try await mallory.write(
+                PostTuple.plain(user: "mallory", topic: "end", message: "x"), to: "blog", key: nil)
             try await eventually("the index has seen it all") {
                 blog.index.read { $0.facts[mark.id] != nil && $0.topics["end"] != nil }
             }
@@ -319,7 +320,7 @@ struct PolicyBypassTests {
             let old = try await blog.posts.post(.init(message: "old"), as: try await test.signIn("bob"))
             let mallory = test.raw("mallory")
             let new = try await mallory.write(
-                Post.tuple(user: "mallory", topic: "t", message: "x"), to: "blog", key: nil)
+                PostTuple.plain(user: "mallory", topic: "t", message: "x"), to: "blog", key: nil)
             try await eventually("it is there") { blog.accounts.counts(of: "mallory").posts == 1 }
             _ = try await mallory.replace(new.id, in: "blog", with: Tuple([.string("mallory"), .int(0)]))
             try await eventually("it has gone") {
@@ -393,7 +394,7 @@ struct PolicyBypassTests {
             #expect(try await blog.site.topicsForSome() == ["board"])
 
             // A post that was written before the topic was private, or by an operator.
-            let old = Post.tuple(user: "bob", topic: "Board", message: "bonuses")
+            let old = PostTuple.plain(user: "bob", topic: "Board", message: "bonuses")
             let id = try await test.store.acting(as: .operator).write(old, to: "blog", key: nil).id
             try await eventually("the index has heard") { blog.index.read { $0.posts[id] != nil } }
             for reader in [nil, "mallory"] as [AccountName?] {

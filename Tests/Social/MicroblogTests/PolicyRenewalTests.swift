@@ -20,9 +20,9 @@ struct PolicyRenewalTests {
             for topic in ["Vorst\u{E4}nde", "VORSTA\u{308}NDE"] {
                 await #expect(throws: Failure.self, "\(topic)") {
                     _ = try await test.raw("mallory").write(
-                        Post.tuple(user: "mallory", topic: topic, message: "x"), to: "blog", key: nil)
+                        PostTuple.plain(user: "mallory", topic: topic, message: "x"), to: "blog", key: nil)
                 }
-                let secret = Post.tuple(user: "alice", topic: topic, message: "secret")
+                let secret = PostTuple.plain(user: "alice", topic: topic, message: "secret")
                 _ = try await test.store.acting(as: .operator).write(secret, to: "blog", key: nil)
             }
             #expect(try await test.raw("mallory").count(Timeline.everyone.template, in: "blog").count == 0)
@@ -51,7 +51,8 @@ struct PolicyRenewalTests {
             return try await policy(BlogSpaces.limited, test) == BlogPolicies.limited
         }
         #expect(try await policy("audit", test) == own)
-        _ = try await `operator`.write(Post.tuple(user: "alice", topic: "board", message: "x"), to: "blog", key: nil)
+        _ = try await `operator`.write(
+            PostTuple.plain(user: "alice", topic: "board", message: "x"), to: "blog", key: nil)
         #expect(try await test.raw(nil).count(Timeline.everyone.template, in: "blog").count == 0)
     }
 }

@@ -244,7 +244,7 @@ struct ReportedPostTests {
     func size() async throws {
         try await TestMicroblog.use { test in
             let long = String(repeating: "x", count: 500_000)
-            let tuple = Post.tuple(user: "bob", topic: long, message: "hi")
+            let tuple = PostTuple.plain(user: "bob", topic: long, message: "hi")
             let written = try await test.raw("bob").write(tuple, to: BlogSpaces.posts, key: nil)
             try await report(written.id, by: "carol", test)
             let copy = try await test.raw(BlogSpaces.server).readAll(

@@ -24,7 +24,7 @@ struct ResponseLimitTests {
 
     private func post(_ message: String, by name: String = "bob", _ test: TestMicroblog) async throws -> TupleID {
         try await plant(
-            Post.tuple(user: name, topic: "tea", message: message).fields, as: name, in: BlogSpaces.posts, test)
+            PostTuple.plain(user: name, topic: "tea", message: message).fields, as: name, in: BlogSpaces.posts, test)
     }
 
     /// Its estimated size is a megabyte.

@@ -56,7 +56,7 @@ struct SearchFileTests {
         }
 
         func post(_ message: String) async throws -> TupleID {
-            try await store.write(Post.tuple(user: "a", topic: "t", message: message), to: "blog", key: nil).id
+            try await store.write(PostTuple.plain(user: "a", topic: "t", message: message), to: "blog", key: nil).id
         }
 
         func hasOnDisk(_ text: String) throws -> Bool {
@@ -332,7 +332,7 @@ struct SearchFileTests {
             _ = try await machine.store.take(deleted, from: "blog")
             _ = try await machine.store.take(warning, from: fact.space)
             _ = try await machine.store.replace(
-                replaced, in: "blog", with: Post.tuple(user: "a", topic: "t", message: "new"))
+                replaced, in: "blog", with: PostTuple.plain(user: "a", topic: "t", message: "new"))
             try await machine.run(kept: missesEvents ? nil : index) { words in
                 try await waitUntil(words, finds: "xylophone OR quagmire OR jackdaw", in: [])
                 try await waitUntil(words, finds: "new OR needle", in: [replaced, warned])

@@ -59,7 +59,7 @@ struct SearchTests {
     func zero() async throws {
         try await TestMicroblog.use { test in
             let id = try await test.store.acting(as: .user("eve")).write(
-                Post.tuple(user: "eve", topic: "tea", message: "one\u{0} two"), to: "blog", key: nil
+                PostTuple.plain(user: "eve", topic: "tea", message: "one\u{0} two"), to: "blog", key: nil
             ).id
             try await expect("two", [id], in: test.microblog)
             let details = PostDetails([.init(key: "language", value: .string("pt"))])

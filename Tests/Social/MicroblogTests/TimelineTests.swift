@@ -26,7 +26,7 @@ struct TimelineTests {
             try await blog.posts.mark(other, .boost, true, as: bob)
             // A raw tuple, with the hashtag in its text.
             _ = try await test.raw("mallory").write(
-                Post.tuple(user: "mallory", topic: "x", message: "raw #TEA"), to: "blog", key: nil)
+                PostTuple.plain(user: "mallory", topic: "x", message: "raw #TEA"), to: "blog", key: nil)
             let expected = ["raw #TEA", "by carol", "carol has #tea", "by bob", "by me"]
             try await eventually("the raw post is indexed") {
                 try await messages(blog.timelines.statuses(.home, StatusPage(), for: "alice")) == expected
@@ -44,7 +44,7 @@ struct TimelineTests {
                     "raw #TEA", "carol has #tea", "by me",
                 ])
             // Only conversations are shown as muted.
-            #expect(try await !blog.timelines.status(first, for: "alice").original.post.isMuted)
+            #expect(try await !blog.timelines.status(first, for: "alice").original.post.readerState[.isMuted])
         }
     }
 
@@ -138,7 +138,9 @@ struct TimelineTests {
                 }
             }
             let post = try await blog.timelines.status(id, for: "carol").original.post
-            #expect((post.favourites, post.boosts) == (1, 1) && post.isFavourite && post.isBoosted && post.isBookmarked)
+            #expect(
+                (post.favourites, post.boosts) == (1, 1) && post.readerState[.isFavourite]
+                    && post.readerState[.isBoosted] && post.readerState[.isBookmarked])
             #expect(
                 try await blog.notifications.notifications(of: bob, StatusPage()).map(\.notification.kind) == [
                     .boost, .favourite,
@@ -148,8 +150,9 @@ struct TimelineTests {
             }
             let after = try await blog.timelines.status(id, for: "carol").original.post
             #expect(
-                (after.favourites, after.boosts) == (0, 0) && !after.isFavourite && !after.isBoosted
-                    && !after.isBookmarked)
+                (after.favourites, after.boosts) == (0, 0) && !after.readerState[.isFavourite]
+                    && !after.readerState[.isBoosted]
+                    && !after.readerState[.isBookmarked])
         }
     }
 

@@ -122,7 +122,7 @@ struct VisibilityTests {
             try await blog.site.change("board", .isPrivate(true), by: "a test")
             try await expect(1)
             let written = try await test.raw("bob").write(
-                Post.tuple(user: "bob", topic: "board", message: "from a program"), to: "blog", key: nil)
+                PostTuple.plain(user: "bob", topic: "board", message: "from a program"), to: "blog", key: nil)
             try await blog.posts.delete(posts[1], as: bob)
             try await expect(1)
             try await blog.posts.delete(written.id, as: bob)
@@ -227,8 +227,8 @@ struct VisibilityTests {
             let (blog, carol) = (scene.blog, try await scene.test.signIn("carol"))
             let direct = try #require(scene.posts[.direct])
             let answer = try await blog.posts.post(.init(message: "in public", inReplyTo: direct), as: carol)
-            #expect(try await !blog.timelines.status(answer, for: "bob").original.post.isParentGone)
-            #expect(try await blog.timelines.status(answer, for: "mallory").original.post.isParentGone)
+            #expect(try await !blog.timelines.status(answer, for: "bob").original.post.readerState[.isParentGone])
+            #expect(try await blog.timelines.status(answer, for: "mallory").original.post.readerState[.isParentGone])
 
             let open = try #require(scene.posts[.public])
             for visibility in [Visibility.direct, .public] {

@@ -37,7 +37,7 @@ struct WordTests {
         var rules = SpamRules()
         rules.words = [word]
         let post = Post(id: TupleID(0), user: "bob", topic: .none, message: text)
-        return SpamFilter(rules).reason(toRefuse: post, PostDetails()) != nil
+        return SpamFilter(rules).reason(toRefuse: post) != nil
     }
 
     private func found(_ text: String, in blog: Microblog) async throws -> Set<TupleID> {

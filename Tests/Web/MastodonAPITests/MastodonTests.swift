@@ -114,7 +114,7 @@ struct MastodonTests {
                 _ = try await server.write(Tuple(fields.map { .string($0) }), to: BlogSpaces.topics, key: nil)
             }
             _ = try await store.acting(as: .operator).write(
-                Post.tuple(user: "bob", topic: "board", message: "between us"), to: "blog", key: nil)
+                PostTuple.plain(user: "bob", topic: "board", message: "between us"), to: "blog", key: nil)
             let (reads, writes) = (
                 try await alice.application(scopes: "read"), try await alice.application(scopes: "write")
             )

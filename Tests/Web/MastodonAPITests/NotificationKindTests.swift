@@ -56,7 +56,7 @@ struct NotificationKindTests {
             // This opens the space for limited posts.
             try await send(bob, "statuses", #"{"status":"tea","visibility":"unlisted"}"#)
             var post = Post(id: .zero, user: "bob", topic: .none, message: details.message("Tea"))
-            post.limited = LimitedPost(tuple: .zero, details: details)
+            post.revise(details, naming: [])
             let id = try await store.acting(as: .user(BlogSpaces.server)).write(
                 Tuple(post.fields), to: post.space, key: nil
             ).id

@@ -148,7 +148,7 @@ struct RenderedPostTests {
         try await withPost { status, source in
             let sources = [false, true].map { isLiked in
                 var reply = source(status, 1)
-                let parent = status.changed { $0.isFavourite = isLiked }
+                let parent = status.changed { $0.readerState[.isFavourite] = isLiked }
                 reply.surroundings.parent = .init(of: parent.original.post, reply.reader.say)
                 return reply
             }

@@ -40,11 +40,12 @@ struct WebTests {
     func escaping() async throws {
         let wild = #"<script>alert("x")</script>'&"#
         _ = try await store.write(
-            Post.tuple(user: wild, topic: wild + "/ ..", message: wild + "\u{0}\u{7}"), to: "blog", key: nil)
-        _ = try await store.write(Post.tuple(user: "", topic: ".", message: ""), to: "blog", key: nil)
+            PostTuple.plain(user: wild, topic: wild + "/ ..", message: wild + "\u{0}\u{7}"), to: "blog", key: nil)
+        _ = try await store.write(PostTuple.plain(user: "", topic: ".", message: ""), to: "blog", key: nil)
         _ = try await store.write(Tuple([.int(1), .null, .bytes([0xff])]), to: "blog", key: nil)
         _ = try await store.write(
-            Post.tuple(user: "a", topic: "b", message: String(repeating: "z", count: 900_000)), to: "blog", key: nil)
+            PostTuple.plain(user: "a", topic: "b", message: String(repeating: "z", count: 900_000)), to: "blog",
+            key: nil)
         try await withServer(store: store) { client in
             let page = try await client.get("/")
             #expect(
@@ -59,7 +60,7 @@ struct WebTests {
     @Test("has no control character of anybody's in it, whatever they wrote and wherever it stands")
     func controlCharacters() async throws {
         let wild = "t\u{0}\u{1b}\u{9b}\r\u{7f}"
-        _ = try await store.write(Post.tuple(user: wild, topic: wild, message: wild), to: "blog", key: nil)
+        _ = try await store.write(PostTuple.plain(user: wild, topic: wild, message: wild), to: "blog", key: nil)
         try await withServer(store: store) { client in
             for path in ["/", "/topics/t%00%1B%C2%9B%0D%7F", "/users/t%00%1B%C2%9B%0D%7F", "/topics/%07"] {
                 let page = try await client.get(path)
@@ -76,7 +77,8 @@ struct WebTests {
         _ = try await blog.post(user: "alice", topic: "tea", message: "Earl Grey")
         try await withServer(store: store) { client in
             #expect(try await client.get("/topics/%23tea").body.contains("Earl Grey"))
-            _ = try await store.write(Post.tuple(user: "bob", topic: "#tea", message: "Oolong"), to: "blog", key: nil)
+            _ = try await store.write(
+                PostTuple.plain(user: "bob", topic: "#tea", message: "Oolong"), to: "blog", key: nil)
             try await eventually("both are there") {
                 let page = try await client.get("/topics/%23tea").body
                 return page.contains("Earl Grey") && page.contains("Oolong")

@@ -145,7 +145,7 @@ extension MastodonFile {
 
 extension AccountExport.Post {
     /// The visibility for programs that do not know members-only posts, and would publish them.
-    var portableVisibility: Visibility { details.isMembersOnly ? .direct : visibility }
+    var portableVisibility: Visibility { choice.isMembersOnly ? .direct : visibility }
 
     /// The author's text, without what the message has for programs that know neither pictures nor polls.
     fileprivate var ownText: String {

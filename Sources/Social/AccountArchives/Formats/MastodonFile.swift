@@ -35,11 +35,10 @@ enum MastodonFile {
             post.details.isMarkdown = true
         }
         if note.poll != nil { leftOut.add("The results of polls, whose options stay as text") }
-        post.visibility = visibility
         // Local-only posts are addressed to the public. Hometown marks them by a flag, and glitch-soc by an eye at the end of the text.
         let last = note.message.unicodeScalars.last { !$0.properties.isWhitespace && $0 != "\u{FE0F}" }
         let isLocal = flag("localOnly", activity["object"]?["localOnly"], ifUnreadable: true, &leftOut)
-        post.details.isMembersOnly = isLocal || last == "\u{1F441}"
+        post.choice = Audience(visibility).keptOnSite(if: isLocal || last == "\u{1F441}")
         let policy = activity["object"]?["interactionPolicy"]
         post.quotePolicy = people(allowedBy: policy?["canQuote"])
         post.details.replyPolicy = people(allowedBy: policy?["canReply"])

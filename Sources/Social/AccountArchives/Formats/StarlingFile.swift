@@ -59,7 +59,7 @@ enum StarlingFile {
         add("message", .string(post.message))
         add("id", .string(post.id))
         add("visibility", .string(post.portableVisibility.rawValue))
-        if post.details.isMembersOnly { add("members_visibility", .string(post.visibility.rawValue)) }
+        if post.choice.isMembersOnly { add("members_visibility", .string(post.visibility.rawValue)) }
         if !post.audience.isEmpty { add("audience", .array(post.audience.map { .name($0) })) }
         if !post.details.warning.isEmpty { add("warning", .string(post.details.warning)) }
         if post.details.isSensitive { add("sensitive", true) }

@@ -90,8 +90,7 @@ enum StarlingFileReader {
         // An export calls a members-only post direct, for programs that know only `visibility`.
         let stated = general == .direct ? [amongMembers ?? general] : [amongMembers, general]
         let narrowest = Visibility.allCases.last { stated.contains($0) }
-        post.visibility = narrowest ?? .public
-        post.details.isMembersOnly = amongMembers != nil
+        post.choice = Audience(narrowest ?? .public).keptOnSite(if: amongMembers != nil)
         post.id = fields.text("id") ?? ""
         post.audience = fields.list("audience", \.name)
         post.details.warning = fields.text("warning") ?? ""

@@ -64,7 +64,7 @@ extension BlogDatabase {
 
     func limitedPosts(in tuples: [TupleID]) async throws(Failure) -> [(post: Post, fields: [Value])] {
         let found = try await store.find(
-            tuples, matching: LimitedPost.template, in: BlogSpaces.limited,
+            tuples, matching: PostTuple.template, in: BlogSpaces.limited,
             as: .user(BlogSpaces.server))
         return found.compactMap { stored in
             guard let stored, let post = Post(stored, in: BlogSpaces.limited) else { return nil }
@@ -77,6 +77,6 @@ extension BlogDatabase {
         let tuples = index.read { state in
             posts.compactMap { state.federation.posts[$0] == nil ? nil : state.limited[$0]?.tuple }
         }
-        return try await limitedPosts(in: tuples).compactMap { $0.post.limited?.remote?.uri }
+        return try await limitedPosts(in: tuples).compactMap { $0.post.remote?.uri }
     }
 }

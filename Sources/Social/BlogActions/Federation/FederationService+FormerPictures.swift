@@ -49,7 +49,7 @@ extension FederationService {
             guard let end else { break }
             last = end
             for (post, _) in try await database.limitedPosts(in: tuples) {
-                for image in post.limited?.details.attachments ?? [] { add(image.remote?.url, of: post.id) }
+                for image in post.details.attachments { add(image.remote?.url, of: post.id) }
             }
         }
         for known in index.read(\.federation.actors.all) {

@@ -91,13 +91,13 @@ extension FederationService {
     /// Deletes the posts, likes and follows of a remote account.
     package func deleteData(of name: AccountName) async throws {
         for stored in try await database.readAll(
-            LimitedPost.layout.template([.author: .name(name)]), from: BlogSpaces.limited)
+            PostTuple.layout.template([.author: .name(name)]), from: BlogSpaces.limited)
         {
             guard let post = Post(stored, in: BlogSpaces.limited) else { continue }
             try await database.take(
                 database.facts(about: post.id).filter { $0.owner != name })
         }
-        let posts = [LimitedPost.layout.shape, LimitedPost.deletedLayout.shape].flatMap { $0.removals(of: name) }
+        let posts = [PostTuple.layout.shape, DeletedPost.layout.shape].flatMap { $0.removals(of: name) }
         let follows = [FactKind.follow.shape, RemoteFollow.layout.shape].flatMap { $0.removals(of: name) }
         for (template, space) in posts + OwnedLayout.templates(ownedBy: name) + follows {
             try await database.takeAll(template, space)

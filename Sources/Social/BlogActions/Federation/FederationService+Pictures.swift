@@ -46,7 +46,7 @@ extension FederationService {
             return copies.tuples.isEmpty ? nil : .direct
         }
         guard let post = try await database.remotePost(in: tuple)?.post,
-            let details = post.limited?.details,
+            case let details = post.details,
             details.attachments.contains(where: { [$0.remote?.url, $0.remote?.poster].contains(picture.url) })
                 || details.remote?.tags.emoji.contains(where: { $0.url == picture.url }) == true,
             index.read({ !$0.federation.isSuspended(post.user) && !$0.federation.refusesPictures(of: post.user) })

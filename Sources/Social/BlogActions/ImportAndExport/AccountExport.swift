@@ -16,7 +16,11 @@ package struct AccountExport: Equatable, Sendable {
         package var beginning: String?
         /// The text without its formatting, if `message` is Markdown. Release 0.2.0 imported this.
         package var plainMessage: String?
-        package var visibility = Visibility.public
+        package var choice = Audience.public()
+        package var visibility: Visibility {
+            get { choice.visibility }
+            set { choice.visibility = newValue }
+        }
         package var quotePolicy = QuotePolicy.everybody
         /// The people who could read the post because it mentioned them.
         package var audience: [AccountName] = []
@@ -120,20 +124,13 @@ package struct AccountExport: Equatable, Sendable {
 
     package init() {}
 
-    /// Keeps all posts from visitors and other instances.
-    package mutating func limitToMembers() {
-        for index in posts.indices { posts[index].details.isMembersOnly = true }
-        for index in scheduled.indices { scheduled[index].details.isMembersOnly = true }
-    }
-
-    /// Narrows the visibility of all posts that more people could read than this allows.
-    package mutating func limit(to visibility: Visibility) {
-        let openers = Visibility.allCases.prefix { $0 != visibility }
-        for index in posts.indices where openers.contains(posts[index].visibility) {
-            posts[index].visibility = visibility
+    /// Narrows the audience of all posts that more people could read than this allows.
+    package mutating func limit(to widest: Audience) {
+        func narrow(_ post: inout Post) {
+            post.visibility = post.visibility.narrowed(to: widest.visibility)
+            if case .members = widest { post.choice = post.choice.keptOnSite() }
         }
-        for index in scheduled.indices where openers.contains(scheduled[index].visibility) {
-            scheduled[index].visibility = visibility
-        }
+        for index in posts.indices { narrow(&posts[index]) }
+        for index in scheduled.indices { narrow(&scheduled[index]) }
     }
 }

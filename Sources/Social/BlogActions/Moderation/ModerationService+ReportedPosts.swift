@@ -41,26 +41,23 @@ extension ModerationService {
     private func copied(
         _ id: TupleID, about name: AccountName, by reporter: AccountName
     ) async throws -> ReportedPost? {
-        let (original, author, details) = index.read { state in
+        let (original, author) = index.read { state in
             let original = state.facts.original(of: id)
-            return (original, state.author(ofPost: original), state.details(of: original))
+            return (original, state.author(ofPost: original))
         }
         guard let author,
             var post = try await posts.timelines.posts([original], for: .custodian(of: author)).first ?? nil
         else {
             return nil
         }
-        var limited = post.limited ?? LimitedPost(tuple: .zero, details: details ?? PostDetails())
-        limited.tuple = TupleID.zero
         // Any program may write a megabyte.
-        if !limited.details.isOfUsualSize { limited.details = PostDetails() }
+        if !post.details.isOfUsualSize { post.details = PostDetails() }
         if post.topic.text.utf8.count > PostRules.topicBytes { post.topic = .none }
         if post.message.utf8.count > PostRules.messageBytes * 2 {
             post.message = String(decoding: post.message.utf8.prefix(PostRules.messageBytes), as: UTF8.self)
         }
-        post.limited = limited
         var copy = ReportedPost(about: name, by: reporter, id, post)
-        for image in limited.details.attachments {
+        for image in post.details.attachments {
             let record = try await pictures.image(image.id)
             if let record, record.owner == author, record.files != nil { copy.pictures[image.id] = record }
         }

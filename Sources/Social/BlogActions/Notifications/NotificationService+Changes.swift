@@ -37,7 +37,7 @@ extension NotificationService {
             for parent in [state.parent(of: post), state.threads.addressee(of: post)].compactMap({ $0?.post }) {
                 // No visitor gets a members-only reply, so the members who can see its parent share a view.
                 let isUsuallyKnown =
-                    state.limited.isMembersOnly(post) || state.audiences.isKnown(parent: parent, to: nil)
+                    state.limited.reach(of: post) != .anywhere || state.audiences.isKnown(parent: parent, to: nil)
                 if state.audiences.isKnown(parent: parent, to: reader) != isUsuallyKnown { return true }
             }
             // Each reader may see another part of the quoted post.

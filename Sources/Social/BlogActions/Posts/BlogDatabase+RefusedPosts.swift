@@ -6,17 +6,17 @@ import TupleSpace
 
 extension BlogDatabase {
     /// - Throws: `invalid` with the rule that a local post breaks.
-    func checkForSpam(_ post: Post, _ details: PostDetails) async throws(BlogError) {
-        guard let reason = index.read({ $0.settings.spam })?.reason(toRefuse: post, details) else { return }
+    func checkForSpam(_ post: Post) async throws(BlogError) {
+        guard let reason = index.read({ $0.settings.spam })?.reason(toRefuse: post) else { return }
         await record(post, refusedFor: reason)
         throw BlogError(.invalid, reason.refusal)
     }
 
     /// Authors whom a local user follows may mention many people, as replies in long threads do.
     package func checkForSpam(remote post: Post) async throws(RefusedPost.Reason) {
-        guard let filter = index.read({ $0.settings.spam }), let details = post.limited?.details,
+        guard let filter = index.read({ $0.settings.spam }),
             let reason = filter.reason(
-                toRefuse: post, details, countsMentions: !index.read { $0.follows.isWanted(post.user) })
+                toRefuse: post, countsMentions: !index.read { $0.follows.isWanted(post.user) })
         else { return }
         await record(post, refusedFor: reason)
         throw reason

@@ -25,10 +25,10 @@ struct EventAnnouncer: BlogService {
 
     /// Gives the news the event's new title, without notifying anybody. Nil if nothing changes.
     func update(renaming event: Post) async throws -> NewsUpdate? {
-        guard let details = event.limited?.details, details.event != nil,
-            let former = try await present(of: event.id).post, var news = former.limited?.details.news
+        guard event.details.event != nil, let former = try await present(of: event.id).post,
+            var news = former.details.news
         else { return nil }
-        let title = details.eventTitle(in: details.ownText(of: event.message))
+        let title = event.eventTitle
         guard news.title != title else { return nil }
         news.title = title
         return NewsUpdate(former: former, next: former.saying(news), isInPlace: true)
@@ -36,7 +36,7 @@ struct EventAnnouncer: BlogService {
 
     /// Deleting a news post must not drop a change that nobody has been told of yet.
     func checkDeletion(of post: Post) async throws {
-        guard let event = post.limited?.details.news?.event, try await present(of: event).pause?.holdsChange == true
+        guard let event = post.details.news?.event, try await present(of: event).pause?.holdsChange == true
         else { return }
         throw BlogError(
             .invalid, "People will be told of this change within two minutes. You can delete it after that.")
@@ -44,7 +44,7 @@ struct EventAnnouncer: BlogService {
 
     /// What the deletion of an event does to its news. At most a cancellation stays, which only the listeners can read.
     func update(deleting event: Post, by user: SignedInUser) async throws -> NewsUpdate {
-        guard let plan = event.limited?.details.event else { return NewsUpdate() }
+        guard let plan = event.details.event else { return NewsUpdate() }
         let (former, pause) = try await present(of: event.id)
         // Somebody else may remove the event because of its title. And an earlier release would show that to everybody.
         let keepsTitle = event.user == user.name && database.upgrade.offers(.newsForListeners)
@@ -93,7 +93,7 @@ struct EventAnnouncer: BlogService {
     private func news(of change: EventNews.Change, in event: Post, by user: SignedInUser, told: [AccountName] = [])
         -> EventNews?
     {
-        guard let details = event.limited?.details, let plan = details.event, clock.now < plan.lastMoment,
+        guard let plan = event.details.event, clock.now < plan.lastMoment,
             PostRight(of: user, to: event, in: index) != nil
         else { return nil }
         return index.read { state in
@@ -104,7 +104,7 @@ struct EventAnnouncer: BlogService {
             let lacksAnswers = plan.askedAfter.map { state.events.newestAnswer(to: event.id) ?? $0 <= $0 } ?? false
             var news = EventNews(
                 lacksAnswers ? change.including(.postponed) : change, of: source,
-                title: details.eventTitle(in: details.ownText(of: event.message)), plan.occasion)
+                title: event.eventTitle, plan.occasion)
             news.guests = Set(state.eventListeners.all(of: event.id, to: user.name, including: told).guests)
             return news
         }
@@ -113,33 +113,26 @@ struct EventAnnouncer: BlogService {
     /// A post with the audience of the event.
     private func post(_ news: EventNews, like event: Post, by user: SignedInUser) -> Post {
         var details = PostDetails()
-        details.isMembersOnly = event.isMembersOnly || index.read { $0.members.access == .closed }
-        details.goesToAllMembers = event.limited?.details.goesToAllMembers == true
-        details.language = event.limited?.details.language
-        var post = Post(id: .zero, user: user.name, topic: event.topic, message: "")
-        post.limited = LimitedPost(
-            tuple: .zero, visibility: event.visibility, audience: event.limited?.audience ?? [], details: details)
-        return post.saying(news)
+        (details.language, details.news) = (event.details.language, news)
+        let destination = Destination(newsOf: event, on: index.read { $0.members.access })
+        return Post(by: user.name, to: destination, saying: "", details).saying(news)
     }
 
-    /// The post stays off public lists and other instances. `ReadAccess` hides it from the remaining members.
+    /// The news of a deleted event.
     private static func forListeners(_ post: Post, keepingTitle: Bool) -> Post {
-        guard var news = post.limited?.details.news else { return post }
+        guard var news = post.details.news else { return post }
         (news.isOfDeletion, news.place) = (true, "")
         if !keepingTitle { news.title = "" }
         var post = post
-        if !post.visibility.isClosed {
-            post.limited?.visibility = .unlisted
-            post.limited?.details.isMembersOnly = true
-        }
+        post.move(to: Destination(deleting: post))
         return post.saying(news)
     }
 
     /// A form may have made another event for the same time, or the same event for another week. So both must match, unless
     /// an app has copied the event.
     private func deletion(replacedBy event: Post, isCopy: Bool) -> (post: TupleID, news: EventNews)? {
-        guard let details = event.limited?.details, let start = details.event?.start.moment else { return nil }
-        let title = details.eventTitle(in: details.ownText(of: event.message)).lowercased()
+        guard let start = event.details.event?.start.moment else { return nil }
+        let title = event.eventTitle.lowercased()
         func hasTitle(_ news: EventNews) -> Bool {
             let other = news.title.lowercased()
             return !other.isEmpty && other.filter(\.isNumber) == title.filter(\.isNumber)
@@ -161,7 +154,7 @@ struct EventAnnouncer: BlogService {
         try await remove(posts.dropLast())
         let pause = try await database.readAll(NewsPause.template(of: event), from: BlogSpaces.settings).first
         guard let last = posts.last else { return (nil, pause.flatMap(NewsPause.init)) }
-        return (try await database.limitedPost(last), pause.flatMap(NewsPause.init))
+        return (try await database.storedPost(last), pause.flatMap(NewsPause.init))
     }
 
     private func update(
@@ -169,11 +162,11 @@ struct EventAnnouncer: BlogService {
     )
         -> NewsUpdate
     {
-        guard var news = post.limited?.details.news else { return NewsUpdate() }
+        guard var news = post.details.news else { return NewsUpdate() }
         // `HeldNews` may not have removed an ended pause yet.
         let running = pause.flatMap { $0.holdsChange || !$0.isOver(at: clock.now) ? $0 : nil }
         let next = NewsPause(after: change, of: news.event, by: post.user, during: running, at: clock.now)
-        let earlier = former?.limited?.details.news
+        let earlier = former?.details.news
         let isInPlace = next.holdsChange && former?.user == post.user
         // The mails of the earlier news may not have gone out yet.
         if running != nil, let earlier { news.change = news.change.including(earlier.change) }
@@ -186,7 +179,7 @@ struct EventAnnouncer: BlogService {
     private func remove(_ posts: [TupleID]) async throws {
         for id in posts {
             var transaction = BlogTransaction(federating: .nothing)
-            NewsUpdate(former: try await database.limitedPost(id)).add(to: &transaction)
+            NewsUpdate(former: try await database.storedPost(id)).add(to: &transaction)
             try await database.commitUnlessChanged(transaction)
         }
     }
@@ -194,7 +187,7 @@ struct EventAnnouncer: BlogService {
     /// - Returns: false if there is no news.
     @discardableResult
     private func commit(for user: SignedInUser, _ prepare: () async throws -> NewsUpdate?) async throws -> Bool {
-        for _ in 0..<PostService.attempts {
+        for _ in 0..<PostWriter.attempts {
             guard let update = try await prepare() else { return false }
             var transaction = BlogTransaction(for: user, federating: .nothing).essential
             update.add(to: &transaction)
@@ -208,10 +201,12 @@ struct EventAnnouncer: BlogService {
 }
 
 extension Post {
+    fileprivate var eventTitle: String { details.eventTitle(in: details.ownText(of: message)) }
+
     fileprivate func saying(_ news: EventNews) -> Post {
         var post = self
-        post.message = news.text(Languages.best(for: limited?.details.language ?? ""))
-        post.limited?.details.news = news
+        post.message = news.text(Languages.best(for: details.language ?? ""))
+        post.details.news = news
         return post
     }
 }

@@ -36,7 +36,7 @@ package struct EventNotices: BlogService {
     /// Sends notices to those listeners whom no post reaches.
     /// - Parameter announcer: the author of that post; nil if there is none.
     func tell(_ names: [AccountName], of event: Post, isGone: Bool, announcedBy announcer: AccountName?) async {
-        guard let plan = event.limited?.details.event else { return }
+        guard let plan = event.details.event else { return }
         let missed = names.filter { name in
             announcer.map { sender in index.read { $0.blocks.areApart(sender, name) } } ?? true
         }

@@ -23,9 +23,9 @@ package struct HeldNews: BlogService {
         for pause in ended {
             var update = NewsUpdate(pauseSteps: [pause.taken])
             if pause.holdsChange, let id = index.read({ $0.limited.news(of: pause.event).last }) {
-                update.former = try await database.limitedPost(id)
+                update.former = try await database.storedPost(id)
                 update.next = update.former
-                update.next?.limited?.details.news?.isSilent = false
+                update.next?.details.news?.isSilent = false
                 update.pauseSteps.append(pause.renewed(at: clock.now).written)
             }
             var transaction = BlogTransaction(federating: .nothing).charged(to: pause.sender).essential

@@ -1,4 +1,3 @@
-import BlogIndexing
 import BlogModel
 import BlogStore
 import TupleSpace
@@ -17,32 +16,17 @@ struct NewsUpdate {
     func add(to transaction: inout BlogTransaction) {
         transaction.add(contentsOf: pauseSteps)
         if isInPlace, let former, var next {
-            next.id = former.id
-            next.limited?.tuple = former.tupleID
+            next.takePlace(of: former)
             transaction.replace(Template(exactly: former.fields), in: former.space, with: next.fields)
             return
         }
         if let former {
             transaction.add(.take(space: former.space, .init(exactly: former.fields)))
-            transaction.add(PostRemains(post: former.id, author: former.user, pictures: []).written)
+            transaction.add(PostRemains(of: former).written)
         }
         if var next {
-            next.id = .zero
-            next.limited?.tuple = .zero
-            transaction.add(.write(next.fields, to: next.space))
+            next.forgetPlace()
+            PostWriter.add(next, to: &transaction)
         }
-    }
-}
-
-extension BlogDatabase {
-    /// Reads a limited post, whoever may see it.
-    func limitedTuple(of id: TupleID) async throws -> StoredTuple? {
-        guard let tuple = index.read({ $0.limited.tuple(of: id) }) else { return nil }
-        return try await server.readAll(LimitedPost.template, from: BlogSpaces.limited, page: Page(only: tuple)).tuples
-            .first
-    }
-
-    func limitedPost(_ id: TupleID) async throws -> Post? {
-        try await limitedTuple(of: id).flatMap { Post($0, in: BlogSpaces.limited) }
     }
 }

@@ -95,7 +95,6 @@ package struct PostCleanUp: BlogService {
 
     /// Whether somebody can still undo the deletion.
     private func mayReturn(_ post: TupleID) async throws -> Bool {
-        let kept = LimitedPost.deletedLayout.template([.id: .id(post)])
-        return try await server.count(kept, in: BlogSpaces.limited, consistency: .local).count > 0
+        try await server.count(DeletedPost.template(of: post), in: DeletedPost.space, consistency: .local).count > 0
     }
 }

@@ -29,10 +29,10 @@ struct PostRight {
     init?(of user: SignedInUser, to post: Post, in index: BlogIndex) {
         if post.user == user.name {
             self.init()
-            guard let details = post.limited?.details, details.event != nil || details.news != nil,
+            guard post.details.event != nil || post.details.news != nil,
                 !post.visibility.isClosed, let group = index.read({ $0.topicRights[post.topic.key] })
             else { return }
-            if group.keeps(details, from: user.name, at: index.clock.now) { return nil }
+            if group.keeps(post.details, from: user.name, at: index.clock.now) { return nil }
             guard group.isGroup, group.id != .everybody, group.isMember(user.name) else { return }
             checks = [GroupSteps(group).require(TopicRight.reader, user.name, true)]
         } else {

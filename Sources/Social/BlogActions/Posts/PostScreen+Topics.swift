@@ -13,7 +13,7 @@ extension PostScreen {
         guard key == PostTopic.none.text || key == hashtags.first.map(Spelling.key) else { return nil }
         let names = PrivateTopicNames(
             keys: machine.topicKeys(grantedTo: post.user).filter { !PostTopic($0).isGroup && machine.isPrivate($0) })
-        var signs = AudienceSigns(by: post.user, .public)
+        var signs = AudienceSigns(by: post.user, choosing: .public())
         signs.namedTopics = names.keys(in: post.message, PostDetails(), hashtags: hashtags).map {
             .init(PostTopic($0), isPrivate: true)
         }

@@ -128,7 +128,8 @@ package final class PostScreen: Sendable {
             // Another tuple decides whether the message is Markdown, and can change that later.
             for isMarkdown in [false, true] {
                 details.isMarkdown = isMarkdown
-                guard let reason = filter.reason(toRefuse: post, details) else { continue }
+                post.details = details
+                guard let reason = filter.reason(toRefuse: post) else { continue }
                 // An addition may belong to a private post.
                 if case .addition = written { post.message = "" }
                 return (post, reason)

@@ -11,7 +11,7 @@ extension PostService {
     package func audience(of draft: Draft, as user: SignedInUser) async throws -> Audience {
         var draft = draft
         let destination = try await address(&draft, as: user).destination
-        _ = try steps(toCheck: user, mayPostTo: destination.topic)
+        _ = try writer.steps(toCheck: user, mayPostTo: destination.topic)
         return destination.audience
     }
 
@@ -30,7 +30,7 @@ extension PostService {
             signs.chosenTopic?.isPrivate = false
         }
         return choices.map { choice in
-            (signs.visibility, signs.isMembersOnly) = (choice.visibility, choice.isMembersOnly)
+            signs.choice = choice.choice
             return Result { () throws(BlogError) in
                 try explaining { () throws(AudienceRefusal) in try Destination(signs).audience }
             }
@@ -44,10 +44,8 @@ extension PostService {
         return index.read { state in
             let related = [draft.reachesParent ? draft.inReplyTo : nil, draft.quoted?.post].compactMap { $0 }
                 .filter { state.access(for: .member(later.by)).allows($0) }
-            return Audience(
-                draft.visibility, isMembersOnly: draft.details.isMembersOnly,
-                privateTopic: draft.chosenTopic.flatMap(state.privateName),
-                people: people + related.compactMap { state.author(ofPost: state.facts.original(of: $0)) })
+            return draft.choice.within(draft.chosenTopic.flatMap(state.privateName))
+                .naming(people + related.compactMap { state.author(ofPost: state.facts.original(of: $0)) })
         }
     }
 
@@ -62,11 +60,11 @@ extension PostService {
         let (audience, details) = (audience(of: later), later.draft.details)
         var post = PostContent(
             topic: audience.privateTopic ?? .none, message: details.message(later.draft.message),
-            visibility: audience.visibility)
-        (post.details, post.isInPrivateTopic) = (details, audience.privateTopic != nil)
+            audience: audience.naming([]))
+        post.details = details
         index.read { state in
             post.group = audience.group.map { state.groups.label(of: $0, for: later.by) }
-            post.standInVisibility = audience.visibilityForApps(on: state.members.access)
+            post.visibilityForApps = audience.visibilityForApps(on: state.members.access)
         }
         return post
     }
@@ -109,9 +107,7 @@ extension PostService {
             throw BlogError.otherReaders
         }
         draft.topic = destination.topic.text
-        draft.visibility = destination.audience.visibility
-        draft.details.isMembersOnly = destination.audience.isMembersOnly
-        draft.details.goesToAllMembers = destination.goesToAllMembers
+        draft.choice = destination.audience.choice
         return (destination, parent, words)
     }
 
@@ -135,8 +131,7 @@ extension PostService {
         of draft: Draft, _ words: String, in groups: [GroupID], answering parent: Post?, quoting quoted: Status?,
         by user: SignedInUser
     ) -> AudienceSigns {
-        var signs = AudienceSigns(by: user.name, draft.visibility)
-        signs.isMembersOnly = draft.details.isMembersOnly
+        var signs = AudienceSigns(by: user.name, choosing: draft.choice)
         signs.isImported = draft.written != nil
         signs.reachesParent = parent != nil && draft.reachesParent
         (signs.isStored, signs.decided) = (draft.isStored, draft.decided.map(resolved))
@@ -152,18 +147,15 @@ extension PostService {
             signs.hashtag = hashtags.lazy.map { PostTopic($0) }.map(topic).first { !$0.isPrivate }
             signs.defaultTopic = topic(.none)
             signs.decidedTopic = draft.decided?.privateTopic.map(topic)
-            signs.parent = parent.map {
-                .init(by: $0.user, $0.visibility, isMembersOnly: $0.isMembersOnly, in: topic($0.topic))
-            }
+            signs.parent = parent.map { .init(by: $0.user, for: $0.audience, in: topic($0.topic)) }
             if let everybody = state.groups[.everybody] {
                 signs.reachesAllMembers = everybody.mayPost(user)
-                if parent?.limited?.details.goesToAllMembers == true, !signs.reachesAllMembers {
+                if parent?.goesToAllMembers == true, !signs.reachesAllMembers {
                     signs.parent?.isAnnouncement = everybody.settings.onlyOwnersPost
                 }
             }
             if let (_, author, post) = quoted?.original {
-                signs.quoted = .init(
-                    by: author.name, post.visibility, isMembersOnly: post.details.isMembersOnly, in: topic(post.topic))
+                signs.quoted = .init(by: author.name, for: post.audience, in: topic(post.topic))
             }
         }
         if signs.needsMentions {
@@ -177,17 +169,16 @@ extension PostService {
     func audience(of post: Post, saying message: String, _ details: PostDetails, as user: SignedInUser)
         throws(BlogError) -> Audience
     {
-        let old = index.read { $0.details(of: post.id) } ?? PostDetails()
-        let people = post.limited?.audience ?? []
+        let (old, people) = (post.details, post.audience.people)
         let (former, (named, unknown)) = (mentions(in: post.message, old), mentions(in: message, details))
         let formerTopics = privateTopics(in: post.message, old, old.hashtags(in: post.message), of: user)
-        var added = AudienceSigns(by: user.name, post.visibility)
+        var added = AudienceSigns(by: user.name, choosing: post.audience.choice)
         // A name may have had no owner when it was written. Its owner must not get the post because something else has changed.
         added.mentioned = named.filter { !former.known.contains($0) }
         added.unknownName = unknown.first { !former.unknown.contains($0) }
         added.namedTopics = privateTopics(in: message, details, details.hashtags(in: message), of: user)
             .filter { !formerTopics.contains($0) }
-        added.namedTopics += try groups(addedTo: post, old, by: message, details, as: user)
+        added.namedTopics += try groups(addedTo: post, by: message, details, as: user)
         added.isImported = post.isBackfilled
         added.federates = index.read(\.federation.isOn)
         let audience = index.read { state in
@@ -195,10 +186,7 @@ extension PostService {
             let kept = people.filter {
                 !$0.isRemote || named.contains($0) || state.federation.account(named: $0) != nil
             }
-            return Audience(
-                post.visibility, isMembersOnly: post.isMembersOnly,
-                privateTopic: state.privateName(ofTopic: post.topic),
-                people: kept)
+            return post.audience.within(state.privateName(ofTopic: post.topic)).naming(kept)
         }
         return try explaining { () throws(AudienceRefusal) in try audience.edited(added) }
     }
@@ -206,7 +194,7 @@ extension PostService {
     /// The groups that an edit names for the first time.
     /// - Throws: `notAllowed` if the author is no longer in the post's group. An edit would still reach its members.
     private func groups(
-        addedTo post: Post, _ old: PostDetails, by message: String, _ details: PostDetails, as user: SignedInUser
+        addedTo post: Post, by message: String, _ details: PostDetails, as user: SignedInUser
     )
         throws(BlogError) -> [AudienceSigns.Topic]
     {
@@ -216,7 +204,8 @@ extension PostService {
         }
         let named = NamedGroups(database: database, author: user.account, context: [GroupID(of: post.topic)])
         let former = Set(
-            [old.ownText(of: post.message), old.warning].flatMap(named.words).filter(\.chooses).map(\.key))
+            [post.details.ownText(of: post.message), post.details.warning].flatMap(named.words).filter(\.chooses).map(
+                \.key))
         let words = [details.ownText(of: message), details.warning].flatMap(named.words)
         let groups = try named.groups(chosenBy: words.filter { !former.contains($0.key) })
         return index.read { state in groups.map { state.topic($0.topic, for: user) } }

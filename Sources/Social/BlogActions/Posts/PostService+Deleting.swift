@@ -25,14 +25,14 @@ extension PostService {
     package func delete(
         _ id: TupleID, canUndo: Bool = false, isNoted: Bool = true, rules: [Int] = [], as user: SignedInUser
     ) async throws -> Post {
-        try await retryingOnConflict {
+        try await writer.retryingOnConflict {
             try await deleteOnce(id, canUndo: canUndo, isNoted: isNoted, rules: rules, as: user)
         }
     }
 
     /// Deletes a post for its author, or for an owner of its group. The staff's records get nothing of a group's post.
     package func remove(_ id: TupleID, canUndo: Bool = false, as user: SignedInUser) async throws {
-        _ = try await retryingOnConflict {
+        _ = try await writer.retryingOnConflict {
             let (post, right) = try await lookedAfter(id, by: user)
             try await EventAnnouncer(database: database).checkDeletion(of: post)
             // Admins remove a post for all members as moderators, so that its author can appeal.
@@ -53,15 +53,6 @@ extension PostService {
         }
     }
 
-    /// The post as its author may be told of it: without the time and place of an event that a group withholds.
-    private func quotable(_ post: Post) -> Post {
-        guard let details = post.limited?.details, index.read({ $0.events.isWithheld(post.id) }) else { return post }
-        var post = post
-        post.message = details.ownText(of: post.message)
-        post.limited?.details = details.withoutQuestion
-        return post
-    }
-
     /// The characters of a removed post that its author's notice repeats.
     private static let noticeLength = 100
 
@@ -71,7 +62,7 @@ extension PostService {
         _ id: TupleID, as user: SignedInUser, authorizedBy guarded: Transaction.Guard,
         checking checks: [Transaction.Step]
     ) async throws {
-        _ = try await retryingOnConflict {
+        _ = try await writer.retryingOnConflict {
             try await deleteOnce(id, canUndo: false, isNoted: false, as: user, authorizedBy: guarded, checking: checks)
         }
     }
@@ -114,7 +105,7 @@ extension PostService {
         if isNoted { steps.append(.auditEntry("delete", user.name, post.user, "\(post.id)")) }
         if isNoted { steps += try await database.steps(toTellOfDeleting: quotable(post), rules: rules, by: user.name) }
         // Otherwise, the post would be fetched again with its thread.
-        if let uri = post.limited?.remote?.uri {
+        if let uri = post.remote?.uri {
             steps += FederationMark.steps(
                 toMarkDeleted: uri, for: .milliseconds(FederationLimits.moderatedPostMilliseconds))
         }
@@ -127,8 +118,7 @@ extension PostService {
         authorizedBy guarded: Transaction.Guard? = nil
     ) async throws -> Post {
         let (id, isOwn) = (post.id, post.user == user.name)
-        let details = index.read { $0.details(of: id) } ?? PostDetails()
-        let remains = PostRemains(post: id, author: post.user, pictures: details.attachments.map(\.id))
+        let remains = PostRemains(of: post)
         let (announcer, notices) = (EventAnnouncer(database: database), EventNotices(database: database))
         var news = try await announcer.update(deleting: post, by: user)
         let listeners = notices.listeners(of: id, to: user.name)
@@ -139,16 +129,16 @@ extension PostService {
                 for: user, atLeast: role, authorizedBy: guarded, steps + [copy].compactMap { $0 } + record,
                 federating: .delete(post.id, by: post.user, canUndo: copy != nil))
             news.add(to: &transaction)
-            try await take(post, in: copy == nil ? transaction.essential : transaction)
+            try await writer.take(post, in: copy == nil ? transaction.essential : transaction)
         }
         var isKept = false
-        let fields = post.deleted(with: details, by: user.name)
+        let fields = DeletedPost(post, by: user.name).fields
         // Earlier releases let programs store posts whose copy would not fit into the transaction.
         let mayCopy = canUndo && fields.encodedBytes <= Limits.statementBytes / 2
         // The copy counts against its author's share, also if a moderator deletes the post.
         if mayCopy, try await database.hasMemory(for: post.user) {
             try await database.openLimited()
-            let copy = Transaction.Step.write(fields, to: BlogSpaces.limited, lease: .lasting(undoWindow))
+            let copy = Transaction.Step.write(fields, to: DeletedPost.space, lease: .lasting(undoWindow))
             isKept = try await Self.fits { try await remove(keeping: copy, [remains.written]) }
         }
         // Deleting must work when there is no room for the copy, or even for the record.
@@ -159,11 +149,7 @@ extension PostService {
         }
         await notices.tell(listeners, of: post, isGone: true, announcedBy: news.next?.user)
         await seriesEnd?.tell()
-        if post.limited != nil {
-            // If a server crashed while it added a warning, the old tuple or a second one may be left.
-            _ = try await server.take(id, from: BlogSpaces.posts)
-            try await database.takeAll(LimitedPost.template(called: id), BlogSpaces.limited)
-        }
+        try await writer.takeLeftovers(of: post)
         await log.attempt(to: "finish the deletion of a post") {
             let stay = isKept ? pictureLifetime : .zero
             // Authors who delete a post to write it anew still need its pictures.
@@ -182,20 +168,6 @@ extension PostService {
         return true
     }
 
-    private func take(_ post: Post, in transaction: BlogTransaction) async throws {
-        var transaction = transaction
-        guard let found = try await onlyOne(post) else {
-            try await database.commit(transaction)
-            let taken = try await server.take(post.tupleID, from: post.space)
-            guard taken.tuple != nil else { throw PostHasChanged(post: post) }
-            return await index.wait(for: taken.position)
-        }
-        transaction.add(.take(space: post.space, .init(found)))
-        do {
-            try await database.commit(transaction)
-        } catch let failure as Failure where failure.code == .statementFailed { throw PostHasChanged(post: post) }
-    }
-
     /// Whether the user can still undo the deletion of a post.
     package func canRestore(_ id: TupleID, as user: SignedInUser) async throws -> Bool {
         try await deleted(id, by: user) != nil
@@ -205,15 +177,10 @@ extension PostService {
     package func restore(_ id: TupleID, as user: SignedInUser) async throws {
         let isGone = BlogError(
             .notFound, "This post cannot be restored any more: you have five minutes to undo a deletion.")
-        guard let kept = try await deleted(id, by: user), let author = kept[0].name else { throw isGone }
-        let fields = Array(kept.dropLast())
-        var steps: [Transaction.Step] = [
-            .take(space: BlogSpaces.limited, .init(exactly: kept)),
-            .absent(space: BlogSpaces.limited, .init(LimitedPost.template(called: id))),
-            .write(fields, to: BlogSpaces.limited),
-        ]
-        let post = Post(StoredTuple(id: id, tuple: Tuple(fields)), in: BlogSpaces.limited)
-        let right = post.flatMap { PostRight(of: user, to: $0, in: index) }
+        guard let kept = try await deleted(id, by: user) else { throw isGone }
+        let (post, author) = (kept.post, kept.post.user)
+        var steps = [kept.taken, PostTuple.stepToRequireUnused(id), kept.restored]
+        let right = PostRight(of: user, to: post, in: index)
         let role = right?.role ?? .moderator
         guard user.role >= role, right != nil || author != user.name else {
             throw PostRight.refusal(of: user, to: post)
@@ -224,8 +191,7 @@ extension PostService {
             steps += (right?.checks ?? []) + decisions + [AccountEvent.removedByOwner.withdrawal(from: author, key: id)]
         }
         // Keep the pictures, likes and replies first. If the server crashes here, the user can try again.
-        let images = kept[4].entries.map { PostDetails($0).attachments.map(\.id) } ?? []
-        let remains = PostRemains(post: id, author: author, pictures: images)
+        let remains = PostRemains(of: post)
         try await cleanUp.keep(remains)
         steps.append(remains.removal)
         do {
@@ -237,13 +203,13 @@ extension PostService {
             // Let the pictures, likes and replies expire after all, unless a second click has already restored the
             // post.
             let there = try await server.read(
-                LimitedPost.template(called: id), from: BlogSpaces.limited, timeout: .none, consistency: .linearizable)
+                PostTuple.template(called: id), from: post.space, timeout: .none, consistency: .linearizable)
             if there.tuple == nil { try await cleanUp.finish(remains, canUndo: true) }
             if let failure = error as? Failure, failure.code == .statementFailed { throw isGone }
             throw error
         }
         await SeriesEnd(of: id, database)?.withdraw()
-        if let post { try await announceReturn(of: post, as: user) }
+        try await announceReturn(of: post, as: user)
         if try await wasDeletionFederated(id, by: author) {
             await database.tell(author, of: .restoredOnlyHere, key: id.rawValue)
         }
@@ -263,22 +229,10 @@ extension PostService {
         return try await server.count(sent, in: FederationSpaces.out, consistency: .local).count > 0
     }
 
-    private func deleted(_ id: TupleID, by user: SignedInUser) async throws -> [Value]? {
+    private func deleted(_ id: TupleID, by user: SignedInUser) async throws -> DeletedPost? {
         // Before the space was closed, anybody could have written such a tuple.
         try await database.openLimited()
-        let template = LimitedPost.deletedLayout.template([.id: .id(id), .deleter: .name(user.name)])
-        return try await database.read(template, from: BlogSpaces.limited, lasting: undoWindow)?.tuple.fields
-    }
-}
-
-extension Post {
-    /// The tuple that keeps a deleted post. It has one more field than a post, so that nothing takes it for one.
-    /// - Parameter name: the user who deleted the post.
-    func deleted(with details: PostDetails, by name: AccountName) -> [Value] {
-        var post = self
-        post.limited = post.limited ?? LimitedPost(tuple: .zero, details: details)
-        // The restored post will have a new tuple with the same id field.
-        post.limited?.tuple = TupleID.zero
-        return post.fields + [.name(name)]
+        let template = DeletedPost.template(of: id, by: user.name)
+        return try await database.read(template, from: DeletedPost.space, lasting: undoWindow).flatMap(DeletedPost.init)
     }
 }

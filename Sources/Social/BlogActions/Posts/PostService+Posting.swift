@@ -4,12 +4,13 @@ import BlogModel
 import BlogStore
 import BlogText
 import BlogTimelines
-import ByteCoding
 import Federation
 import Localization
 import TupleSpace
 
 extension PostService {
+    var writer: PostWriter { PostWriter(database: database) }
+
     /// - Parameter key: a second call with the same key posts nothing more.
     /// - Returns: the post's id.
     package func post(_ draft: Draft, as user: SignedInUser, key: IdempotencyKey? = nil) async throws -> TupleID {
@@ -24,15 +25,16 @@ extension PostService {
         authorizedBy guarded: Transaction.Guard? = nil, further: [Transaction.Step] = []
     ) async throws -> Status {
         // Nobody waits for a scheduled post. Its author is notified if it cannot be delivered.
-        if draft.written == nil, guarded == nil, !draft.details.isMembersOnly {
+        if draft.written == nil, guarded == nil, !draft.choice.isMembersOnly {
             try await federation.check(recipientsOf: draft, by: user)
         }
-        var (post, parent, draft, _) = try await prepare(draft, as: user)
-        if let quoted = draft.quoted { try await confirmQuote(of: quoted.post, by: user) }
-        let images = draft.details.attachments.map(\.id)
+        var (post, links) = try await prepare(draft, as: user)
+        if let quoted = links.quoted { try await confirmQuote(of: quoted, by: user) }
+        let images = post.details.attachments.map(\.id)
         // The pictures of a scheduled post are permanent already, and other servers may be publishing the same post.
-        post.id = try await pictures.holding(guarded == nil ? images : [], of: user) { [post, draft] in
-            try await write(post, draft, answering: parent, as: user, key: key, authorizedBy: guarded, further)
+        post.id = try await pictures.holding(guarded == nil ? images : [], of: user) { [post, links] in
+            try await writer.write(
+                post, links, from: draft.written, as: user, key: key, authorizedBy: guarded, further: further)
         }
         if guarded == nil, draft.details.event != nil {
             await SeriesEnd(of: post.id, database)?.withdraw()
@@ -44,16 +46,18 @@ extension PostService {
         if !images.isEmpty, let shown = index.read({ $0.details(of: post.id)?.attachments }) {
             let others = images.filter { image in !shown.contains { $0.id == image } }
             await pictures.leave(others, of: post.id, by: user.name)
+            post.details.attachments = shown
         }
-        let status = index.read { $0.statuses.status(post, for: user.reader) }
+        let status = index.read { state in
+            post.complete(in: state)
+            return state.statuses.status(post, for: user.reader)
+        }
         guard status.quote != nil else { return status }
         return try await timelines.withQuotes([status], for: user.reader).first ?? status
     }
 
-    /// Checks a draft, and makes a post without an id of it. The parent post, the checked draft and its audience are returned, too.
-    func prepare(_ draft: Draft, as user: SignedInUser) async throws -> (
-        post: Post, parent: Post?, draft: Draft, audience: Audience
-    ) {
+    /// Checks a draft, and makes a post without an id of it.
+    func prepare(_ draft: Draft, as user: SignedInUser) async throws -> (post: Post, links: PostWriter.Links) {
         var draft = draft
         let (destination, parent, words) = try await address(&draft, as: user)
         let (topic, audience) = (destination.topic, destination.audience)
@@ -73,33 +77,25 @@ extension PostService {
             try Self.check(audience, canDownloadFilesOf: draft.details)
         }
         let message = draft.details.message(draft.quoted?.added(to: words) ?? words)
-        var post = Post(id: .zero, user: user.name, topic: topic, message: message)
-        post.limited = try await limits(of: draft, message, at: destination)
-        if post.limited == nil, index.read({ $0.topicRules.isOnlyForStaff(topic, user) }) {
-            // The policies know posters by their names, and would refuse this admin. So the server writes the post, which still belongs to the admin.
-            try await database.openLimited()
-            post.limited = LimitedPost(tuple: .zero, details: draft.details)
-        }
-        if post.visibility == .private, !post.isBackfilled, !post.isMembersOnly, index.read(\.federation.isOn) {
+        var post = Post(
+            by: user.name, to: destination, saying: message, draft.details, isImported: draft.written != nil)
+        if audience.choice == .followers(), !post.isBackfilled, index.read(\.federation.isOn) {
             let isKnown = try await database.hasAnnouncedFollowersOnly()
-            let addressees = index.read { state in
-                (isKnown || state.requests.approves(user.name))
-                    && audience.privateTopic == nil
+            post.remoteFollowers = index.read { state in
+                (isKnown || state.requests.approves(user.name)) && audience.privateTopic == nil
                     ? state.federatedPosts.remoteAddressees(ofPostBy: user.name) : nil
             }
-            post.limited?.isShared = addressees != nil
-            post.limited?.addressees = addressees ?? []
         }
         if draft.details.needsQuoteApproval, !index.read({ $0.federation.isOn && $0.federatedPosts.mayLeave(post) }) {
             throw BlogError(
                 .invalid, "This post stays on this site, so the quoted author cannot be asked. Use a link instead.")
         }
-        try UnclearNames.check(post, draft.details, by: user, in: index)
-        try await database.checkForSpam(post, draft.details)
-        if audience.kind == .group, !post.isBackfilled, let group = audience.group {
-            try await FirstPost(database: database).prepare(in: group, isReply: parent != nil, by: user)
+        try UnclearNames.check(post, by: user, in: index)
+        try await database.checkForSpam(post)
+        if case .group(let topic, _) = audience, !post.isBackfilled {
+            try await FirstPost(database: database).prepare(in: GroupID(of: topic), isReply: parent != nil, by: user)
         }
-        return (post, parent, draft, audience)
+        return (post, .init(parent: parent, quoted: draft.quoted?.post, quotePolicy: draft.quotePolicy))
     }
 
     private func checkReply(in draft: inout Draft, to parent: TupleID, as user: SignedInUser) async throws {
@@ -125,31 +121,11 @@ extension PostService {
         return parent
     }
 
-    /// - Throws: `notAllowed` if this server already knows that the user may not post there.
-    func steps(toCheck user: SignedInUser, mayPostTo topic: PostTopic) throws -> [Transaction.Step] {
-        try index.read { state in
-            Result { () throws(Failure) in try state.topicRules.stepsToAsk(whether: user, mayPostTo: topic) }
-        }.get()
-    }
-
     /// The cleaned-up text of a post, or `wordlessMessage` if it has only pictures or a quoted post.
     static func ownText(_ message: String, _ details: PostDetails, quoting quoted: TupleID?) -> String {
         let words = details.ownText(of: PostRules.plain(message: message), quoting: quoted)
         let needsWords = details.attachments.isEmpty && quoted == nil
         return !needsWords && words.allSatisfy(\.isWhitespace) ? PostRules.wordlessMessage : words
-    }
-
-    /// Returns nil for a post that every client may receive.
-    private func limits(of draft: Draft, _ message: String, at destination: Destination) async throws -> LimitedPost? {
-        let audience = destination.audience
-        let isForAll =
-            audience.visibility == .public && !audience.isMembersOnly && draft.written == nil
-            && draft.details.event == nil
-        guard !isForAll || !draft.details.warning.isEmpty || draft.details.changesNames(in: message) else { return nil }
-        try await database.openLimited()
-        return LimitedPost(
-            tuple: .zero, visibility: audience.visibility, audience: audience.people, details: draft.details,
-            isBackfilled: draft.written != nil)
     }
 
     /// The local users whom a message mentions, and remote users by their full names. These need not be known yet.
@@ -197,98 +173,6 @@ extension PostService {
                 return word.first == "@" && name.drop { $0.isNumber || $0 == "_" }.first?.isLetter == true
             }.map { AccountName($0.dropFirst()) }
         }
-    }
-
-    /// - Returns: the post's id.
-    private func write(
-        _ post: Post, _ draft: Draft, answering parent: Post?, as user: SignedInUser, key: IdempotencyKey?,
-        authorizedBy guarded: Transaction.Guard?, _ further: [Transaction.Step]
-    ) async throws -> TupleID {
-        let showing = PictureService.steps(toShow: draft.details.attachments.map(\.id), by: user.name)
-        guard post.limited != nil else {
-            var transaction = BlogTransaction(as: user, authorizedBy: guarded)
-            let written = Self.add(post, of: draft, answering: parent, to: &transaction)
-            transaction.add(contentsOf: showing)
-            // A suspended user has no session, but may have scheduled posts. So check the account, too.
-            if guarded != nil {
-                transaction.add(.read(space: BlogSpaces.accounts, .init(Account.template(of: user.account, as: nil))))
-            }
-            transaction.federate(.post(post, written, quoting: draft.quoted?.post))
-            return try await database.commit(transaction, key: key).id(of: written)
-        }
-        let key = key.map { IdempotencyKey(key: "\(user.name)/\($0.key)", digest: $0.digest) }
-        let rights = try steps(toCheck: user, mayPostTo: post.topic)
-        if let time = draft.written {
-            return try await write(post, of: draft, from: time, answering: parent, rights, showing, as: user)
-        }
-        var transaction = try BlogTransaction(for: user, atLeast: .user, authorizedBy: guarded, rights + further)
-        let written = Self.add(post, of: draft, answering: parent, to: &transaction)
-        transaction.add(contentsOf: showing)
-        transaction.federate(.post(post, written, quoting: draft.quoted?.post))
-        return try await database.commit(transaction, key: key).id(of: written)
-    }
-
-    /// Writes an imported post, with an id made of its original time. The lowest 15 bits tell apart posts of the same moment. The bit above them is
-    /// set, which no tuple's own id reaches: those bits only count the tuples of one millisecond.
-    private func write(
-        _ post: Post, of draft: Draft, from written: WallTime, answering parent: Post?, _ rights: [Transaction.Step],
-        _ showing: [Transaction.Step], as user: SignedInUser
-    ) async throws -> TupleID {
-        // A reply must be later than its parent, but many services give times in whole seconds.
-        let earliest = parent.map { clock.time(of: $0.id) + .milliseconds(1) } ?? .epoch
-        let time = clock.firstID(at: min(max(written, earliest), clock.now))
-        var hash = StableHash()
-        Array("\(post.user) \(post.message)".utf8).withUnsafeBytes { hash.mix($0) }
-        var post = post
-        for attempt: UInt64 in 0..<64 {
-            post.id = TupleID(syntheticAt: time, discriminator: hash.value &+ attempt)
-            var transaction = try BlogTransaction(for: user, atLeast: .user, rights, federating: .nothing)
-            transaction.add(.absent(space: BlogSpaces.limited, .init(LimitedPost.template(called: post.id))))
-            Self.add(post, of: draft, answering: parent, to: &transaction)
-            transaction.add(contentsOf: showing)
-            do {
-                try await database.commit(transaction)
-                return post.id
-            } catch let failure as Failure where failure.code == .statementFailed {
-                let there = try await server.read(
-                    LimitedPost.template(called: post.id), from: BlogSpaces.limited, timeout: .none,
-                    consistency: .linearizable
-                ).tuple.flatMap { Post($0, in: BlogSpaces.limited) }
-                guard let there else { throw failure }
-                // The same post was imported before.
-                if there.user == post.user, there.message == post.message { return post.id }
-            }
-        }
-        throw Self.notMade
-    }
-
-    private static let notMade = BlogError(.conflict, "The post was not saved.")
-
-    /// Adds the steps that write a post and the facts about it.
-    /// - Returns: the step that writes the post itself.
-    @discardableResult
-    private static func add(
-        _ post: Post, of draft: Draft, answering parent: Post?, to transaction: inout BlogTransaction
-    ) -> BlogTransaction.StepReference {
-        let written = transaction.add(.write(post.fields, to: post.space))
-        // An imported post has an id of its own. Any other post gets the id of its tuple.
-        let id = post.isBackfilled ? Transaction.Field.value(.id(post.id)) : written.id
-        func add(_ kind: FactKind, _ values: KeyValuePairs<OwnedColumn, Transaction.Field>) {
-            transaction.add(kind.step(by: post.user, values))
-        }
-        if let parent {
-            add(.reply, [.post: id, .parent: .value(.id(parent.id)), .parentAuthor: .value(.name(parent.user))])
-        }
-        if let quoted = draft.quoted { add(.quote, [.post: id, .quoted: .value(.id(quoted.post))]) }
-        // Nobody else can quote a post that not everybody can read.
-        if draft.quotePolicy != .everybody, !post.visibility.isClosed {
-            add(.quotePolicy, [.post: id, .policy: .value(.string(draft.quotePolicy.rawValue))])
-        }
-        // A limited post has its details in its own tuple.
-        if post.limited == nil, draft.details != PostDetails() {
-            add(.details, [.post: id, .map: .value(draft.details.value)])
-        }
-        return written
     }
 
     /// Remote people cannot sign in here, so they get only the PDFs that visitors get.

@@ -15,7 +15,7 @@ extension PostService {
             throw index.read { Self.reason(whyNobodyShows: id, to: user.name, in: $0) }
         }
         let (post, author, content) = status.original
-        if content.mayQuote { return status }
+        if content.readerState[.mayQuote] { return status }
         if content.visibility == .direct {
             throw BlogError(.notFound, "Nobody can quote a post for mentioned people only.")
         }

@@ -20,13 +20,13 @@ extension PostService {
         var draft = draft
         // Fix the topic and the readers now. If the parent post is deleted before the time comes, more people could
         // read the post otherwise.
-        let (post, _, _, audience) = try await prepare(draft, as: user)
-        _ = try steps(toCheck: user, mayPostTo: post.topic)
+        let post = try await prepare(draft, as: user).post
+        let audience = post.audience
+        _ = try writer.steps(toCheck: user, mayPostTo: post.topic)
         draft.topic = post.topic.text
         // A reply that becomes a message is for the parent's author.
-        if audience.kind == .people, draft.visibility != .direct { draft.addressesParent = true }
-        draft.visibility = audience.visibility
-        draft.details.isMembersOnly = audience.isMembersOnly
+        if case .people = audience, draft.visibility != .direct { draft.addressesParent = true }
+        draft.choice = audience.choice
         // The change of `time` moves the end of the poll, so that it will be open as long as it would be now.
         var later = ScheduledPost(by: user.name, draft, at: clock.now)
         later.time = time
@@ -90,7 +90,7 @@ extension PostService {
 
     // MARK: - When their time has come
 
-    /// Publishes the posts that are due by this server's time and also by the leader's. The two can differ while an older server leads. All servers
+    /// Publishes the posts that are due by this server's time and also by the leader's.  The two can differ. All servers
     /// try. The transaction takes the scheduled post, so one succeeds.
     ///
     /// This goes by the clock, and not by the trusted time, because posts must be punctual after an outage, too.

@@ -14,7 +14,7 @@ extension PostService {
     private static let restore: AccountName = ":restore:"
 
     private static func withheld(_ id: TupleID? = nil) -> Template {
-        LimitedPost.deletedLayout.template([.id: id.map { .id($0) }, .deleter: .name(restore)])
+        DeletedPost.template(of: id, by: restore)
     }
 
     /// Safe to repeat after a failure. A post that cannot be kept is deleted for good, as it was on the original site.
@@ -38,17 +38,10 @@ extension PostService {
 
     /// - Parameter reserve: takes bytes from the author's room, and tells whether they were left.
     private func withhold(_ id: TupleID, _ writer: RestoreWriter, reserve: (Int) -> Bool) async throws {
-        let (tuple, details) = index.read { ($0.limited[id]?.tuple, $0.details(of: id)) }
-        let (space, template) =
-            tuple == nil ? (BlogSpaces.posts, Timeline.everyone.template) : (BlogSpaces.limited, LimitedPost.template)
-        let page = Page(only: tuple ?? id)
-        guard
-            let stored = try await server.readAll(template, from: space, page: page, consistency: .local).tuples.first,
-            let post = Post(stored, in: space)
-        else { return }
-        let copy = post.deleted(with: details ?? PostDetails(), by: Self.restore)
+        guard let post = try await database.storedPost(id, consistency: .local) else { return }
+        let copy = DeletedPost(post, by: Self.restore).fields
         let steps: [Transaction.Step] = [
-            .absent(space: BlogSpaces.limited, .init(Self.withheld(id))), .write(copy, to: BlogSpaces.limited),
+            .absent(space: DeletedPost.space, .init(Self.withheld(id))), .write(copy, to: DeletedPost.space),
         ]
         var isKept = reserve(copy.encodedBytes + Self.tupleOverhead)
         if isKept {
@@ -58,23 +51,18 @@ extension PostService {
         }
         if !isKept {
             writer.noteHarmless("deleted post", of: post.user)
-            try await dropRemains(of: post, details)
+            try await dropRemains(of: post)
         }
-        if details?.event != nil { await SeriesEnd(of: id, database)?.tell() }
+        if post.details.event != nil { await SeriesEnd(of: id, database)?.tell() }
         // Another post may have the same text, so a transaction could take the wrong one.
-        _ = try await server.take(stored.id, from: space)
+        _ = try await server.take(post.tupleID, from: post.space)
     }
 
     /// Publishes all withheld posts again, under their old ids. Other instances have deleted their copies, and are not told.
     package func bringBackWithheld() async throws {
-        try await kept(Self.withheld()).forEachConcurrently { [self] kept in
-            guard let id = LimitedPost.deletedLayout.row(kept)?[.id].tupleID else { return }
-            let steps: [Transaction.Step] = [
-                .take(space: BlogSpaces.limited, .init(Self.withheld(id))),
-                .write(Array(kept.tuple.fields.dropLast()), to: BlogSpaces.limited),
-            ]
-            try await database.commitUnlessChanged(BlogTransaction(steps, federating: .nothing))
-            await SeriesEnd(of: id, database)?.withdraw()
+        try await kept(Self.withheld()).compactMap(DeletedPost.init).forEachConcurrently { [self] kept in
+            try await database.commitUnlessChanged(BlogTransaction([kept.taken, kept.restored], federating: .nothing))
+            await SeriesEnd(of: kept.post.id, database)?.withdraw()
         }
     }
 
@@ -91,24 +79,23 @@ extension PostService {
 
     /// Whether any post waits for an admin's decision.
     package func hasWithheld() async throws -> Bool {
-        try await server.count(Self.withheld(), in: BlogSpaces.limited).count > 0
+        try await server.count(Self.withheld(), in: DeletedPost.space).count > 0
     }
 
     private func kept(_ template: Template) async throws -> [StoredTuple] {
         // Before the space was closed, anybody could have written such a tuple.
         guard try await database.isSetUp(.local) else { return [] }
-        return try await server.readAllPages(template, from: BlogSpaces.limited)
+        return try await server.readAllPages(template, from: DeletedPost.space)
     }
 
     /// The kept tuple goes last, so that another attempt finds it.
     private func drop(_ kept: StoredTuple) async throws {
-        let stored = StoredTuple(id: kept.id, tuple: Tuple(Array(kept.tuple.fields.dropLast())))
-        if let post = Post(stored, in: BlogSpaces.limited) { try await dropRemains(of: post, post.limited?.details) }
-        _ = try await server.take(kept.id, from: BlogSpaces.limited)
+        if let post = DeletedPost(kept)?.post { try await dropRemains(of: post) }
+        _ = try await server.take(kept.id, from: DeletedPost.space)
     }
 
-    private func dropRemains(of post: Post, _ details: PostDetails?) async throws {
-        try await pictures.expire(details?.attachments.map(\.id) ?? [], of: post.id, by: post.user)
+    private func dropRemains(of post: Post) async throws {
+        try await pictures.expire(post.details.attachments.map(\.id), of: post.id, by: post.user)
         for (template, space) in OwnedLayout.templates(about: post.id) { try await database.takeAll(template, space) }
     }
 }

@@ -21,7 +21,7 @@ package struct PostStore: Sendable {
         user: String, topic: String, message: String, key: IdempotencyKey? = nil
     ) async throws -> WriteResult {
         try PostRules.check(user: user, topic: topic, message: message, limit: postLength)
-        let tuple = Post.tuple(
+        let tuple = PostTuple.plain(
             user: PostRules.plain(user: user), topic: PostRules.plain(topic: topic),
             message: PostRules.plain(message: message))
         return try await store.write(tuple, to: BlogSpaces.posts, key: key)
@@ -48,7 +48,7 @@ package struct PostStore: Sendable {
 
     /// Has the site check a post. The first two steps contradict each other, so it is never stored.
     private func screen(user: String, topic: String, message: String) async throws(Failure) {
-        let fields = Post.tuple(user: user, topic: topic, message: message).fields
+        let fields = PostTuple.plain(user: user, topic: topic, message: message).fields
         let steps: [Transaction.Step] = [
             .read(space: BlogSpaces.posts, .init(exactly: fields)),
             .absent(space: BlogSpaces.posts, .init(exactly: fields)), .write(fields, to: BlogSpaces.posts),

@@ -18,12 +18,11 @@ package struct SeriesHandover: BlogService {
 
     /// Nil unless the post's next date is due.
     package init?(from id: TupleID, _ posts: PostService, _ permit: JobPermit) async throws {
-        guard let stored = try await posts.database.limitedTuple(of: id),
-            let post = Post(stored, in: BlogSpaces.limited),
-            let plan = post.limited?.details.event, let due = plan.nextDateDue, due <= permit.clockTime
+        guard let post = try await posts.database.storedPost(id), let plan = post.details.event,
+            let due = plan.nextDateDue, due <= permit.clockTime
         else { return nil }
         (self.plan, self.posts, former) = (plan, posts, post)
-        isUnchanged = .read(space: BlogSpaces.limited, .init(exactly: stored.tuple.fields))
+        isUnchanged = .read(space: post.space, .init(exactly: post.fields))
     }
 
     /// - Throws: only if another attempt may succeed.
@@ -47,9 +46,11 @@ package struct SeriesHandover: BlogService {
             state.groups.id(of: former).map { state.groups[$0]?.mayPost(author) == true }
         }
         guard mayPost != false else { throw BlogError(.notAllowed, "You can no longer post in its group.") }
-        let details = former.limited?.details ?? PostDetails()
+        let details = former.details
         var draft = Draft(message: details.ownText(of: former.message), topic: former.topic.text)
-        (draft.visibility, draft.details, draft.isStored, draft.isTopicFinal) = (former.visibility, details, true, true)
+        (draft.choice, draft.details, draft.isStored, draft.isTopicFinal) = (
+            former.audience.choice, details, true, true
+        )
         draft.decided = try posts.audience(of: former, saying: former.message, details, as: author)
         draft.quotePolicy = index.read { $0.claims.all(of: former.id)?.quotePolicy } ?? .everybody
         // The next date neither replies nor quotes.
@@ -71,7 +72,7 @@ package struct SeriesHandover: BlogService {
     private func release(hasNextDate: Bool) -> Transaction.Step {
         var (post, plan) = (former, plan)
         plan.leaveSeries(hasNextDate: hasNextDate)
-        post.limited?.details.question = .event(plan)
+        post.details.question = .event(plan)
         return .replace(.guard, with: post.fields)
     }
 }

@@ -6,11 +6,11 @@ import RichText
 
 /// Refuses a post whose readers depend on whether a sign is markup or part of a name.
 enum UnclearNames {
-    static func check(_ post: Post, _ details: PostDetails, by user: SignedInUser, in index: BlogIndex)
+    static func check(_ post: Post, by user: SignedInUser, in index: BlogIndex)
         throws(BlogError)
     {
         guard !post.isBackfilled, post.visibility.isClosed || index.read({ !$0.topicRights.isEmpty }) else { return }
-        for part in details.otherReadings(of: post.message) + unmarkedHashtags(in: post.message, details) {
+        for part in post.details.otherReadings(of: post.message) + unmarkedHashtags(in: post.message, post.details) {
             switch part {
             case .mention(let name) where post.visibility.isClosed:
                 if index.read({ $0.accounts[AccountName(name).key] != nil }) { throw refusal("@\(name)") }

@@ -98,7 +98,8 @@ enum WrittenPost {
     }
 
     private static let shapes = [
-        Shape(space: BlogSpaces.posts, fields: Post.tuple(user: "", topic: "", message: "").fields, texts: [1, 2]),
+        Shape(
+            space: BlogSpaces.posts, fields: PostTuple.plain(user: "", topic: "", message: "").fields, texts: [1, 2]),
         Shape(space: BlogSpaces.relations, fields: Fact.details(by: "", post: .zero, PostDetails()).fields, texts: [3]),
         Shape(
             space: BlogSpaces.relations, fields: Fact.edit(by: "", post: .zero, message: "", PostDetails()).fields,

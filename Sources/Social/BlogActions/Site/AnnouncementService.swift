@@ -111,84 +111,72 @@ package struct AnnouncementService: BlogService {
         var new = Announcement(text: text, updated: now, end: duration.map { now + $0 })
         var transaction = try BlogTransaction(
             by: admin, atLeast: .admin, [.auditEntry("announce", admin.name, "", text.clipped(to: 100))])
-        var id = Transaction.Field.value(.null)
-        if let author = try await author(for: admin) {
-            try await database.openLimited()
-            var (post, details) = (
-                Post(id: .zero, user: author, topic: .group(.everybody), message: text), PostDetails()
-            )
-            (details.isMembersOnly, details.isMarkdown, new.author) = (true, true, author)
-            post.limited = LimitedPost(tuple: .zero, visibility: .unlisted, details: details)
-            id = transaction.add(.write(post.fields, to: post.space)).id
-            transaction.federate(.nothing)
-        } else {
-            new.notifies = true
-            if case .user(let user) = admin { new.publisher = user.account.id }
-        }
-        transaction.add(
-            .write(space: BlogSpaces.settings, new.tuple(ofPost: id), lease: duration.map { .lasting($0) } ?? .forever))
+        let (author, isOwner) = try await author(for: admin)
+        (new.author, new.notifies) = (author.name, !isOwner)
+        if !isOwner, case .user = admin { new.publisher = author.id }
+        var details = PostDetails()
+        details.isMarkdown = true
+        try await database.openLimited()
+        let post = PostWriter.add(Post(by: author.name, to: .announcement, saying: text, details), to: &transaction)
+        let lease = duration.map { Timeout.lasting($0) } ?? .forever
+        transaction.add(.write(space: BlogSpaces.settings, new.tuple(ofPost: post.id), lease: lease))
+        transaction.federate(.nothing)
         try await database.commit(transaction)
     }
 
-    /// Operators have no account, so their posts have the name of the longest-standing admin. Only an owner's post would notify.
-    private func author(for admin: Administrator) async throws -> AccountName? {
+    /// Operators have no account, so their posts have the name of the longest-standing admin, and of one who is in *All members* if possible.
+    private func author(for admin: Administrator) async throws -> (account: Account, isOwner: Bool) {
         let group = try await database.topicState(.everybody)
-        if case .user(let user) = admin { return group.isOwner(user.account) ? user.name : nil }
-        return try await database.readAll(Account.activeAdmins, from: BlogSpaces.accounts).compactMap(Account.init)
-            .filter(group.isOwner).min { $0.id < $1.id }?.name
+        if case .user(let user) = admin { return (user.account, group.isOwner(user.account)) }
+        let admins = try await database.readAll(Account.activeAdmins, from: BlogSpaces.accounts)
+            .compactMap(Account.init).sorted { $0.id < $1.id }
+        guard let author = admins.first(where: group.isOwner) ?? admins.first else {
+            throw BlogError(.invalid, "An announcement is a post by an admin. Create an admin’s account first.")
+        }
+        return (author, group.isOwner(author))
     }
 
     /// Changes the text. Reactions stay, and so does the announcement's end.
     package func edit(_ id: TupleID, text: String, by admin: Administrator) async throws {
         let text = try Self.checked(text)
-        var changed: Post?
         try await change(id, "edit announcement", by: admin) { former, post, transaction in
             transaction.reword(former, to: text, at: clock.now)
-            guard let post, let details = post.limited?.details else { return }
+            guard let post else { return _ = try await database.commit(transaction) }
             var new = post
-            new.message = details.message(text)
-            let edit = Fact.edit(by: post.user, post: id, message: post.message, details)
-            transaction.add(.write(edit.fields, to: edit.space))
-            changed = new
+            new.message = post.details.message(text)
+            transaction.add(post.stepToKeepVersion)
+            try await writer.replace(post, by: new, in: transaction, chargedTo: post.user) { _ in .nothing }
         }
-        if let changed { _ = try await server.replace(id, in: changed.space, with: Tuple(changed.fields)) }
     }
 
     /// Deletes its post, too.
     package func delete(_ id: TupleID, by admin: Administrator) async throws {
-        var hasPost = false
         try await change(id, "delete announcement", by: admin) { former, post, transaction in
             transaction.add(.take(space: BlogSpaces.settings, .init(exactly: former.fields)))
-            guard let post else { return }
-            transaction.add(
-                PostRemains(post: id, author: post.user, pictures: post.limited?.details.attachments.map(\.id) ?? [])
-                    .written)
-            hasPost = true
+            guard let post else { return _ = try await database.commit(transaction) }
+            transaction.add(PostRemains(of: post).written)
+            try await writer.take(post, in: transaction)
         }
-        if hasPost { _ = try await server.take(id, from: BlogSpaces.limited) }
         for kind in [PersonalRecord.Kind.announcementRead, .announcementReaction] {
             try await database.takeAll(kind.template(about: .id(id)), kind.space)
         }
     }
 
-    /// The caller changes the post afterwards, by its id, because an ended announcement may have left an equal one.
+    private var writer: PostWriter { PostWriter(database: database) }
+
+    /// - Parameter commit: gets no post for an announcement that an earlier release stored without one.
     private func change(
         _ id: TupleID, _ action: String, by admin: Administrator,
-        _ build: (Announcement, Post?, inout BlogTransaction) -> Void
+        _ commit: (Announcement, Post?, inout BlogTransaction) async throws -> Void
     ) async throws {
         var transaction = try BlogTransaction(by: admin, atLeast: .admin)
         guard let former = try await read().first(where: { $0.id == id }) else { throw Self.gone }
-        var post: Post?
-        if former.author != nil {
-            let found = try await server.readAll(LimitedPost.template, from: BlogSpaces.limited, page: Page(only: id))
-            post = found.tuples.first.flatMap { Post($0, in: BlogSpaces.limited) }
-            transaction.federate(.nothing)
-        }
-        build(former, post, &transaction)
+        let post = former.author == nil ? nil : try await database.storedPost(in: id, isPlain: false)
         transaction.add(.auditEntry(action, admin.name, "", former.text.clipped(to: 100)))
+        transaction.federate(.nothing)
         do {
-            try await database.commit(transaction)
-        } catch let failure as Failure where failure.code == .statementFailed {
+            try await commit(former, post, &transaction)
+        } catch let error where error is PostWriter.PostHasChanged || (error as? Failure)?.code == .statementFailed {
             throw BlogError.justChanged
         }
     }

@@ -24,7 +24,7 @@ struct TopicOpening: BlogService {
         // Somebody may post during the search. Pages and apps then write the topic's profile first, but programs do not.
         return [TopicClosing.removal(of: topic.id)]
             + Spelling.all(ofTopic: topic.spelling ?? topic.id.topic).map {
-                .absent(space: BlogSpaces.posts, .init(Post.layout.template([.topic: .string($0)])))
+                .absent(space: BlogSpaces.posts, .init(PostTuple.plainLayout.template([.topic: .string($0)])))
             }
     }
 
@@ -34,9 +34,9 @@ struct TopicOpening: BlogService {
         let letters = id.topic.map { $0.isASCII && ($0.isLetter || $0.isNumber) ? "[\($0)\($0.uppercased())]" : "." }
         let spelling = TemplateField.regex("^\(letters.joined())$|[^ -~]")
         let templates = [
-            (Post.layout.template(matching: [.topic: spelling]), BlogSpaces.posts),
-            (LimitedPost.layout.template(matching: [.topic: spelling]), BlogSpaces.limited),
-            (LimitedPost.deletedLayout.template(matching: [.topic: spelling]), BlogSpaces.limited),
+            (PostTuple.plainLayout.template(matching: [.topic: spelling]), BlogSpaces.posts),
+            (PostTuple.layout.template(matching: [.topic: spelling]), BlogSpaces.limited),
+            (DeletedPost.layout.template(matching: [.topic: spelling]), BlogSpaces.limited),
         ]
         var found: Set<TupleID> = []
         for (template, space) in templates {
@@ -44,7 +44,7 @@ struct TopicOpening: BlogService {
             while let page = try await pages.next() {
                 for stored in page {
                     let post = Post(stored, in: space)
-                    let topic = post?.topic.text ?? LimitedPost.deletedLayout.row(stored)?[.topic].text
+                    let topic = post?.topic.text ?? DeletedPost.layout.row(stored)?[.topic].text
                     guard topic.map(Spelling.key) == id.topic else { continue }
                     guard stored.id < bound else { throw BlogError.topicStaysPrivate }
                     found.insert(post?.id ?? stored.id)

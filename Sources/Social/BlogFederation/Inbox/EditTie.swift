@@ -55,7 +55,7 @@ package struct EditTie: Sendable {
 
     /// Identifies a version. It leaves out the parts that change without an edit, such as totals and the addresses of files.
     private func digest(of post: Post?) -> [UInt8] {
-        let details = post?.limited?.details ?? PostDetails()
+        let details = post?.details ?? PostDetails()
         var parts = ["version", copy.id, "\(copy.updated ?? 0)", post?.message ?? "", post?.visibility.rawValue ?? ""]
         parts += [details.warning, "\(details.isSensitive)", details.language ?? ""]
         parts += details.attachments.map { "\($0.width) \($0.height) \($0.description)" }

@@ -116,14 +116,14 @@ extension InboxService {
     /// - Parameter isApproved: whether the caller has verified the note's approval. Otherwise, it must need none.
     package func linkQuote(in note: Note, isApproved: Bool) async throws {
         guard let quote = federation.post(uri: note.id), let tuple = index.read({ $0.limited[quote.id]?.tuple }),
-            let stored = try await database.remotePost(in: tuple), let content = stored.post.limited?.details.remote,
+            let stored = try await database.remotePost(in: tuple), let content = stored.post.details.remote,
             content.quote == note.quote, content.quoteApproval == note.quoteApproval,
             let quoted = isApproved
                 ? note.quote.flatMap(federation.post(uri:)) : quotedPost(in: note, by: stored.post.user)
         else { return }
         let fact = Fact.quote(by: stored.post.user, post: quote.id, of: quoted.id)
         var steps: [Transaction.Step] = [
-            .read(space: BlogSpaces.limited, .init(exactly: stored.fields)),
+            .read(space: stored.post.space, .init(exactly: stored.fields)),
             .absent(space: fact.space, .init(fact.template)), .write(fact.fields, to: fact.space),
         ]
         if isApproved {

@@ -33,26 +33,18 @@ extension InboxService {
         let site = index.read(\.federation.site)
         let readers = readers(of: note, by: name, at: site)
         let people = readers.people
-        var limited = LimitedPost(tuple: .zero)
         // Never guess that a post is for more people than those whom it addresses.
-        limited.visibility = note.audience.flatMap { Visibility(rawValue: $0.rawValue) } ?? .direct
-        if limited.visibility.isClosed {
-            let isForFollowers = limited.visibility == .private && readers.areFollowers
-            guard !people.isEmpty || isForFollowers else { return nil }
-            limited.audience = people + readers.remote
-        } else {
-            // Home timelines leave out posts that mention a blocked actor, whom the text need not name.
-            limited.audience = readers.remote
-        }
+        let visibility = note.audience.flatMap { Visibility(rawValue: $0.rawValue) } ?? .direct
+        if visibility.isClosed, people.isEmpty, visibility == .direct || !readers.areFollowers { return nil }
         var remote = RemoteOrigin(
             uri: note.id, url: note.url.flatMap { $0.utf8.count <= Self.longestAddress ? $0 : nil },
             updated: note.updated.map(WallTime.init(milliseconds:)))
         remote.answers = uri
         remote.count(note, at: clock.now)
-        limited.remote = remote
         let topic = index.read { Self.topic(ofAnswerTo: answered?.id, in: $0) }
-        var post = Post(id: .zero, user: name, topic: PostTopic(topic), message: "")
-        post.limited = limited
+        let audience = Audience(visibility, people: people + readers.remote)
+        var post = Post(from: remote, by: name, topic: PostTopic(topic), audience: audience)
+        if !visibility.isClosed { post.addressed = readers.remote }
         // The authors of the parent and of the quoted post are notified anyway.
         let notified = [answered?.author, quotedPost(in: note, by: name)?.author]
         let tags = note.tags.localized(at: site, addressing: people.filter { !notified.contains($0.text) })

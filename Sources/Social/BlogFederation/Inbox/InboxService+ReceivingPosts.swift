@@ -38,8 +38,8 @@ extension InboxService {
             return false
         }
         var post = known.post
-        post.limited?.isBackfilled = false
-        transaction.replace(Template(exactly: known.fields), in: BlogSpaces.limited, with: post.fields)
+        post.isBackfilled = false
+        transaction.replace(Template(exactly: known.fields), in: post.space, with: post.fields)
         return true
     }
 
@@ -59,7 +59,7 @@ extension InboxService {
         var fields: [Value]
         var parent: KnownPost?
 
-        var updated: UInt64? { post.limited?.remote?.updated?.milliseconds }
+        var updated: UInt64? { post.remote?.updated?.milliseconds }
     }
 
     /// Nil unless a post of this author has the note's id.
@@ -92,24 +92,17 @@ extension InboxService {
         async throws -> Bool
     {
         let (name, old, fields) = (AccountName(author.name), stored.post, stored.fields)
-        guard let limited = old.limited else { return false }
-        guard var new = post(from: note, answering: stored.parent, at: limited.remote?.answers, by: author) else {
+        guard var new = post(from: note, answering: stored.parent, at: old.remote?.answers, by: author) else {
             // No local user may read the new version. So the old text must not stay public.
-            guard !limited.visibility.isClosed else { return false }
+            guard !old.visibility.isClosed else { return false }
             try await delete(note.id, by: name, &transaction)
             return true
         }
-        new.id = old.id
-        new.topic = old.topic
-        new.limited?.tuple = limited.tuple
-        new.limited?.isBackfilled = limited.isBackfilled
-        new.limited?.remote?.written = limited.remote?.written
-        // An edit cannot show a private post to more people.
-        if limited.visibility.isClosed, new.visibility != limited.visibility, new.visibility != .direct {
-            new.limited?.visibility = limited.visibility
-            new.limited?.audience = limited.audience
-        }
-        new.limited?.details.updateRules(from: limited.details, by: note, now: clock.now)
+        new.takePlace(of: old)
+        (new.topic, new.isBackfilled) = (old.topic, old.isBackfilled)
+        new.remote?.written = old.remote?.written
+        new.keepReaders(of: old)
+        new.details.updateRules(from: old.details, by: note, now: clock.now)
         // An update of the totals is no edit.
         guard new.differsVisibly(from: old) else { return refresh((old, fields), from: note, &transaction) }
         do { try await database.checkForSpam(remote: new) } catch {
@@ -118,18 +111,18 @@ extension InboxService {
             try await delete(note.id, by: name, &transaction)
             return true
         }
-        new.limited?.remote?.isRelayed = limited.remote?.isRelayed ?? false
+        new.remote?.isRelayed = old.remote?.isRelayed ?? false
         unlinkQuote(of: old, unlessIn: note, &transaction)
         // One former version is enough: the other instance may send any number.
         let edits = FactKind.edit.template(by: name, about: .id(old.id))
         let edit = old.formerVersion
         // Earlier releases stored polls and events as text.
-        let wasText = (note.poll != nil || note.content.event != nil) && limited.details.questionLines.isEmpty
+        let wasText = (note.poll != nil || note.content.event != nil) && old.details.questionLines.isEmpty
         if note.updated != nil || !wasText {
             transaction.add(.takeIfAny(space: edit.space, .init(edits)))
             transaction.add(.write(edit.fields, to: edit.space))
         }
-        transaction.replace(Template(exactly: fields), in: BlogSpaces.limited, with: new.fields)
+        transaction.replace(Template(exactly: fields), in: new.space, with: new.fields)
         return true
     }
 
@@ -137,32 +130,29 @@ extension InboxService {
     /// - Returns: false if none has changed.
     func refresh(_ stored: (post: Post, fields: [Value]), from note: Note, _ transaction: inout BlogTransaction) -> Bool
     {
-        guard var limited = stored.post.limited else { return false }
-        var note = note
-        let poll = note.poll.flatMap { Poll($0, now: min(clock.now, limited.details.poll?.end ?? .distantFuture)) }
-        if poll?.digest == limited.details.poll?.digest {
-            limited.details.question = poll.map { .poll($0) }
+        var (post, note) = (stored.post, note)
+        let poll = note.poll.flatMap { Poll($0, now: min(clock.now, post.details.poll?.end ?? .distantFuture)) }
+        if poll?.digest == post.details.poll?.digest {
+            post.details.question = poll.map { .poll($0) }
         } else {
             note.poll = nil
         }
-        limited.remote?.count(note, at: clock.now)
+        post.remote?.count(note, at: clock.now)
         // An edit may restore the stored text, and overtake the edit that it takes back.
-        if let updated = note.updated { limited.remote?.updated = WallTime(milliseconds: updated) }
-        let old = limited.details
-        limited.details.updateRules(from: old, by: note, now: clock.now)
-        limited.details.remote?.quote = note.quote
-        limited.details.remote?.quoteApproval = note.quoteApproval
-        guard limited != stored.post.limited else { return false }
-        var post = stored.post
-        post.limited = limited
+        if let updated = note.updated { post.remote?.updated = WallTime(milliseconds: updated) }
+        let old = post.details
+        post.details.updateRules(from: old, by: note, now: clock.now)
+        post.details.remote?.quote = note.quote
+        post.details.remote?.quoteApproval = note.quoteApproval
+        guard post != stored.post else { return false }
         unlinkQuote(of: stored.post, unlessIn: note, &transaction)
-        transaction.replace(Template(exactly: stored.fields), in: BlogSpaces.limited, with: post.fields)
+        transaction.replace(Template(exactly: stored.fields), in: post.space, with: post.fields)
         return true
     }
 
     /// A quote ends if a new version of its note names another post or another approval. A local post needs no approval here.
     private func unlinkQuote(of post: Post, unlessIn note: Note, _ transaction: inout BlogTransaction) {
-        guard let old = post.limited?.details.remote, let quoted = index.read({ $0.quoted(by: post.id) }),
+        guard let old = post.details.remote, let quoted = index.read({ $0.quoted(by: post.id) }),
             // A withdrawn quote keeps its place, so that readers learn why it is empty.
             note.quote != nil && old.quote != note.quote
                 || index.read({ $0.quoteRules.refusal(ofQuotesOf: quoted)(post.id) }) == nil,
@@ -191,7 +181,7 @@ extension InboxService {
 extension Post {
     /// This version for the history. A large one keeps only its beginning, because no quota counts it.
     fileprivate var formerVersion: Fact {
-        var details = limited?.details ?? PostDetails()
+        var details = details
         if Value.list(fields).encodedByteCount > 8 << 10 {
             var content = RemoteContent()
             content.tags.mentions = details.remote?.tags.mentions.filter { !$0.name.contains("@") } ?? []
@@ -205,17 +195,16 @@ extension Post {
 
     /// Whether readers would see a difference to another version of a remote post.
     fileprivate func differsVisibly(from old: Post) -> Bool {
-        func content(_ post: Post) -> PostDetails? {
-            var details = post.limited?.details
-            details?.quoteRuleSince = nil
-            details?.remote?.quote = nil
-            details?.quoteRule = nil
-            details?.boostRule = nil
-            details?.endPoll(at: .epoch)
-            details?.remote?.quoteApproval = nil
+        func content(_ post: Post) -> PostDetails {
+            var details = post.details
+            (details.quoteRuleSince, details.quoteRule, details.boostRule) = (nil, nil, nil)
+            details.remote?.quote = nil
+            details.remote?.quoteApproval = nil
+            details.endPoll(at: .epoch)
             return details
         }
+        func localReaders(_ post: Post) -> [AccountName] { post.audience.people.filter { !$0.isRemote } }
         return message != old.message || visibility != old.visibility || content(self) != content(old)
-            || limited?.localAudience != old.limited?.localAudience
+            || localReaders(self) != localReaders(old)
     }
 }

@@ -155,15 +155,15 @@ extension InboxService {
         let shown = id.map { clock.time(of: $0) } ?? now
         let distance = published?.distance(to: shown) ?? .zero
         if distance > Self.noticedDifference, let written = published, written <= now {
-            post.limited?.remote?.written = written
+            post.remote?.written = written
         }
-        post.limited?.isBackfilled = isFetched
-        post.limited?.remote?.isRelayed = isRelayed
+        post.isBackfilled = isFetched
+        post.remote?.isRelayed = isRelayed
         if let id {
             post.id = id
-            transaction.add(.absent(space: BlogSpaces.limited, .init(LimitedPost.template(called: post.id))))
+            transaction.add(PostTuple.stepToRequireUnused(post.id))
         }
-        let written = transaction.add(.write(post.fields, to: BlogSpaces.limited))
+        let written = transaction.add(.write(post.fields, to: post.space))
         let idField = id.map { Transaction.Field.value(.id($0)) } ?? written.id
         if let parent {
             let author = AccountName(parent.author)

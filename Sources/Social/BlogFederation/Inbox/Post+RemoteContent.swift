@@ -38,7 +38,7 @@ extension Post {
                 shown.isEmpty && details.poll == nil ? PostRules.wordlessMessage : shown.text + details.questionLines
             // A plain post needs no further byte.
             details.remote = content == RemoteContent() && FormattedText(plain: message).spans.isEmpty ? nil : content
-            limited?.details = details
+            self.details = details
             if Value.list(fields).encodedByteCount <= FederationLimits.postBytes { return }
         }
     }

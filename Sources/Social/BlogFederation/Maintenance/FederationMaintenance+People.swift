@@ -34,7 +34,7 @@ extension FederationMaintenance {
             if hasReacted { try await database.takeAll(OwnedLayout.reactions(by: name), BlogSpaces.relations) }
             // The checks fail if the actor has just become needed.
             let steps: [Transaction.Step] = [
-                .absent(space: BlogSpaces.limited, .init(LimitedPost.layout.template([.author: .name(name)]))),
+                .absent(space: BlogSpaces.limited, .init(PostTuple.layout.template([.author: .name(name)]))),
                 .absent(space: BlogSpaces.relations, .init(FactKind.follow.template(by: name))),
                 .absent(space: BlogSpaces.relations, .init(FactKind.follow.template(about: .name(name)))),
                 .absent(space: BlogSpaces.own, .init(FactKind.block.template(about: .name(name)))),

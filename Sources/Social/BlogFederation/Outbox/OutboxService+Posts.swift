@@ -20,7 +20,7 @@ extension OutboxService {
             )
         }
         guard let tuple else { return isKnown ? site.post(post) : nil }
-        return try await database.remotePost(in: tuple)?.post.limited?.remote?.uri
+        return try await database.remotePost(in: tuple)?.post.remote?.uri
     }
 
     /// The page of a quoted remote post. Visitors of this site do not see such posts here.
@@ -35,7 +35,7 @@ extension OutboxService {
             return state.limited[id]?.tuple
         }
         guard let tuple else { return nil }
-        return try await database.remotePost(in: tuple)?.post.limited?.remote?.page
+        return try await database.remotePost(in: tuple)?.post.remote?.page
     }
 
     /// A local post, if other instances may know of it. Private topics and posts without an account are left out.

@@ -35,7 +35,7 @@ extension OutboxService {
     /// The id of a remote post's parent, if the parent is not stored.
     package func missingParent(of post: TupleID) async throws -> String? {
         let tuple = index.read { $0.federation.posts[post] == nil ? nil : $0.limited[post]?.tuple }
-        guard let tuple, let parent = try await database.remotePost(in: tuple)?.post.limited?.remote?.answers,
+        guard let tuple, let parent = try await database.remotePost(in: tuple)?.post.remote?.answers,
             federation.post(uri: parent) == nil
         else { return nil }
         return parent

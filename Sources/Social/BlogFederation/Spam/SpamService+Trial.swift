@@ -35,16 +35,13 @@ extension SpamService {
         new.links.removeAll(where: Set(old.links).contains)
         guard !new.words.isEmpty || !new.links.isEmpty else { return trial }
         let (filter, privateTopics) = (SpamFilter(new), try await privateTopics())
-        let spaces = [(BlogSpaces.posts, Timeline.everyone.template), (BlogSpaces.limited, LimitedPost.template)]
-        for (space, template) in spaces {
+        for (space, template) in PostTuple.templates() {
             let page = Page(limit: Self.triedPosts, order: .newest)
             let tuples = try await server.readAll(template, from: space, page: page, consistency: .local).tuples
             for post in tuples.compactMap({ Post($0, in: space) })
             where !post.visibility.isClosed && !privateTopics.contains(post.topic.key) {
                 trial.examined += 1
-                guard let reason = filter.reason(toRefuse: post, post.limited?.details ?? PostDetails()) else {
-                    continue
-                }
+                guard let reason = filter.reason(toRefuse: post) else { continue }
                 trial.refused += 1
                 if trial.examples.count < 5 {
                     trial.examples.append((post.user, reason.phrase, post.message.clipped(to: 200)))

@@ -101,7 +101,7 @@ private struct WaveSearch {
         for name in held.reversed() {
             guard var author = try await author(name) else { continue }
             let posts = try await service.server.readAll(
-                LimitedPost.layout.template([.author: .name(name)]), from: BlogSpaces.limited,
+                PostTuple.layout.template([.author: .name(name)]), from: BlogSpaces.limited,
                 page: Page(limit: Self.samples, order: .newest), consistency: .local
             ).tuples.compactMap { Post($0, in: BlogSpaces.limited) }
             guard matches([author.account.shortName]) || posts.contains(where: { matches($0) }) else { continue }
@@ -114,7 +114,7 @@ private struct WaveSearch {
 
     mutating func readRecentPosts() async throws {
         let plain = try await recentPosts(Timeline.everyone.template, in: BlogSpaces.posts)
-        let limited = try await recentPosts(LimitedPost.template, in: BlogSpaces.limited)
+        let limited = try await recentPosts(PostTuple.template, in: BlogSpaces.limited)
         let all = (plain + limited).sorted { $0.tupleID > $1.tupleID }
         if all.count > BlogLimits.selection { wave.isPartial = true }
         var places: [AccountName: Int] = [:]
@@ -155,10 +155,10 @@ private struct WaveSearch {
 
     private func matches(_ post: Post) -> Bool {
         guard words != nil else { return true }
-        let (name, details) = (String(post.user.text.prefix { $0 != "@" }), post.limited?.details ?? PostDetails())
+        let name = String(post.user.text.prefix { $0 != "@" })
         return matches(
             isPrivate(post)
-                ? [name] : [name] + SpamFilter.texts(of: post, details) + SpamFilter.targets(of: post, details))
+                ? [name] : [name] + SpamFilter.texts(of: post) + SpamFilter.targets(of: post))
     }
 
     private mutating func author(_ name: AccountName) async throws -> SpamWave.Author? {

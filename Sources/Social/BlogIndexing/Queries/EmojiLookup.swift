@@ -42,12 +42,12 @@ package struct EmojiLookup {
     }
 
     /// The emoji of a post, and those in the name of a local author.
-    func all(in post: Post, _ details: PostDetails) -> [CustomEmoji] {
-        guard post.limited?.remote != nil else {
+    func all(in post: Post) -> [CustomEmoji] {
+        guard post.remote != nil else {
             if state.media.emojiCount == 0 { return [] }
-            return local(in: [post.message, details.warning, state.author(post.user).displayName ?? ""])
+            return local(in: [post.message, post.details.warning, state.author(post.user).displayName ?? ""])
         }
-        guard let emoji = details.remote?.tags.emoji, !emoji.isEmpty, let secret = state.settings.secret,
+        guard let emoji = post.details.remote?.tags.emoji, !emoji.isEmpty, let secret = state.settings.secret,
             !state.federation.refusesPictures(of: post.user)
         else { return [] }
         return emoji.map { [id = post.id] in

@@ -12,7 +12,7 @@ package struct Events {
         let (key, isListed) = (TopicTable.key(topic), state.listings.isListedInGroup(for: reader))
         var found: [TupleID] = []
         state.polls.events.forEach(in: key, from: time, latestFirst: latestFirst) { post in
-            let agenda = state.limited[post].map { PostIndexer.agenda($0.topic, $0.details) }
+            let agenda = state.limited[post]?.agenda
             if agenda == key, isListed(post) { found.append(post) }
             return found.count < limit
         }

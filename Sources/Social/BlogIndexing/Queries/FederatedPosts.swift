@@ -18,7 +18,7 @@ package struct FederatedPosts {
             return false
         }
         guard let limited = state.limited[post] else { return state.audiences.isForAll(post) }
-        guard !limited.isBackfilled, !limited.details.isMembersOnly, !state.topicRules.isPrivate(topic: limited.topic)
+        guard !limited.isBackfilled, limited.reach == .anywhere, !state.topicRules.isPrivate(topic: limited.topic)
         else {
             return false
         }
@@ -47,7 +47,7 @@ package struct FederatedPosts {
             return false
         }
         let limited = state.limited[post]
-        if limited?.details.isMembersOnly == true { return false }
+        if let limited, limited.reach != .anywhere { return false }
         switch limited?.visibility ?? .public {
         case .public, .unlisted: break
         case .private where reachesRemoteFollowers(post): break
@@ -62,11 +62,13 @@ package struct FederatedPosts {
 
     /// Whether other instances learn of a new post.
     package func mayLeave(_ post: Post?) -> Bool {
-        guard let post, !post.isBackfilled, !post.isMembersOnly, state.isLocal(post.user) else { return false }
-        switch post.visibility {
-        case .public, .unlisted: break
-        case .private where post.limited?.isShared == true: break
-        case .private, .direct: guard post.limited?.audience.contains(where: \.isRemote) ?? false else { return false }
+        guard let post, !post.isBackfilled, state.isLocal(post.user) else { return false }
+        switch post.audience {
+        case .public: break
+        case .members, .group: return false
+        case .followers(let circle), .people(let circle):
+            guard !circle.isMembersOnly, post.remoteFollowers != nil || circle.people.contains(where: \.isRemote)
+            else { return false }
         }
         return state.topicRights.isEmpty || !state.topicRules.isPrivate(topic: post.topic.key)
     }

@@ -131,6 +131,8 @@ package struct GroupFeeds {
         guard let since = state.groups.memberSince(name, of: .everybody), since < id.tuple,
             state.groupNews.choice(of: name, in: .everybody).wants(id.tuple, isByOwner: true)
         else { return nil }
+        // Its post notifies the members whom it mentions.
+        guard !state.mentions.notifiedUsers(of: id.tuple).contains(name) else { return nil }
         return state.announcements.current(at: state.clock.now).first { $0.id == id.tuple }
     }
 

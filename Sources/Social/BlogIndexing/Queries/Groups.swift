@@ -105,12 +105,12 @@ package struct Groups {
     /// Nil also for a direct message.
     package func id(ofPost post: TupleID) -> GroupID? {
         guard let header = state.posts[post], state.limited.visibility(of: post) != .direct else { return nil }
-        let isMembersOnly = state.limited.isMembersOnly(post)
-        guard isMembersOnly || !state.topicRights.privateHashtags.isEmpty else { return nil }
+        let reach = state.limited.reach(of: post)
+        guard reach != .anywhere || !state.topicRights.privateHashtags.isEmpty else { return nil }
         let key = state.limited.topic(of: post) ?? state.topics.key(of: header.topic)
-        if isMembersOnly, case .group(let id) = PostTopic(key) { return id }
+        if reach != .anywhere, case .group(let id) = PostTopic(key) { return id }
         if state.topicRights.privateHashtags.contains(key) { return GroupID(topic: key) }
-        return isMembersOnly && state.limited.details(of: post)?.goesToAllMembers == true ? .everybody : nil
+        return reach == .allHomes ? .everybody : nil
     }
 
     /// The posts for the whole group. Direct messages and followers-only posts in a private topic are not among them.
@@ -121,7 +121,7 @@ package struct Groups {
         if let group = post.group { return group }
         let hashtags = state.topicRights.privateHashtags
         if !hashtags.isEmpty, hashtags.contains(post.topic.key) { return GroupID(of: post.topic) }
-        return post.limited?.details.goesToAllMembers == true ? .everybody : nil
+        return post.goesToAllMembers ? .everybody : nil
     }
 
     package func label(of id: GroupID, for reader: AccountName?) -> GroupLabel {

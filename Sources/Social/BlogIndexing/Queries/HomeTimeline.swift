@@ -117,7 +117,7 @@ package struct HomeTimeline {
         let group = state.groupPosts.number(ofPost: id)
         guard let group, tests.groups[group] != nil else {
             // Leaving an open group also ends its posts by followed people. Those for all members still go to followers.
-            if group != nil, state.limited.details(of: id)?.goesToAllMembers != true {
+            if group != nil, state.limited.reach(of: id) != .allHomes {
                 return state.author(ofPost: id) == person.name && tests.access.allows(id)
             }
             return tests.access.allows(id) && isWanted(id, atHomeOf: person) && tests.passesOptions?(id) ?? true

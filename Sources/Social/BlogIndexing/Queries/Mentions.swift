@@ -55,8 +55,8 @@ package struct Mentions {
     ///
     /// A name may have passed to another account since the post was written, or an earlier release may have read it differently. So only the
     /// accounts in the stored audience count.
-    func accounts(in post: Post, _ details: PostDetails) -> [Account] {
-        if let mentions = post.limited?.details.remote?.tags.mentions {
+    func accounts(in post: Post) -> [Account] {
+        if let mentions = post.details.remote?.tags.mentions {
             return mentions.compactMap { mention in
                 guard mention.name.contains("@") else { return state.accounts[AccountName(mention.name).key] }
                 return state.federation.actors.person(id: mention.id).flatMap {
@@ -64,17 +64,17 @@ package struct Mentions {
                 }
             }
         }
-        let isClosed = post.visibility.isClosed && post.limited?.remote == nil && !post.isBackfilled
+        let isClosed = post.visibility.isClosed && post.remote == nil && !post.isBackfilled
         let hasNames = MessagePart.mayHaveNames(post.message)
         guard hasNames || isClosed else { return [] }
         let audience =
             isClosed
-            ? post.limited?.audience.compactMap { state.accounts[$0.key] ?? state.federation.account(named: $0) } : nil
+            ? post.audience.people.compactMap { state.accounts[$0.key] ?? state.federation.account(named: $0) } : nil
         var (keys, found) = (Set<String>(), [Account]())
         func add(_ account: Account?) {
             if let account, keys.insert(account.name.key).inserted { found.append(account) }
         }
-        for part in hasNames ? details.parts(of: post.message) : [] {
+        for part in hasNames ? post.details.parts(of: post.message) : [] {
             guard let name = part.accountName else { continue }
             let account = name.isRemote ? state.federation.account(handle: name) : state.account(name)
             if account?.name == post.user || audience?.contains(where: { $0.name == account?.name }) ?? true {

@@ -8,7 +8,6 @@ package struct PostClaims {
     /// The metadata that a post's author states in tuples beside the post.
     package struct Metadata: Sendable {
         package internal(set) var parent: (post: TupleID, author: AccountName)?
-        var details: PostDetails?
         /// The last tuple with an earlier version of the post. Its id tells when the post was edited.
         var edited: TupleID?
         /// The quoted post.
@@ -25,15 +24,14 @@ package struct PostClaims {
 
     /// - Parameter author: the number of the post's author.
     func all(of id: TupleID, by author: PersonID) -> Metadata? {
-        var (parent, details, quoted, policy, edit) = (
-            TupleID?.none, TupleID?.none, TupleID?.none, TupleID?.none, TupleID?.none
-        )
+        var (parent, quoted, policy, edit) = (TupleID?.none, TupleID?.none, TupleID?.none, TupleID?.none)
         var isBlank = true
         state.marks.forEachClaim(by: author, on: id) { claim, tuple in
             isBlank = false
             switch claim {
             case .parent: parent = tuple
-            case .details: details = tuple
+            // A complete post has its details.
+            case .details: break
             case .quoted: quoted = tuple
             case .quotePolicy: policy = tuple
             case .edit: edit = tuple
@@ -42,7 +40,6 @@ package struct PostClaims {
         guard !isBlank else { return nil }
         var claims = Metadata(edited: edit, quoteTuples: (quoted ?? .zero, policy ?? .zero))
         if let parent { claims.parent = state.facts.parent(in: parent) }
-        if let details { claims.details = state.facts.details(in: details) }
         if let quoted { claims.quoted = state.facts.quoted(in: quoted) }
         if let policy { claims.quotePolicy = state.facts.quotePolicy(in: policy) }
         return claims

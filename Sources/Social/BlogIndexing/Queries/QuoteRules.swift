@@ -73,6 +73,12 @@ package struct QuoteRules {
         return policy.flatMap(state.facts.quotePolicy) ?? .everybody
     }
 
+    /// The same for a complete post, which saves three lookups for each post of a timeline.
+    func quotePolicy(of post: Post, _ claims: PostClaims.Metadata?) -> QuotePolicy {
+        guard state.audiences.isForAllMembers(post.id) else { return .nobody }
+        return (post.remote == nil ? claims?.quotePolicy : post.details.quoteRule?.automatic) ?? .everybody
+    }
+
     /// Whether a user may quote a post that they can read.
     package func mayQuote(_ post: TupleID, _ reader: AccountName) -> Bool {
         permission(toQuote: post, for: reader) != .refused

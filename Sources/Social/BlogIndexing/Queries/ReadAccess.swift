@@ -70,8 +70,8 @@ package struct ReadAccess {
     package func allows(_ id: TupleID) -> Bool { verdict(on: id) == .allowed }
 
     /// The same for a post from the tuplespace. If the index no longer has it as a limited post, it was just deleted.
-    package func allows(fetched post: Post) -> Bool {
-        allows(post.id) && (post.limited == nil || state.limited.tuple(of: post.id) != nil)
+    package func allows(fetched id: TupleID, isPlain: Bool) -> Bool {
+        allows(id) && (isPlain || state.limited.tuple(of: id) != nil)
     }
 
     /// - Parameter id: the id of a post or boost.
@@ -97,10 +97,10 @@ package struct ReadAccess {
 
     /// Decides about a post outside the public timeline: a remote, unlisted, members-only, followers-only or direct one.
     private func allowsLimited(_ id: TupleID, by author: PersonID) -> Bool {
-        guard let post = state.limited.limits(of: id), isMember || !post.isMembersOnly else { return false }
+        guard let post = state.limited.limits(of: id), isMember || post.reach == .anywhere else { return false }
         if post.isForListeners, reader.map({ state.eventListeners.hears($0.name, ofNews: id) }) != true { return false }
         // Most posts on a home timeline may be remote, and need no look at their topic.
-        let mayBeInGroup = post.isMembersOnly && post.visibility != .public
+        let mayBeInGroup = post.reach != .anywhere && post.visibility != .public
         // A shortcut, which need not read the topic's name.
         if mayBeInGroup, let reader, state.groupFeeds.membership(of: reader.name, for: id) != nil { return true }
         if mayBeInGroup || !state.topicRights.privateHashtags.isEmpty {

@@ -19,7 +19,9 @@ package struct StatusBuilder {
     }
 
     package func status(_ copy: ReportedPost) -> ReportedStatus {
-        var status = status(copy.post, for: nil)
+        var post = copy.post
+        post.complete(in: state)
+        var status = status(post, for: nil)
         if case .post(var content) = status.content {
             content.attachments = content.details.attachments.map {
                 $0.proxied(in: copy.tuple, of: copy.post.user, state.settings.secret)
@@ -36,42 +38,37 @@ package struct StatusBuilder {
         return ReportedStatus(status: status, change: change)
     }
 
+    /// - Parameter post: a complete one.
     package func status(_ post: Post, for reader: Reader?) -> Status {
-        var view = PostContent(topic: post.topic, message: post.message, visibility: post.visibility)
+        var view = PostContent(topic: post.topic, message: post.message, audience: post.audience)
         let claims = state.people.number(of: post.user).flatMap { state.claims.all(of: post.id, by: $0) }
-        if let details = post.limited?.details ?? claims?.details {
-            view.details = details
-            view.details.isMembersOnly = post.isMembersOnly
-            view.attachments =
-                state.federation.refusesPictures(of: post.user)
-                ? []
-                : details.attachments.map {
-                    $0.proxied(in: post.id, of: post.user, state.settings.secret)
-                        ?? state.pictureAccess.shown($0, of: post.user, for: reader.name)
-                }
+        view.details = post.details
+        if !post.details.attachments.isEmpty, !state.federation.refusesPictures(of: post.user) {
+            view.attachments = post.details.attachments.map {
+                $0.proxied(in: post.id, of: post.user, state.settings.secret)
+                    ?? state.pictureAccess.shown($0, of: post.user, for: reader.name)
+            }
         }
-        view.remote = post.limited?.remote
-        view.written = post.limited?.remote?.written
+        view.remote = post.remote
+        view.written = post.remote?.written
         // A remote reply has the address of its parent, for the case that the parent is not stored.
         if let parent = claims?.parent, state.posts[parent.post] != nil { view.remote?.answers = nil }
         view.results = view.details.question.map { state.voteCounts.results(of: $0, in: post.id, for: reader.name) }
-        let group = state.groups.id(of: post)
-        view.isInPrivateTopic = group.map { $0.isHashtag || post.topic.isGroup } ?? false
-        if let group, post.visibility != .direct {
+        if let group = state.groups.id(of: post), post.visibility != .direct {
             // Whoever may read somebody else's post in a group may read the group, too.
             let readsGroup = post.topic.isGroup && reader.map { $0.name != post.user } ?? false
             view.group =
                 (readsGroup ? state.topicRights[group.topic]?.label : nil)
                 ?? state.groups.label(of: group, for: reader.name)
             if reader.name == post.user, view.details.event != nil || view.details.news != nil {
-                view.isKeptByGroup = state.events.isKeptByGroup(post.id)
+                view.readerState[.isKeptByGroup] = state.events.isKeptByGroup(post.id)
             }
             if let reader, state.groups.id(ofPost: post.id, ownedBy: reader) != nil {
-                view.isInOwnedGroup = true
-                view.isPinnedInGroup = state.groups.isPinned(post.id, in: group)
+                view.readerState[.isInOwnedGroup] = true
+                view.readerState[.isPinnedInGroup] = state.groups.isPinned(post.id, in: group)
             }
         }
-        addPermissions(of: post.id, below: claims?.parent, for: reader, to: &view)
+        addPermissions(of: post, claims, for: reader, to: &view)
         if let quote = claims?.quoted.map({ state.quoteRules.quote(of: $0, in: post.id, for: reader) }) {
             view.quote = quote
             // The address of a hidden post is of no use.
@@ -91,7 +88,8 @@ package struct StatusBuilder {
             view.parent = .init(post: parent.post, account: account, addressee: addressee ?? account.id)
             view.inheritsTopic = state.hashtags.inherits(post.topic.key, from: parent.post)
         }
-        view.isParentGone = claims?.parent.map { !state.audiences.isKnown(parent: $0.post, to: reader) } ?? false
+        view.readerState[.isParentGone] =
+            claims?.parent.map { !state.audiences.isKnown(parent: $0.post, to: reader) } ?? false
         view.edited = claims?.edited
         view.quotes = state.quoteRules.quoteCount(of: post.id, for: reader.name)
         let person = reader.flatMap { state.people.number(of: $0.name) }
@@ -104,51 +102,50 @@ package struct StatusBuilder {
                 view.boosts = state.marks.all(.boost, on: post.id).count { everybody.allows($0.id) }
             }
             view.favourites = state.reactions.shownCount(.favourite, on: post.id)
-            view.isFavourite = person.flatMap { state.marks.id(of: .favourite, by: $0, on: post.id) } != nil
-            view.isBoosted = person.flatMap { state.marks.id(of: .boost, by: $0, on: post.id) } != nil
+            view.readerState[.isFavourite] =
+                person.flatMap { state.marks.id(of: .favourite, by: $0, on: post.id) } != nil
+            view.readerState[.isBoosted] = person.flatMap { state.marks.id(of: .boost, by: $0, on: post.id) } != nil
         }
         if let reader, let person {
-            view.isBookmarked = state.reactions.hasBookmarked(post.id, person: person)
-            view.isAuthorMuted = state.people.mutes(person, post.user)
+            view.readerState[.isBookmarked] = state.reactions.hasBookmarked(post.id, person: person)
+            view.readerState[.isAuthorMuted] = state.people.mutes(person, post.user)
             if let personal = state.personal[reader.name] {
-                view.isPinned = post.user == reader.name && personal.pins[post.id] != nil
-                view.isMuted =
+                view.readerState[.isPinned] = post.user == reader.name && personal.pins[post.id] != nil
+                view.readerState[.isMuted] =
                     !personal.mutedThreads.isEmpty
                     && personal.mutedThreads[state.threads.beginning(ofThreadWith: post.id)] != nil
             }
         }
-        view.mentioned = state.mentions.accounts(in: post, view.details)
-        if view.visibility.isClosed {
-            view.namedReaders = post.limited?.audience ?? []
-        } else if view.isInPrivateTopic || post.isMembersOnly {
-            view.standInVisibility = view.audience.visibilityForApps(on: state.members.access)
-        }
-        view.emoji = state.emoji.all(in: post, view.details)
-        if let origin = post.limited?.remote { addCounts(of: origin, post.id, to: &view) }
+        view.mentioned = state.mentions.accounts(in: post)
+        view.visibilityForApps = post.audience.visibilityForApps(on: state.members.access)
+        view.emoji = state.emoji.all(in: post)
+        if let origin = post.remote { addCounts(of: origin, post.id, to: &view) }
         return Status(id: post.id, account: state.author(post.user), content: .post(view))
     }
 
     private func addPermissions(
-        of id: TupleID, below parent: (post: TupleID, author: AccountName)?, for reader: Reader?,
-        to view: inout PostContent
+        of post: Post, _ claims: PostClaims.Metadata?, for reader: Reader?, to view: inout PostContent
     ) {
+        let id = post.id
         // The label already tells that not all members can read the post, which saves a check of access.
-        view.quotePolicy = view.group?.isOpen == false ? .nobody : state.quoteRules.quotePolicy(of: id)
+        view.quotePolicy = view.group?.isOpen == false ? .nobody : state.quoteRules.quotePolicy(of: post, claims)
         if let rule = view.details.quoteRule, !view.visibility.isClosed {
             view.manualQuotePolicy = rule.manual
         }
-        if let parent, parent.author.isRemote {
+        if let parent = claims?.parent, parent.author.isRemote {
             view.awaitsApproval = state.replyRules.permission(ofReply: id, to: parent.post) == .needsApproval
         }
         guard let reader else { return }
         let quoting = state.quoteRules.permission(toQuote: id, for: reader.name, by: view.quotePolicy)
-        (view.mayQuote, view.mustAskToQuote) = (quoting != .refused, quoting == .needsApproval)
-        view.mayReply =
-            view.details.replyRule == nil || state.replyRules.permission(toReplyTo: id, for: reader.name) != .refused
+        view.readerState[.mayQuote] = quoting != .refused
+        view.readerState[.mustAskToQuote] = quoting == .needsApproval
+        view.readerState[.mayNotReply] =
+            view.details.replyRule != nil && state.replyRules.permission(toReplyTo: id, for: reader.name) == .refused
         guard view.details.boostRule != nil else { return }
         let boost = state.reactions.id(of: .boost, by: reader.name, on: id)
         let boosting = state.boostRules.permission(toBoost: id, for: reader.name, boost)
-        (view.mayBoost, view.mustAskToBoost) = (boosting != .refused, boosting == .needsApproval)
+        view.readerState[.mayNotBoost] = boosting == .refused
+        view.readerState[.mustAskToBoost] = boosting == .needsApproval
     }
 
     /// The post's own instance knows of more reactions, but not of the local ones since it told its numbers.

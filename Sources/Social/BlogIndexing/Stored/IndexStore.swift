@@ -16,7 +16,7 @@ import TupleSpace
 
     /// Raise this whenever the same tuples would lead to other rows. Every server then rebuilds its index. A container that is added, removed or
     /// renamed, or a row of another size, changes `format` by itself.
-    private static let version = 4
+    private static let version = 5
 
     /// Identifies everything that the bytes in a file depend on.
     static let format: UInt64 = {

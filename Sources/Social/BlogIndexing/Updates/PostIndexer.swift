@@ -17,7 +17,7 @@ struct PostIndexer {
         let new = isPresent ? post : nil
         // A remote post that was fetched, and then delivered to this instance, counts as new like any other.
         let isDelivered =
-            new?.limited?.remote != nil && new?.isBackfilled == false && state.limited[key]?.isBackfilled ?? false
+            new?.remote != nil && new?.isBackfilled == false && state.limited[key]?.isBackfilled ?? false
         let stays = new != nil && new?.user == former && !isDelivered
         let readers = new == nil && former != nil ? state.audiences.readers(of: key) : .only([])
         let notifiedBefore = state.mentions.notifiedUsers(of: key)
@@ -51,7 +51,7 @@ struct PostIndexer {
                 || !stays && !new.isNew
         }
         // Imported and fetched posts are not news. A relayed post is, but not again when its own instance delivers it.
-        let isRelayed = new.limited?.remote?.isRelayed == true
+        let isRelayed = new.remote?.isRelayed == true
         if new.isBackfilled, !isRelayed { return nil }
         return stays || isDelivered && isRelayed ? .changed(new) : .posted(new)
     }
@@ -60,18 +60,18 @@ struct PostIndexer {
         let id = post.id
         let person = state.people.register(post.user)
         state.people.list(post: id, by: person, isPresent: true)
-        if let limited = post.limited { add(limited, post) }
+        if !post.isPlain { addLimits(of: post) }
         let isInPrivateTopic =
             !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: post.topic.key)
         if post.visibility.isClosed || isInPrivateTopic { state.people.countClosedPosts(1, of: person) }
         // Posts that are not public are on no topic's list, and neither are those from other instances.
-        let isRemote = post.limited?.remote != nil
-        let isPublic = post.visibility == .public && !isRemote && !post.isMembersOnly
+        let isRemote = post.remote != nil
+        let isPublic = post.audience == .public() && !isRemote
         if isPublic { state.publicPosts.set(id, isPresent: true) }
         let topic = isPublic ? state.topics.insert(id, under: post.topic.text) : .notPublic
         state.posts[id] = PostHeader(author: person, topic: topic)
         state.changeTracker.noteArrivalOrRemoval(of: id)
-        let references = state.mentions.references(in: post.message, post.limited?.details)
+        let references = state.mentions.references(in: post.message, post.details)
         if let link = state.previewCards.previewedLink(among: references.links) { state.previews.set(link, of: id) }
         let words = references.hashtags.prefix(Self.wordsPerPost)
         for word in words where isPublic { state.topics.insert(id, underWord: word) }
@@ -81,12 +81,14 @@ struct PostIndexer {
         if !post.visibility.isClosed, !isRemote, let group = state.groups.id(of: post) {
             state.groupPosts.insert(id, in: group)
         }
-        if post.isMembersOnly, post.visibility == .public { state.members.insert(id, under: [post.topic.text] + words) }
+        if case .members(isListed: true, _) = post.audience {
+            state.members.insert(id, under: [post.topic.text] + words)
+        }
         if isRemote, post.visibility == .public { state.federation.timeline.insert(id, under: words) }
         for name in references.handles where !post.isBackfilled && !isRemote {
             state.federation.addMention(of: name, in: id)
         }
-        if let news = post.limited?.details.news {
+        if let news = post.details.news {
             // News notifies the event's listeners, whoever its title names.
             for name in news.guests where !news.isSilent {
                 state.notifier.notify(
@@ -115,24 +117,24 @@ struct PostIndexer {
     /// A post is listed under at most this many of its `#words`.
     private static let wordsPerPost = 50
 
-    private func add(_ new: LimitedPost, _ post: Post) {
-        let id = post.id
-        if let remote = new.remote {
+    private func addLimits(of post: Post) {
+        let (id, entry) = (post.id, LimitedTable.Entry(post))
+        if let remote = post.remote {
             state.federation.posts.add(id, remote, bytes: Value.list(post.fields).encodedByteCount)
         }
-        if new.isShared { state.sharedPosts[id] = new.addressees }
-        let details = new.remote == nil ? new.details : new.details.outline
-        state.limited[id] = .init(
-            tuple: new.tuple, visibility: new.visibility, audience: Set(new.audience),
-            topic: post.topic.key, details: details, isBackfilled: new.isBackfilled)
+        if let followers = post.remoteFollowers { state.sharedPosts[id] = followers }
+        state.limited[id] = entry
         // Remote pictures are not stored here.
-        for image in new.details.attachments where new.remote == nil {
+        for image in post.details.attachments where post.remote == nil {
             state.picturedPosts.set(image.id, in: id, by: post.user, isPresent: true)
         }
-        if let question = new.details.question, !new.isBackfilled || new.remote != nil {
-            state.polls.schedule(question, of: id, in: Self.agenda(post.topic.key, new.details), isPresent: true)
+        if let question = post.details.question, !post.isBackfilled || post.remote != nil {
+            state.polls.schedule(question, of: id, in: entry.agenda, isPresent: true)
         }
-        if new.visibility == .direct { list(direct: id, for: new.localAudience + [post.user], isPresent: true) }
+        if case .people(let circle) = post.audience {
+            // Remote people may not exist, so the index must not keep anything about them.
+            list(direct: id, for: circle.people.filter { !$0.isRemote } + [post.user], isPresent: true)
+        }
     }
 
     private func remove(post id: TupleID) {
@@ -161,9 +163,9 @@ struct PostIndexer {
                 state.picturedPosts.set(image.id, in: id, by: author, isPresent: false)
             }
             if let question = old.details.question {
-                state.polls.schedule(question, of: id, in: Self.agenda(old.topic, old.details), isPresent: false)
+                state.polls.schedule(question, of: id, in: old.agenda, isPresent: false)
             }
-            if old.details.isMembersOnly { state.members.remove(id) }
+            if old.reach != .anywhere { state.members.remove(id) }
             if old.visibility != .public { state.hashtagsOutsideTimelines.remove(wordsOf: id) }
             if old.visibility == .direct {
                 list(direct: id, for: old.audience.filter { !$0.isRemote } + [author], isPresent: false)
@@ -178,11 +180,6 @@ struct PostIndexer {
             state.notifier.retract(state.people.name(of: person), mentionIn: id, by: author)
         }
         state.notifier.retractFromWatchers(of: author, posted: id)
-    }
-
-    /// The topic that lists an event.
-    static func agenda(_ topic: String, _ details: PostDetails) -> String {
-        details.goesToAllMembers ? GroupID.everybody.topic : topic
     }
 
     private func list(direct post: TupleID, for names: [AccountName], isPresent: Bool) {

@@ -27,16 +27,16 @@ package struct AudienceSigns: Sendable {
     /// A post that the new one replies to or quotes.
     package struct Related: Sendable {
         package var author: AccountName
-        package var visibility: Visibility
-        package var isMembersOnly: Bool
+        package var audience: Audience
         package var topic: Topic
         /// Whether it went to all members, where only owners post, and the new post's author is none.
         package var isAnnouncement = false
 
-        package init(by author: AccountName, _ visibility: Visibility, isMembersOnly: Bool = false, in topic: Topic) {
+        var visibility: Visibility { audience.visibility }
+
+        package init(by author: AccountName, for audience: Audience, in topic: Topic) {
             self.author = author
-            self.visibility = visibility
-            self.isMembersOnly = isMembersOnly
+            self.audience = audience
             self.topic = topic
         }
     }
@@ -58,8 +58,7 @@ package struct AudienceSigns: Sendable {
 
     // The author's choices.
     package var author: AccountName
-    package var visibility: Visibility
-    package var isMembersOnly = false
+    package var choice: Audience
     package var chosenTopic: Topic?
 
     // The text.
@@ -94,8 +93,8 @@ package struct AudienceSigns: Sendable {
     package var reachesAllMembers = false
     package var federates = false
 
-    package init(by author: AccountName, _ visibility: Visibility) {
+    package init(by author: AccountName, choosing choice: Audience) {
         self.author = author
-        self.visibility = visibility
+        self.choice = choice
     }
 }

@@ -1,18 +1,22 @@
-/// The audience of a new post, and the topic that lists it. Only the rules in this file make such a value, and
-/// `PostService` needs one to write or schedule a post.
+/// The audience of a new post, and the topic that lists it.
+///
+/// Only the rules in this file make such a value, and no local `Post` can be made without one. So pages, apps, schedules, imports, news and
+/// announcements cannot disagree about who reads a post. The rules are pure. They may narrow the author's choice or refuse the post, and they
+/// never guess a wider audience.
 package struct Destination: Equatable, Sendable {
     package let audience: Audience
     package let topic: PostTopic
-    /// See `PostDetails.goesToAllMembers`.
+    /// See `Post.goesToAllMembers`.
     package let goesToAllMembers: Bool
 
     /// Decides who reads a post. It is refused if the signs conflict, or if it would miss somebody whom it addresses.
     package init(_ signs: AudienceSigns) throws(AudienceRefusal) {
         let group = try signs.group()
         let visibility = try signs.visibility(in: group)
-        let isMembersOnly = signs.staysOnSite || signs.access == .closed && !visibility.isClosed
-        if isMembersOnly, !signs.isImported { try signs.refuseRemotePeople() }
-        if group == nil { try signs.refuseDoubts(visibility, isMembersOnly: isMembersOnly) }
+        let choice = Audience(visibility).keptOnSite(
+            if: signs.staysOnSite || signs.access == .closed && !visibility.isClosed)
+        if !signs.isImported { try signs.refuseRemotePeople(for: choice) }
+        if group == nil { try signs.refuseDoubts(for: choice) }
         let people = try signs.people(visibility)
         var topic = group ?? signs.openTopic
         if visibility == .direct {
@@ -23,11 +27,31 @@ package struct Destination: Equatable, Sendable {
             guard group.mayPost else { throw .mayNotPost(group.name) }
             if let chosen = signs.chosenTopic, !chosen.mayPost { topic = chosen }
         }
-        self.topic = topic.name
-        audience = Audience(
-            visibility, isMembersOnly: isMembersOnly, privateTopic: topic.isPrivate ? topic.name : nil,
-            people: people)
-        goesToAllMembers = audience.kind == .members && !topic.isPrivate && signs.reachesAllMembers && !signs.isImported
+        let audience = choice.within(topic.isPrivate ? topic.name : nil).naming(people)
+        if case .members(_, isInGroup: false) = audience, signs.reachesAllMembers, !signs.isImported {
+            self.init(audience, topic.name, goesToAllMembers: true)
+        } else {
+            self.init(audience, topic.name)
+        }
+    }
+
+    private init(_ audience: Audience, _ topic: PostTopic, goesToAllMembers: Bool = false) {
+        (self.audience, self.topic, self.goesToAllMembers) = (audience, topic, goesToAllMembers)
+    }
+
+    /// An admin's announcement is in the group of all members, whoever may post there otherwise.
+    package static let announcement = Destination(.members(isListed: false, isInGroup: true), .group(.everybody))
+
+    /// The news of an event has the event's readers, as far as the site still lets them read.
+    package init(newsOf event: Post, on site: SiteAccess) {
+        self.init(event.audience.keptOnSite(if: site == .closed), event.topic, goesToAllMembers: event.goesToAllMembers)
+    }
+
+    /// The news of a deleted event stays off public lists and other instances. `ReadAccess` hides it from the members who did not hear of it.
+    package init(deleting news: Post) {
+        var audience = news.audience.keptOnSite(if: !news.visibility.isClosed)
+        audience.visibility = audience.visibility.narrowed(to: .unlisted)
+        self.init(audience, news.topic, goesToAllMembers: news.goesToAllMembers)
     }
 }
 
@@ -35,10 +59,10 @@ extension Audience {
     /// The audience after an edit: the same, with the people whom the edit adds to the text.
     /// - Parameter added: has only the people and topics that the former text did not name.
     package func edited(_ added: AudienceSigns) throws(AudienceRefusal) -> Audience {
-        let own = kind == .members ? .group(.everybody) : privateTopic
+        let own = isForAllMembers ? .group(.everybody) : privateTopic
         if let other = added.namedTopics.first(where: { $0.name != own }) { throw .editMoves(other.name) }
-        if isMembersOnly { try added.refuseRemotePeople() }
-        if kind == .people, let name = added.unknownName { throw .reachesNobody(name) }
+        try added.refuseRemotePeople(for: self)
+        if case .people = self, let name = added.unknownName { throw .reachesNobody(name) }
         return added.isImported ? self : naming(people + added.mentioned)
     }
 }
@@ -69,8 +93,9 @@ extension AudienceSigns {
     }
 
     /// A doubt never moves a post. It refuses one that would get more readers than the group that its author may have meant.
-    fileprivate func refuseDoubts(_ visibility: Visibility, isMembersOnly: Bool) throws(AudienceRefusal) {
-        for doubt in doubts where visibility != .direct && !(doubt.isOpenGroup && isMembersOnly) {
+    fileprivate func refuseDoubts(for audience: Audience) throws(AudienceRefusal) {
+        let visibility = audience.visibility
+        for doubt in doubts where visibility != .direct && !(doubt.isOpenGroup && audience.isMembersOnly) {
             // An author who has chosen the followers or a conversation is believed, unless the word looks like a name.
             if !doubt.isOrdinary || visibility != .private && parent == nil { throw .mayMeanGroup(doubt) }
         }
@@ -96,7 +121,7 @@ extension AudienceSigns {
 
     private var narrowestVisibility: Visibility {
         // Everybody who can read a quote should be able to read the quoted post.
-        let own = quoted?.visibility == .private ? visibility.narrowed(to: .private) : visibility
+        let own = choice.visibility.narrowed(to: quoted?.visibility == .private ? .private : .public)
         return decided.map { own.narrowed(to: $0.visibility) } ?? own
     }
 
@@ -104,7 +129,9 @@ extension AudienceSigns {
     private func meansFollowers(in group: Topic?) throws(AudienceRefusal) -> Bool {
         let related = [parent, quoted].compactMap { $0 }
         let isAmongFollowers = related.contains(where: \.visibility.isClosed)
-        guard let group else { return isAmongFollowers || access != .open || !related.contains(where: \.isMembersOnly) }
+        guard let group else {
+            return isAmongFollowers || access != .open || !related.contains(where: \.audience.isMembersOnly)
+        }
         let isChosen = addressesGroup || (related.map(\.topic) + [chosenTopic]).contains { $0?.name == group.name }
         if isAmongFollowers && !addressesGroup || group.isOpenGroup && !isChosen { throw .followersOrGroup }
         return false
@@ -118,16 +145,16 @@ extension AudienceSigns {
     }
 
     fileprivate var staysOnSite: Bool {
-        isMembersOnly || parent?.isMembersOnly == true || quoted?.isMembersOnly == true
-            || decided?.isMembersOnly == true
+        [choice, parent?.audience, quoted?.audience, decided].contains { $0?.isMembersOnly == true }
             || chosenTopic?.isGroup == true || namedTopics.contains(where: \.isGroup)
             || parent?.topic.isGroup == true || quoted?.topic.isGroup == true
     }
 
     /// The author of a members-only post would believe that these people got it.
-    fileprivate func refuseRemotePeople() throws(AudienceRefusal) {
+    fileprivate func refuseRemotePeople(for audience: Audience) throws(AudienceRefusal) {
+        guard federates, audience.isMembersOnly else { return }
         let addressed = [parent?.author].compactMap { $0 } + mentioned
-        if federates, let name = addressed.first(where: \.isRemote) { throw .remotePerson(name) }
+        if let name = addressed.first(where: \.isRemote) { throw .remotePerson(name) }
     }
 
     fileprivate func checkMessage(to people: [AccountName], in group: Topic?) throws(AudienceRefusal) {
@@ -145,7 +172,9 @@ extension AudienceSigns {
     fileprivate func people(_ visibility: Visibility) throws(AudienceRefusal) -> [AccountName] {
         guard visibility.isClosed, !isImported else { return [] }
         var people = mentioned
-        if let parent, reachesParent || repliesByMessage && self.visibility != .direct { people.append(parent.author) }
+        if let parent, reachesParent || repliesByMessage && choice.visibility != .direct {
+            people.append(parent.author)
+        }
         if let quoted = quoted?.author {
             guard visibility != .direct || quoted == author || people.contains(quoted) else {
                 throw .quotedIsNotNamed(quoted)

@@ -88,7 +88,7 @@ package struct TopicState: Sendable {
     package var isOpen: Bool { !isPrivate && isGroup }
     package var profile: GroupProfile? { profiles.max { $0.key < $1.key }?.value }
     private var title: String {
-        id == .everybody ? AudienceKind.members.label.description : profile?.title ?? spelling ?? ""
+        id == .everybody ? Audience.members().label.description : profile?.title ?? spelling ?? ""
     }
     private mutating func renewLabel() {
         label = GroupLabel(id: id, title: title, names: profile?.names ?? [], isOpen: isOpen)

@@ -5,7 +5,7 @@ import TupleSpace
 package enum BlogSpaces {
     /// `(user, topic, message)`: plain posts, which any Linda client can write and read.
     package static let posts = "blog"
-    /// Posts that not every client may receive, such as those with a content warning: see `LimitedPost`.
+    /// Posts that not every client may receive, such as those with a content warning: see `PostTuple`.
     package static let limited = "limited"
     /// Likes, boosts, follows and other actions that concern other users: see `Fact`. Everybody who may see a post also
     /// learns of these actions. But only their owner can read the tuples, because they may hold text from private

@@ -15,7 +15,7 @@ package struct ReportedPost: Sendable {
     package var reporter: AccountName
     /// The reported post, or the reported boost.
     package var id: TupleID
-    /// The post as it was then. `limited` has its details.
+    /// The post as it was then.
     package var post: Post
     /// The post's pictures, by id. They are needed as long as the copy exists.
     package var pictures: [TupleID: PictureRecord] = [:]
@@ -32,7 +32,7 @@ package struct ReportedPost: Sendable {
         guard let row = Self.layout.row(stored.tuple.fields), let about = row[.user].name,
             let reporter = row[.reporter].name, let id = row[.post].tupleID,
             let entries = row[.map].entries, case .list(let words)? = entries["post"],
-            let post = Post(StoredTuple(id: stored.id, tuple: Tuple(words)), in: BlogSpaces.limited)
+            let post = Post(full: words, stored.id)
         else { return nil }
         self.init(about: about, by: reporter, id, post)
         tuple = stored.id
@@ -49,7 +49,7 @@ package struct ReportedPost: Sendable {
             case .user: .name(about)
             case .reporter: .name(reporter)
             case .post: .id(id)
-            case .map: .map(["post": .list(post.fields), "pictures": pictures.isEmpty ? nil : .list(pictures)])
+            case .map: .map(["post": .list(post.fieldsOfCopy), "pictures": pictures.isEmpty ? nil : .list(pictures)])
             }
         }
     }
@@ -74,7 +74,7 @@ package struct ReportedPost: Sendable {
 
     /// Whether two people reported the same version of a post.
     package func isSame(as other: ReportedPost) -> Bool {
-        id == other.id && post.message == other.post.message && post.limited?.details == other.post.limited?.details
+        id == other.id && post.message == other.post.message && post.details == other.post.details
     }
 }
 

@@ -12,7 +12,8 @@ package struct Draft: Equatable, Sendable {
     package var inReplyTo: TupleID?
     /// Whether a reply is for the parent's author even if it does not mention them. Apps write that mention themselves, and people delete it there.
     package var addressesParent = true
-    package var visibility = Visibility.public
+    /// The readers whom the author chose. `Destination` narrows them by the text and by related posts.
+    package var choice = Audience.public()
     package var details = PostDetails()
     /// The post that this one quotes.
     package var quoted: QuotedAddress?
@@ -34,6 +35,11 @@ package struct Draft: Equatable, Sendable {
         self.message = message
         self.topic = topic
         self.inReplyTo = inReplyTo
+    }
+
+    package var visibility: Visibility {
+        get { choice.visibility }
+        set { choice.visibility = newValue }
     }
 
     package var chosenTopic: PostTopic? { topic.map { PostTopic($0) } }

@@ -1,25 +1,33 @@
 import BlogText
-import Glibc
-import RecordCoding
 import TupleSpace
 
-/// A post. Its id tells when it was written.
+/// A post, local or remote. Its id tells when it was written.
 ///
-/// A public post without a warning is a tuple `(user, topic, message)` in the space `blog`, which any client can write and read. All others, and
-/// imported posts, are in a space that only servers can read: see `LimitedPost`.
+/// A post always has its audience and its details, whichever tuples store it: only `PostTuple.swift` knows those. A local post is made from a
+/// `Destination`, and other modules cannot set its audience, so no writer can skip the rules.
+///
+/// Two things are not in a post's own tuple: the details of a plain one, and whether an admin has made its topic private. The index adds both
+/// (`complete(in:)`), so services read posts through `TimelineService.posts`, which also checks the reader's right.
 package struct Post: Hashable, Sendable, Identifiable {
-    package enum Column: Int, CaseIterable { case author, topic, message }
-    package static let layout = RecordLayout<Column>(
-        nil, in: BlogSpaces.posts, limits: .owner(.full, .share), onAccountDeletion: .remove(whereNamedIn: [.author]),
-        afterRestore: .fromLatestState)
-
     package var id: TupleID
     package var user: AccountName
     package var topic: PostTopic
     package var message: String
-    /// Nil for a tuple in `blog`.
-    package var limited: LimitedPost?
+    package var details = PostDetails()
+    package internal(set) var audience = Audience.public()
+    /// Whether a post for members goes to the Home of all of them. Otherwise, it goes only to followers.
+    package internal(set) var goesToAllMembers = false
+    /// For a followers-only post that went to other instances, one follower of each inbox: see `FollowersOnlyChange`. Nil for other posts.
+    package var remoteFollowers: [AccountName]?
+    /// The remote people whom a remote post addresses although everybody may read it. Home leaves out posts that address a blocked person.
+    package var addressed: [AccountName] = []
+    /// True for imported or fetched posts, which notify nobody.
+    package var isBackfilled = false
+    /// Nil unless the post is remote.
+    @Boxed package var remote: RemoteOrigin?
+    var storage = PostTuple.Form.plain
 
+    /// A public post without details, as any program can write it.
     package init(id: TupleID, user: AccountName, topic: PostTopic, message: String) {
         self.id = id
         self.user = user
@@ -27,57 +35,50 @@ package struct Post: Hashable, Sendable, Identifiable {
         self.message = message
     }
 
-    /// Reads a post from a tuple in `blog`. Nil if the tuple is not three strings: any program may write to the space.
-    package init?(_ stored: StoredTuple) {
-        guard let row = Self.layout.row(stored.tuple.fields), let user = row[.author].name,
-            case .string(let topic) = row[.topic],
-            case .string(let message) = row[.message]
-        else { return nil }
-        self.init(id: stored.id, user: user, topic: PostTopic(topic), message: message)
+    /// A new local post. It gets its id when it is written.
+    package init(
+        by user: AccountName, to destination: Destination, saying message: String, _ details: PostDetails,
+        isImported: Bool = false
+    ) {
+        self.init(id: .zero, user: user, topic: destination.topic, message: message)
+        (self.details, isBackfilled) = (details, isImported)
+        move(to: destination)
     }
 
-    /// False for a post that was in another tuple before.
-    package var isNew: Bool {
-        // A remote post that arrived after its replies has an id below theirs, and not that of its tuple.
-        limited.map { $0.tuple == id || $0.remote != nil && !$0.isBackfilled } ?? true
+    /// A remote post without its content. Its author's instance has decided the audience.
+    package init(from origin: RemoteOrigin, by user: AccountName, topic: PostTopic, audience: Audience) {
+        self.init(id: .zero, user: user, topic: topic, message: "")
+        (remote, self.audience) = (origin, audience)
+        fitTuple()
     }
 
-    package var visibility: Visibility { limited?.visibility ?? .public }
+    package var visibility: Visibility { audience.visibility }
 
-    package var isMembersOnly: Bool { limited?.details.isMembersOnly ?? false }
     /// Only servers write the posts of groups. A program's tuple is in none, whatever its topic says.
-    package var group: GroupID? { isMembersOnly ? topic.group : nil }
+    package var group: GroupID? { audience.privateTopic?.group }
 
-    /// Prepares a tuple for import. The message of a post becomes plain, as if its author had posted it here. Other tuples stay as they are.
-    package static func plain(_ tuple: Tuple) -> Tuple {
-        guard let post = Post(StoredTuple(id: .zero, tuple: tuple)) else { return tuple }
-        return Self.tuple(user: post.user.text, topic: post.topic.text, message: PostRules.plain(message: post.message))
+    // MARK: - Changes
+
+    /// Makes the post its author's next version.
+    /// - Parameter people: those whom `Audience.edited` names.
+    package mutating func revise(_ details: PostDetails, naming people: [AccountName]) {
+        (self.details, audience) = (details, audience.naming(people))
+        fitTuple()
     }
 
-    package static func tuple(user: String, topic: String, message: String) -> Tuple {
-        Tuple(
-            Self.layout.fields {
-                switch $0 {
-                case .author: .string(user)
-                case .topic: .string(topic)
-                case .message: .string(message)
-                }
-            })
+    package mutating func move(to destination: Destination) {
+        (topic, audience, goesToAllMembers) = (destination.topic, destination.audience, destination.goesToAllMembers)
+        fitTuple()
     }
-}
 
-/// The readers of a post, in Mastodon's terms.
-@usableFromInline package enum Visibility: String, Sendable, CaseIterable {
-    case `public`
-    /// Everybody may read the post, but no list of new posts shows it.
-    case unlisted
-    /// The followers of the author may read the post, and the users whom it names.
-    case `private`
-    /// The users whom the post names may read it.
-    case direct
+    /// Notes that an admin has made the post's topic private. Nothing of this is stored with the post.
+    package mutating func limitToTopic() { audience = audience.within(topic) }
 
-    /// Whether some people may not read the post.
-    @inlinable package var isClosed: Bool { self == .private || self == .direct }
+    /// Keeps a new version of a remote post from reaching more people than a closed earlier one.
+    package mutating func keepReaders(of former: Post) {
+        guard former.visibility.isClosed, visibility != former.visibility, visibility != .direct else { return }
+        (audience, addressed) = (former.audience, [])
+    }
 }
 
 extension Post {

@@ -79,7 +79,7 @@ extension PostDetails {
         return parts(of: message).compactMap { if case .hashtag(let word) = $0 { String(word) } else { nil } }
     }
 
-    /// Whether Markdown changes whom or what a message names. Such a post must be a `LimitedPost`: the index reads a plain tuple before its details.
+    /// Whether Markdown changes whom or what a message names. Such a post needs a full `PostTuple`: the index reads a plain tuple before its details.
     package func changesNames(in message: String) -> Bool {
         isMarkdown && parts(of: message).filter(\.isName) != MessagePart.parts(of: message).filter(\.isName)
     }

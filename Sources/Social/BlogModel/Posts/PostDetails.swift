@@ -3,7 +3,7 @@ import Federation
 import Localization
 import TupleSpace
 
-/// The details of a post, besides its message.
+/// The details of a post, besides its message and its audience.
 package struct PostDetails: Hashable, Sendable {
     /// The content warning. Readers see it first, and open the message on request.
     package var warning = ""
@@ -16,10 +16,6 @@ package struct PostDetails: Hashable, Sendable {
     /// The application that sent the post; nil if unknown.
     package var application: String?
 
-    /// Whether only signed-in local users may read the post. This counts only in `BlogSpaces.limited`, which programs cannot write.
-    package var isMembersOnly = false
-    /// Whether a members-only post goes to the Home of all members. Those of earlier releases went only to followers.
-    package var goesToAllMembers = false
     package var isMarkdown = false
     /// The people who may reply, besides those whom the post mentions; nil for everybody.
     package var replyRule: InteractionRule?
@@ -50,8 +46,6 @@ package struct PostDetails: Hashable, Sendable {
     package init(_ entries: [Value.MapEntry], isRemote: Bool = false, mayBeEvent: Bool = false) {
         isMarkdown = entries["format"]?.text == "markdown"
         needsQuoteApproval = entries["asks"] == .bool(true)
-        isMembersOnly = entries["local"] == .bool(true)
-        goesToAllMembers = isMembersOnly && entries["home"] == .bool(true)
         replyRule = entries["replies"]?.text.flatMap(InteractionRule.init(text:))
         replySeal = entries["seal"]?.unsigned
         if isRemote {
@@ -116,12 +110,7 @@ package struct PostDetails: Hashable, Sendable {
         }
     }
 
-    package var value: Value {
-        guard let remote else { return commonValue }
-        return .map(
-            ((commonValue.entries ?? []) + remote.entries).sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
-        )
-    }
+    package var value: Value { commonValue.adding(remote?.entries ?? []) }
 
     private var commonValue: Value {
         .map([
@@ -133,7 +122,6 @@ package struct PostDetails: Hashable, Sendable {
             "images": attachments.isEmpty ? nil : .list(attachments.map(\.value)),
             "poll": poll?.value, "event": event?.value, "news": news?.value, "remote event": remoteEvent?.value,
             "application": application.map { .string($0) },
-            "local": isMembersOnly ? .bool(true) : nil, "home": goesToAllMembers ? .bool(true) : nil,
             "boosters": boostRule.map { .string($0.text) },
         ])
     }

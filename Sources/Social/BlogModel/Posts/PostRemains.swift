@@ -20,6 +20,10 @@ package struct PostRemains: Sendable {
         self.pictures = pictures
     }
 
+    package init(of post: Post) {
+        self.init(post: post.id, author: post.user, pictures: post.details.attachments.map(\.id))
+    }
+
     private var fields: [Value] {
         let ids = pictures.prefix(BlogLimits.picturesPerPost).map { Value.id($0) }
         return Self.layout.fields {

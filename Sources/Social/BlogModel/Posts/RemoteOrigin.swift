@@ -1,6 +1,6 @@
 import TupleSpace
 
-/// The origin of a remote post. These entries are in the map of the post's tuple: see `LimitedPost`.
+/// The origin of a remote post. These entries are in the map of the post's tuple: see `PostTuple`.
 package struct RemoteOrigin: Hashable, Sendable {
     /// The post's id, which is a URL.
     package var uri: String

@@ -54,9 +54,10 @@ extension ScheduledPost {
         else { return nil }
         draft = Draft(
             message: message, topic: entries["topic"]?.text, inReplyTo: entries["answers"]?.tupleID)
-        draft.visibility = visibility
+        let details = entries["details"]?.entries ?? []
+        draft.choice = Audience(visibility, storedWith: details)
         draft.addressesParent = entries["only-named"] != .bool(true)
-        draft.details = PostDetails(entries["details"]?.entries ?? [])
+        draft.details = PostDetails(details)
         if let post = entries["quoted"]?.tupleID, let url = entries["quoted-address"]?.text, url.utf8.count <= 2_048 {
             draft.quoted = QuotedAddress(post, url: url)
         }
@@ -75,7 +76,7 @@ extension ScheduledPost {
         let post = Value.map([
             isForAllServers ? "message" : "text": .string(draft.message), "topic": draft.topic.map { .string($0) },
             "answers": draft.inReplyTo.map { .id($0) }, "visibility": .string(draft.visibility.rawValue),
-            "only-named": draft.addressesParent ? nil : .bool(true), "details": draft.details.value,
+            "only-named": draft.addressesParent ? nil : .bool(true), "details": draft.details.value(for: draft.choice),
             "mark": .unsigned(mark), "audience": audience?.value,
             "held": isHeld ? .bool(true) : nil,
             "quoted": draft.quoted.map { .id($0.post) },

@@ -53,10 +53,10 @@ package struct Status: Equatable, Sendable, Identifiable {
         }
     }
 
-    package var isParentGone: Bool {
+    package var readerState: ReaderState {
         switch content {
-        case .post(let post): post.isParentGone
-        case .boost(let status): status.isParentGone
+        case .post(let post): post.readerState
+        case .boost(let status): status.readerState
         }
     }
 
@@ -100,7 +100,7 @@ package struct PostContent: Equatable, Sendable {
     package var message: String
     /// Whether `message` is only the beginning. See `ResponseLimits`.
     package var isShortened = false
-    package var visibility = Visibility.public
+    package var audience: Audience
     package var details = PostDetails()
     @Boxed package var results: QuestionResults?
     /// Nil unless the post is remote.
@@ -115,8 +115,6 @@ package struct PostContent: Equatable, Sendable {
     /// Whether that preview may come within seconds.
     package var awaitsCard = false
     @Boxed package var parent: Parent?
-    /// Whether the parent post is gone, or hidden from the reader.
-    package var isParentGone = false
     /// The id of the last edit, which tells its time.
     package var edited: TupleID?
     package var replies = 0
@@ -133,44 +131,21 @@ package struct PostContent: Equatable, Sendable {
     package var awaitsApproval = false
     /// Whether this is a reply with the topic of its parent.
     package var inheritsTopic = false
-    /// True in open groups, too.
-    package var isInPrivateTopic = false
     @Boxed package var group: GroupLabel?
-    /// See `Audience.people`.
-    package var namedReaders: [AccountName] = []
-    /// The visibility that apps are told in place of the real one.
-    package var standInVisibility: Visibility?
-    // These depend on the reader.
-    package var isFavourite = false
-    package var isBoosted = false
-    package var isBookmarked = false
-    /// Whether the reader muted the conversation.
-    package var isMuted = false
-    package var isAuthorMuted = false
-    /// Whether the reader pinned this post on their own profile.
-    package var isPinned = false
-    /// Whether the reader owns the post's group.
-    package var isInOwnedGroup = false
-    /// Whether the reader wrote this event, but its group has kept it: see `TopicState.keeps`.
-    package var isKeptByGroup = false
-    /// Only the group's owners are told this.
-    package var isPinnedInGroup = false
+    /// See `Audience.visibilityForApps`.
+    package var visibilityForApps: Visibility
+    package var readerState = ReaderState()
     /// The reader's filters that match the post.
     package var filters: [FilterMatch] = []
     package var quotePolicy = QuotePolicy.everybody
-    /// The people whose quotes a remote author approves by hand, and whether the reader needs that.
+    /// The people whose quotes a remote author approves by hand.
     package var manualQuotePolicy = QuotePolicy.nobody
-    package var mustAskToQuote = false
-    package var mayQuote = false
-    package var mayReply = true
-    package var mayBoost = true
-    /// Whether the reader's boost counts only once the author has approved it.
-    package var mustAskToBoost = false
 
-    package init(topic: PostTopic, message: String, visibility: Visibility = .public) {
+    package init(topic: PostTopic, message: String, audience: Audience = .public()) {
         self.topic = topic
         self.message = message
-        self.visibility = visibility
+        self.audience = audience
+        visibilityForApps = audience.visibility
     }
 
     /// The parent post and its author.
@@ -187,39 +162,7 @@ package struct PostContent: Equatable, Sendable {
         }
     }
 
-    /// The content without everything that depends on the reader or the time. It is cached for all readers, so clear every such member here.
-    package var common: PostContent {
-        var content = self
-        content.results = nil
-        content.attachments = []
-        content.parent = nil
-        content.isParentGone = false
-        content.isFavourite = false
-        content.isBoosted = false
-        content.isBookmarked = false
-        content.isMuted = false
-        content.isPinned = false
-        (content.isInOwnedGroup, content.isPinnedInGroup, content.isKeptByGroup) = (false, false, false)
-        content.isAuthorMuted = false
-        content.filters = []
-        content.quotePolicy = .everybody
-        content.mayQuote = false
-        content.awaitsCard = false
-        content.mustAskToQuote = false
-        content.mayReply = true
-        (content.mayBoost, content.mustAskToBoost) = (true, false)
-        // The address of the quoted post is for everybody who can read that post.
-        content.quote = quote.flatMap { $0.isReadable ? Quote(.accepted, $0.post, by: $0.author) : nil }
-        return content
-    }
-
-    package var audience: Audience {
-        Audience(
-            visibility, isMembersOnly: details.isMembersOnly, privateTopic: isInPrivateTopic ? topic : nil,
-            people: namedReaders)
-    }
-
-    package var visibilityForApps: Visibility { standInVisibility ?? visibility }
+    package var visibility: Visibility { audience.visibility }
 
     /// The text for readers. It lacks the `!name` that addressed the post, because the group's label says that.
     package var shownText: String { shown(ownText) }

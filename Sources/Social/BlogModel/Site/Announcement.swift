@@ -1,9 +1,11 @@
 import RecordCoding
 import TupleSpace
 
-/// Pins an admin's post to all members, and repeats its text for the apps' list of announcements. It has a lease if it ends.
+/// The pin that makes an admin's post to all members an announcement. It has the post's id, and a lease if it ends.
 ///
-/// Announcements from before `Feature.announcedPosts`, or from before the first account, have no post.
+/// The post is the announcement: editing or deleting it changes this record in the same transaction. The record repeats the text, because every
+/// page and the apps' list show it without reading the post. Releases up to 0.5.0 also stored announcements without a post, which stay until they
+/// end or are deleted.
 package struct Announcement: Equatable, Sendable {
     package var id = TupleID.zero
     /// The author of the post with this id; nil if there is none.
@@ -13,7 +15,7 @@ package struct Announcement: Equatable, Sendable {
     /// When the text was last written.
     package var updated: WallTime
     package var end: WallTime?
-    /// Whether it notifies in place of a post. An upgrade must notify nobody.
+    /// Whether it notifies in place of its post. The post of an admin who has left *All members* notifies nobody there.
     package var notifies = false
     /// The id of the admin's account, which is not notified; nil for an operator.
     package var publisher: TupleID?

@@ -30,31 +30,30 @@ package final class SpamFilter: Sendable {
     }
 
     /// The first rule that a post breaks.
-    package func reason(toRefuse post: Post, _ details: PostDetails, countsMentions: Bool = true) -> RefusedPost.Reason?
-    {
-        if countsMentions, rules.mentions > 0, Self.mentions(in: post, details) > rules.mentions {
+    package func reason(toRefuse post: Post, countsMentions: Bool = true) -> RefusedPost.Reason? {
+        if countsMentions, rules.mentions > 0, Self.mentions(in: post) > rules.mentions {
             return .mentions(rules.mentions)
         }
         guard !rules.words.isEmpty || !rules.links.isEmpty else { return nil }
-        let (tables, texts) = (tables, Self.texts(of: post, details))
+        let (tables, texts) = (tables, Self.texts(of: post))
         if !rules.words.isEmpty, let found = tables.words.found(in: FilterText(texts)).first {
             return .word(rules.words[found])
         }
         guard !rules.links.isEmpty else { return nil }
-        let links = Self.targets(of: post, details).compactMap { SpamLink($0) } + texts.flatMap(SpamLink.all)
+        let links = Self.targets(of: post).compactMap { SpamLink($0) } + texts.flatMap(SpamLink.all)
         return links.lazy.compactMap { $0.match(in: tables.links, at: tables.hosts) }.first.map { .link($0) }
     }
 
     /// All texts that readers of a post see. The message includes the options of a poll.
-    package static func texts(of post: Post, _ details: PostDetails) -> [String] {
+    package static func texts(of post: Post) -> [String] {
         let topic = post.user.isRemote ? "" : post.topic.hashtag.map { "#\($0)" } ?? ""
-        let texts = [post.message, details.warning, topic] + details.attachments.map(\.description)
-        return (texts + details.furtherWords(of: post.message)).map(singleSpaced)
+        let texts = [post.message, post.details.warning, topic] + post.details.attachments.map(\.description)
+        return (texts + post.details.furtherWords(of: post.message)).map(singleSpaced)
     }
 
     /// The addresses to which the links of a post lead, whatever their labels say.
-    package static func targets(of post: Post, _ details: PostDetails) -> [String] {
-        details.body(of: post.message).links + [details.remote?.link].compactMap { $0 }
+    package static func targets(of post: Post) -> [String] {
+        post.details.body(of: post.message).links + [post.details.remote?.link].compactMap { $0 }
     }
 
     /// Replaces line ends and repeated spaces, which would otherwise hide a phrase.
@@ -65,9 +64,9 @@ package final class SpamFilter: Sendable {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    private static func mentions(in post: Post, _ details: PostDetails) -> Int {
-        if let remote = details.remote { return remote.tags.mentions.count }
-        let text = details.body(of: post.message)
+    private static func mentions(in post: Post) -> Int {
+        if let remote = post.details.remote { return remote.tags.mentions.count }
+        let text = post.details.body(of: post.message)
         return Set(text.spans.filter { $0.kind == .mention }.map { text[$0.range].lowercased() }).count
     }
 }

@@ -33,16 +33,16 @@ struct CarriedEvents: BlogService {
         var (changes, posts) = (RestoreService.RightsChanges(), [TupleID]())
         for event in events {
             guard let stored = try await tuple(event.stored.id), let own = Post(stored, in: BlogSpaces.limited),
-                var later = Post(event.stored, in: BlogSpaces.limited), let former = own.limited?.details.event,
-                let plan = later.limited?.details.event, now < max(former.closingTime, plan.closingTime)
+                var later = Post(event.stored, in: BlogSpaces.limited), let former = own.details.event,
+                let plan = later.details.event, now < max(former.closingTime, plan.closingTime)
             else { continue }
             // The next date of a series is a lost post, and a hidden event belongs to a group or an account that may be back.
             guard plan.hasNextDate == former.hasNextDate, !plan.isHidden else { continue }
             posts.append(own.id)
             // The restore has no later pictures.
-            later.limited?.details.attachments = own.limited?.details.attachments ?? []
+            later.details.attachments = own.details.attachments
             if later.fields != own.fields {
-                changes.updated.append((stored.id, .init(space: BlogSpaces.limited, fields: later.fields)))
+                changes.updated.append((stored.id, .init(space: later.space, fields: later.fields)))
             }
             let given = try await answers(to: own.id, plan)
             for answer in given where !event.answers.contains(answer.tuple.fields) {
@@ -58,7 +58,7 @@ struct CarriedEvents: BlogService {
 
     private func tuple(_ id: TupleID?) async throws -> StoredTuple? {
         guard let id else { return nil }
-        return try await server.readAll(LimitedPost.template, from: BlogSpaces.limited, page: Page(only: id)).tuples
+        return try await server.readAll(PostTuple.template, from: BlogSpaces.limited, page: Page(only: id)).tuples
             .first
     }
 

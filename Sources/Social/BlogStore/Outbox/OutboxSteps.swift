@@ -153,7 +153,7 @@ package struct OutboxSteps {
         switch fact {
         case .favourite(_, _, let author): return author.isRemote ? isUndone ? .undoLike : .like : nil
         case .boost(_, let post, _):
-            guard !state.limited.isMembersOnly(post) else { return nil }
+            guard state.limited.reach(of: post) == .anywhere else { return nil }
             // If the post is gone or hidden, other instances still have to learn that the boost is undone.
             guard state.author(ofPost: post).map(state.isSuspended) ?? true ? isUndone : state.audiences.isForAll(post)
             else { return nil }

@@ -130,9 +130,7 @@ extension SearchIndex {
         }
         let known = zip(ids, facts).compactMap { id, facts in facts.map { (id: id, facts: $0) } }
         var posts: [TupleID: Post] = [:]
-        for (space, template) in [
-            (BlogSpaces.posts, Timeline.everyone.template), (BlogSpaces.limited, LimitedPost.template),
-        ] {
+        for (space, template) in PostTuple.templates() {
             let tuples = known.filter { ($0.facts.limitedTuple == nil) == (space == BlogSpaces.posts) }
             guard !tuples.isEmpty else { continue }
             let found = try await store.find(

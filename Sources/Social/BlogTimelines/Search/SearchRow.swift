@@ -36,8 +36,10 @@ extension SearchRow {
         if !address.isEmpty, !facts.isQuote {
             message += [SearchWords.end, SearchWords.indexed(String(address)), SearchWords.sign(of: .link)]
         }
+        // The details of a plain post are among its facts, which may change without its tuple.
+        let own = post.isPlain ? nil : post.details
         let traits = [
-            SearchWords.everyPost, hasLink ? SearchWords.sign(of: .link) : nil, post.limited?.details.searchTraits,
+            SearchWords.everyPost, hasLink ? SearchWords.sign(of: .link) : nil, own?.searchTraits,
         ]
         let claimed = [
             facts.details?.searchTraits,
@@ -47,7 +49,7 @@ extension SearchRow {
         self.init(
             message: message.joined(separator: " "),
             topic: SearchWords.indexed(post.topic.hashtag ?? ""),
-            beside: (post.limited?.details ?? facts.details)?.searchWords(beside: words) ?? "",
+            beside: (own ?? facts.details)?.searchWords(beside: words) ?? "",
             user: SearchWords.indexed(post.user.text),
             traits: traits.compactMap { $0 }.joined(separator: " "),
             claimed: claimed.compactMap { $0 }.joined(separator: " "))

@@ -9,7 +9,7 @@ package enum Timeline: Hashable, Sendable {
     case topic(String)
     case user(AccountName)
 
-    private static let anyPost = Post.layout.template(matching: [
+    private static let anyPost = PostTuple.plainLayout.template(matching: [
         .author: .type(.string), .topic: .type(.string), .message: .type(.string),
     ])
 
@@ -19,7 +19,7 @@ package enum Timeline: Hashable, Sendable {
         case .everyone: Self.anyPost
         case .topic(let topic): Self.template(topic: PostRules.plain(topic: topic))
         case .user(let user):
-            Post.layout.template(matching: [
+            PostTuple.plainLayout.template(matching: [
                 .author: .literal(.name(user)), .topic: .type(.string), .message: .type(.string),
             ])
         }
@@ -34,7 +34,7 @@ package enum Timeline: Hashable, Sendable {
     }
 
     private static func template(topic: String) -> Template {
-        Post.layout.template(matching: [
+        PostTuple.plainLayout.template(matching: [
             .author: .type(.string), .topic: .literal(.string(topic)), .message: .type(.string),
         ])
     }

@@ -285,7 +285,7 @@ extension TimelineService {
 
     // MARK: - Messages
 
-    /// The posts with these ids; nil for those that are gone or that the reader may not see.
+    /// The complete posts with these ids; nil for those that are gone or that the reader may not see.
     package func posts(_ ids: [TupleID], for reader: Reader?, attempts: Int = 3) async throws -> [Post?] {
         // Without the index, this server does not know who may read a post.
         if let refusal = await index.awaitView().refusal { throw refusal }
@@ -300,7 +300,7 @@ extension TimelineService {
             as: reader.name.map { .user($0.text) } ?? .anonymous
         ).makeIterator()
         var limitedOnes = try await database.store.find(
-            limited.compactMap { $0 }, matching: LimitedPost.template, in: BlogSpaces.limited,
+            limited.compactMap { $0 }, matching: PostTuple.template, in: BlogSpaces.limited,
             as: .user(BlogSpaces.server)
         ).makeIterator()
         var posts = limited.map { tuple -> Post? in
@@ -318,7 +318,11 @@ extension TimelineService {
             }
             let isSignedOut = session.map { state.accounts.session(for: $0) == nil } ?? false
             for place in posts.indices {
-                if let post = posts[place], !access.allows(fetched: post) { posts[place] = nil }
+                // This changes the posts in place, because a copy is costly.
+                if let id = posts[place]?.id, !access.allows(fetched: id, isPlain: posts[place]?.isPlain == true) {
+                    posts[place] = nil
+                }
+                posts[place]?.complete(in: state)
             }
             return (hasMoved, isSignedOut)
         }

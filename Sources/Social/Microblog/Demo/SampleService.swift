@@ -25,7 +25,7 @@ package struct SampleService: BlogService {
             users[person.user] = user
         }
         // The welcome post comes last, also in the sample of earlier releases.
-        let welcome = Post.layout.template([
+        let welcome = PostTuple.plainLayout.template([
             .author: sample.threads.last.map { .string($0.user) }, .topic: .string("welcome"),
         ])
         guard try await database.server.count(welcome, in: BlogSpaces.posts).count == 0 else { return 0 }

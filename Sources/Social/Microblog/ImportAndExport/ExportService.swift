@@ -144,11 +144,7 @@ package final class ExportService: BlogService {
     /// The user's posts as the user sees them, the oldest first.
     private func ownPosts(of name: AccountName, counting bytes: inout Int) async throws -> [AccountExport.Post] {
         var posts: [(id: TupleID, exported: AccountExport.Post)] = []
-        let templates = [
-            (BlogSpaces.posts, Post.layout.template([.author: .name(name)])),
-            (BlogSpaces.limited, LimitedPost.layout.template([.author: .name(name)])),
-        ]
-        for (space, template) in templates {
+        for (space, template) in PostTuple.templates(by: name) {
             var pages = PageReader(template, from: space, of: server)
             while let page = try await pages.next() {
                 // A post may be newer than the index, and from after its author's removal from a group.
@@ -167,6 +163,8 @@ package final class ExportService: BlogService {
     }
 
     private func exported(_ post: Post, _ state: BlogIndex.State) -> (AccountExport.Post, bytes: Int) {
+        var post = post
+        post.complete(in: state)
         let content = state.statuses.status(post, for: .member(post.user)).original.post
         var exported = AccountExport.Post(post, content, at: clock.time(of: post.id))
         for (place, picture) in exported.pictures.enumerated() {
@@ -184,8 +182,7 @@ extension AccountExport.Post {
         // The content lacks the address of a quoted post that its author has withdrawn.
         self.init(time: time, topic: post.topic.text, message: content.message)
         id = post.id.description
-        visibility = post.visibility
-        audience = post.limited?.audience ?? []
+        (choice, audience) = (post.audience.choice, post.audience.people)
         details = content.details
         details.attachments = []
         details.question = nil
@@ -205,7 +202,7 @@ extension AccountExport.Post {
         let words = draft.quoted?.added(to: draft.message) ?? draft.message
         self.init(time: later.time, topic: draft.topic, message: draft.details.message(words))
         id = later.id.description
-        visibility = draft.visibility
+        choice = draft.choice
         details = draft.details
         details.attachments = []
         details.question = nil

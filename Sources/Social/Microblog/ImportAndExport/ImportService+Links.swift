@@ -10,10 +10,10 @@ extension ImportService {
     func draft(_ post: AccountExport.Post) -> Draft {
         var draft = Draft(message: post.message, topic: post.topic, inReplyTo: nil)
         draft.details = post.details
-        draft.visibility = post.visibility
+        draft.choice = post.choice
         draft.isTopicFinal = true
         draft.isStored = true
-        if !post.audience.isEmpty { draft.decided = Audience(post.visibility, people: post.audience) }
+        if !post.audience.isEmpty { draft.decided = Audience(post.visibility).naming(post.audience) }
         draft.quotePolicy = post.quotePolicy
         // A post with a time notifies nobody, so set one even if the file has none.
         draft.written = post.time ?? clock.now

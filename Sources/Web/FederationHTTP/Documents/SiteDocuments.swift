@@ -90,7 +90,7 @@ struct SiteDocuments: Sendable {
         note.isSensitive = post.details.isSensitive
         note.language = post.details.language ?? PostDetails.language(of: post.ownText)
         var people = post.mentioned
-        if let parent = post.parent, !post.isParentGone {
+        if let parent = post.parent, !post.readerState[.isParentGone] {
             note.inReplyTo = try await microblog.outbox.uri(of: parent.post, at: site)
             // Other instances notify only the people who are mentioned. A post that is not public mentions its audience, and nobody else.
             if !post.visibility.isClosed { people.append(parent.account) }

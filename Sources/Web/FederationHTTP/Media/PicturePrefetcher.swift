@@ -64,11 +64,11 @@ final class PicturePrefetcher: Sendable {
     private func begin(post id: TupleID) async {
         // Readers fetch the pictures of a post that cannot be read now.
         guard let post = try? await microblog.federation.remotePost(id),
-            let author = microblog.accounts.account(named: post.user), let details = post.limited?.details,
+            let author = microblog.accounts.account(named: post.user),
             let secret = try? await microblog.secrets.first()
         else { return }
         if let avatar = author.remote?.avatar { begin(.init(url: avatar), of: author.id) }
-        for attachment in details.attachments.prefix(Self.attachmentLimit) {
+        for attachment in post.details.attachments.prefix(Self.attachmentLimit) {
             guard let file = attachment.remote, let shown = attachment.proxied(in: post.id, of: post.user, secret)
             else { continue }
             if let poster = file.poster {
@@ -77,7 +77,7 @@ final class PicturePrefetcher: Sendable {
                 begin(.init(url: file.url, isStill: shown.preview != nil), of: post.id)
             }
         }
-        for emoji in (details.remote?.tags.emoji ?? []).prefix(Self.emojiLimit) {
+        for emoji in (post.details.remote?.tags.emoji ?? []).prefix(Self.emojiLimit) {
             begin(.init(url: emoji.url), of: post.id)
         }
     }

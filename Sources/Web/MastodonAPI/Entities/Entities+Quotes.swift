@@ -17,11 +17,12 @@ extension Entities {
     }
 
     /// The quote policy of a post, and whether the reader may quote it. Only remote authors approve quotes by hand.
-    func quoteApproval(_ view: EntityCache.PostView) -> JSON {
+    func quoteApproval(_ post: PostContent) -> JSON {
         [
-            "automatic": view.quotePolicy == .nobody ? [] : [.string(view.quotePolicy.rawValue)],
-            "manual": view.manualQuotePolicy == .nobody ? [] : [.string(view.manualQuotePolicy.rawValue)],
-            "current_user": view.mustAskToQuote ? "manual" : view.mayQuote ? "automatic" : "denied",
+            "automatic": post.quotePolicy == .nobody ? [] : [.string(post.quotePolicy.rawValue)],
+            "manual": post.manualQuotePolicy == .nobody ? [] : [.string(post.manualQuotePolicy.rawValue)],
+            "current_user": post.readerState[.mustAskToQuote]
+                ? "manual" : post.readerState[.mayQuote] ? "automatic" : "denied",
         ]
     }
 }

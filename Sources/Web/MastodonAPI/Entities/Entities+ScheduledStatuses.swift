@@ -27,7 +27,7 @@ extension Entities {
                 "in_reply_to_id": .text(draft.inReplyTo?.description), "application_id": 0, "scheduled_at": nil,
                 "quoted_status_id": .text(draft.quoted?.post.description),
                 "quote_approval_policy": .string(draft.quotePolicy.rawValue),
-                "idempotency": nil, "with_rate_limit": false, "local_only": .bool(details.isMembersOnly),
+                "idempotency": nil, "with_rate_limit": false, "local_only": .bool(post.audience.isMembersOnly),
             ],
             "media_attachments": .array(media.map { image($0, of: owner) }),
         ]

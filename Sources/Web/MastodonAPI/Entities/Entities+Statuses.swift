@@ -3,7 +3,6 @@ import HTMLTemplates
 import RichText
 import MicroblogHTTP
 import Microblog
-import Synchronization
 import TupleJSON
 import TupleSpace
 import WebBasics
@@ -15,31 +14,32 @@ extension Entities {
 
     private func status(_ status: Status, isQuoted: Bool) -> JSON {
         let account = JSON.Member("account", account(status.account))
-        if let written = members(ofPlain: status) { return .object([.init(written: written), account]) }
-        let (id, author, post) = status.original
-        var content = post.common
-        if status.isBoostForFollowers { content.visibility = .private }
-        let source = EntityCache.PostSource(
-            id: status.id, post: id, author: author.name, content: .post(content), isAnswer: post.parent != nil)
-        let written = sources.cache.posts.text(about: status.id, at: hashedOrigin, of: source) {
-            Self.members(of: [common(content, source), Self.interactionPolicy(post.details)])
-        }
-        return JSON.object([.init(written: written), account])
-            .adding(marks(.init(post))).adding(special(status, isQuoted: isQuoted))
-    }
-
-    /// All members but the account; nil for a boost, and for a post that is not `isPlain`.
-    private func members(ofPlain status: Status) -> [UInt8]? {
-        guard case .post(let post) = status.content, post.isPlain else { return nil }
-        let source = EntityCache.PostSource(
-            id: status.id, post: status.id, author: status.account.name, content: status.content,
-            isAnswer: post.parent != nil, isWhole: true)
-        return sources.cache.posts.text(about: status.id, at: hashedOrigin, in: post.variant, of: source) {
-            Self.members(of: [
-                common(post.common, source), Self.interactionPolicy(post.details), writtenMarks(.init(post)),
-                Self.plain,
+        if case .post(let post) = status.content, post.isPlain {
+            return .object([
+                cachedMembers(of: status, status.content, post, by: status.account.name, isWhole: true), account,
             ])
         }
+        let (_, author, post) = status.original
+        var content = post.withoutSpecialParts
+        if status.isBoostForFollowers { (content.audience, content.visibilityForApps) = (.followers(), .private) }
+        let written = cachedMembers(of: status, .post(content), content, by: author.name, isWhole: false)
+        return JSON.object([written, account]).adding(special(status, isQuoted: isQuoted))
+    }
+
+    /// Readers with the same `ReaderState` share one text.
+    /// - Parameter box: has `post`.
+    private func cachedMembers(
+        of status: Status, _ box: Status.Content, _ post: PostContent, by author: AccountName, isWhole: Bool
+    ) -> JSON.Member {
+        let source = EntityCache.PostSource(
+            id: status.id, post: status.originalID, author: author, content: box, isWhole: isWhole)
+        let variant = post.readerState.bits << 1 | (isWhole ? 1 : 0)
+        let text = sources.cache.posts.text(about: status.id, at: hashedOrigin, in: variant, of: source) {
+            Self.members(of: [
+                common(post, source), Self.interactionPolicy(post.details), marks(post), isWhole ? Self.plain : .null,
+            ])
+        }
+        return .init(written: text)
     }
 
     /// The members of several objects as one text. Joining the objects first would copy each member.
@@ -62,14 +62,14 @@ extension Entities {
     private func common(_ post: PostContent, _ status: EntityCache.PostSource) -> JSON {
         let body = post.body
         let details = post.details
-        let html = AppLines(post: post).content(body, of: status.post, isReply: status.isAnswer, origin: origin)
+        let html = AppLines(post: post).content(body, of: status.post, isReply: post.parent != nil, origin: origin)
         let members: JSON = [
             "id": .string(status.id.description),
             "created_at": .string(time(status.id, of: status.post, written: post.written)),
             "edited_at": .text(post.edited.map(time)),
             "sensitive": .bool(details.isSensitive || !details.warning.isEmpty),
             "spoiler_text": .string(details.warning),
-            "local_only": .bool(details.isMembersOnly), "visibility": .string(post.visibilityForApps.rawValue),
+            "local_only": .bool(post.audience.isMembersOnly), "visibility": .string(post.visibilityForApps.rawValue),
             // Other instances do not name a language for each post, and a wrong one would hide the button that
             // translates it.
             "language": .text(
@@ -122,24 +122,17 @@ extension Entities {
     }
 
     /// The part that depends on what the reader did, and on what they may see.
-    private func marks(_ view: EntityCache.PostView) -> JSON {
-        [
-            "in_reply_to_id": .text(view.parent?.description),
-            "in_reply_to_account_id": .text(view.parentAuthor?.description), "quote_approval": quoteApproval(view),
-            "favourited": .bool(view.isFavourite), "reblogged": .bool(view.isBoosted), "muted": .bool(view.isMuted),
-            "bookmarked": .bool(view.isBookmarked), "pinned": .bool(view.isPinned),
+    private func marks(_ post: PostContent) -> JSON {
+        let reader = post.readerState
+        // If the parent is gone or hidden from the reader, its id stays secret.
+        let parent = reader[.isParentGone] ? nil : post.parent
+        return [
+            "in_reply_to_id": .text(parent?.post.description),
+            "in_reply_to_account_id": .text(parent?.addressee.description), "quote_approval": quoteApproval(post),
+            "favourited": .bool(reader[.isFavourite]), "reblogged": .bool(reader[.isBoosted]),
+            "muted": .bool(reader[.isMuted]), "bookmarked": .bool(reader[.isBookmarked]),
+            "pinned": .bool(reader[.isPinned]),
         ]
-    }
-
-    /// Posts without a parent have few different views, so each is written only once.
-    private func writtenMarks(_ view: EntityCache.PostView) -> JSON {
-        guard view.parent == nil, view.parentAuthor == nil else { return marks(view) }
-        return sources.cache.marks.withLock { known in
-            if let written = known[view] { return written }
-            let written = JSON.object([.init(written: marks(view).writtenMembers)])
-            known[view] = written
-            return written
-        }
     }
 
     /// The members of `special` for posts that have none of these: see `PostContent.isPlain`.
@@ -226,11 +219,13 @@ extension Entities {
 }
 
 extension PostContent {
-    /// Tells apart the usual ways in which readers see a plain post, so that they do not evict each other's text. It is never 0.
-    fileprivate var variant: UInt8 {
-        [isFavourite, isBoosted, isBookmarked, isMuted, mayQuote, mayReply, isParentGone].reduce(1) {
-            $0 << 1 | ($1 ? 1 : 0)
-        }
+    /// The content without the sources of `special`, which differ too often for a cache.
+    fileprivate var withoutSpecialParts: PostContent {
+        var content = self
+        (content.results, content.attachments, content.filters) = (nil, [], [])
+        // The address of the quoted post is for everybody who can read that post.
+        content.quote = quote.flatMap { $0.isReadable ? Quote(.accepted, $0.post, by: $0.author) : nil }
+        return content
     }
 
     /// Whether this is a post without pictures, a poll, a quote and filters that match it.

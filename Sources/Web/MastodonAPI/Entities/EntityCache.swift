@@ -29,48 +29,14 @@ final class EntityCache: Sendable {
         var post: TupleID
         /// The author's name.
         var author: AccountName
-        /// The content as its reader got it if `isWhole`, and otherwise `PostContent.common`. It stays in its box, because a copy is costly.
+        /// It stays in its box, because a copy is costly.
         var content: Status.Content
-        var isAnswer = false
-        /// Whether the text also has the members that depend on the reader.
-        var isWhole = false
-    }
-
-    /// The reader's view of a post. Few readers have liked, boosted or bookmarked a post, so it is the same for nearly
-    /// all.
-    struct PostView: Hashable, Sendable {
-        /// The parent post, and the person whom the reply answers. If the post is gone or hidden from the reader, its id stays secret.
-        var parent: TupleID?
-        var parentAuthor: TupleID?
-        var isFavourite: Bool
-        var isBoosted: Bool
-        var isMuted: Bool
-        var isBookmarked: Bool
-        var isPinned: Bool
-        var quotePolicy: QuotePolicy
-        var mayQuote: Bool
-        var manualQuotePolicy: QuotePolicy
-        var mustAskToQuote: Bool
-
-        init(_ post: PostContent) {
-            let parent = post.isParentGone ? nil : post.parent
-            (self.parent, parentAuthor) = (parent?.post, parent?.addressee)
-            isFavourite = post.isFavourite
-            isBoosted = post.isBoosted
-            isMuted = post.isMuted
-            isBookmarked = post.isBookmarked
-            isPinned = post.isPinned
-            quotePolicy = post.quotePolicy
-            mayQuote = post.mayQuote
-            manualQuotePolicy = post.manualQuotePolicy
-            mustAskToQuote = post.mustAskToQuote
-        }
+        /// Whether the text also has the members of `Entities.special`. Otherwise, the content lacks their sources.
+        var isWhole: Bool
     }
 
     let accounts: TextCache<AccountSource>
     let posts: TextCache<PostSource>
-    /// Only for views without a parent. Seven flags and two policies allow 1,152 of them, with less than 300 bytes each.
-    let marks = Mutex<[PostView: JSON]>([:])
     let wholeAccounts: AccountTexts
 
     init(sizes: CacheSizes) {

@@ -19,9 +19,9 @@ final class TextCache<Source: Equatable & Sendable>: Sendable {
     private struct Key: Hashable {
         var id: TupleID
         var origin: HashedOrigin
-        var variant: UInt8
+        var variant: UInt32
 
-        func hash(into hasher: inout Hasher) { hasher.combine(id.rawValue ^ origin.hash ^ UInt64(variant) << 56) }
+        func hash(into hasher: inout Hasher) { hasher.combine(id.rawValue ^ origin.hash ^ UInt64(variant) << 32) }
     }
 
     /// It is a class because sources are large. Lookups and growing tables would copy them.
@@ -45,7 +45,7 @@ final class TextCache<Source: Equatable & Sendable>: Sendable {
     ///   - variant: a part of the source that often differs between readers.
     ///   - source: everything on which `make` depends.
     func text(
-        about id: TupleID, at origin: HashedOrigin, in variant: UInt8 = 0, of source: Source, _ make: () -> [UInt8]
+        about id: TupleID, at origin: HashedOrigin, in variant: UInt32 = 0, of source: Source, _ make: () -> [UInt8]
     ) -> [UInt8] {
         let slot = Key(id: id, origin: origin, variant: variant)
         if let known = entries.withLock({ $0.value(for: slot) }), known.source == source { return known.text }

@@ -26,7 +26,7 @@ struct AppLines {
     /// No new post can be for the followers within a group. So that label names no group, and a copy is refused.
     func name(_ name: String) -> String { post.visibility.isClosed ? "followers-in-\(name)" : name }
 
-    private var needsLocalOnly: Bool { post.visibility == .private && post.details.isMembersOnly && post.group == nil }
+    private var needsLocalOnly: Bool { post.visibility == .private && post.audience.isMembersOnly && post.group == nil }
 
     /// The text that apps show.
     func content(_ body: FormattedText, of id: TupleID, isReply: Bool, origin: String) -> HTML {

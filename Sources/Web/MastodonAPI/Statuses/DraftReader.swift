@@ -46,12 +46,11 @@ struct DraftReader: APIPart {
             draft.details.attachments.append(try await pdf(file, of: user))
         }
         draft.details.isMarkdown = isMarkdown
-        draft.details.isMembersOnly =
-            text.isLocalOnly || Self.isLocalOnly(parameters) ?? isForMembers ?? posts.isForMembersByDefault(draft)
+        let isLocalOnly = Self.isLocalOnly(parameters) ?? isForMembers ?? posts.isForMembersByDefault(draft)
+        draft.choice = draft.choice.keptOnSite(if: text.isLocalOnly || isLocalOnly)
         // The copy of a post for all members stays under its hashtags, and needs no right in their group.
         if text.group == GroupID.everybody.text, draft.visibility != .direct {
-            (draft.labelledGroup, draft.details.isMembersOnly) = (nil, true)
-            if draft.visibility == .private { draft.visibility = .public }
+            (draft.labelledGroup, draft.choice) = (nil, .members(isListed: draft.visibility != .unlisted))
         }
         try checkMentions(of: draft, call)
         // If there is a warning but no message, the warning is the message.

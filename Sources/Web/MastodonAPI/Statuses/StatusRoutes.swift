@@ -114,7 +114,7 @@ struct StatusRoutes: APIArea {
         let parameters = call.parameters
         let post = try await timelines.status(id, for: user.reader).original.post
         let (old, text) = (post.details, try ReturnedText(parameters.text("status") ?? "", editing: post))
-        guard old.isMembersOnly || DraftReader.isLocalOnly(parameters) != true else {
+        guard post.audience.isMembersOnly || DraftReader.isLocalOnly(parameters) != true else {
             throw APIError.invalid("an edit cannot make a post 'local_only'. Delete it, and post it again")
         }
         var details = try await drafts.details(call, user, event: old.event, replacing: old.poll)

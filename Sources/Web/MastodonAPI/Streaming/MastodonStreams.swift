@@ -216,13 +216,14 @@ package final class MastodonStreams: ServiceUser, StreamRecipient {
                 // If the post is a reply, only some readers can see the parent post, so this status is not for
                 // everybody. Members who cannot see the parent of a members-only reply have their own view.
                 let post = status?.original.post
-                let isShared = post.map { $0.parent == nil || $0.details.isMembersOnly && !$0.isParentGone } ?? true
+                let isShared =
+                    post.map { $0.parent == nil || $0.audience.isMembersOnly && !$0.readerState[.isParentGone] } ?? true
                 if own == nil, isShared { common = status } else { reader = audience.reader }
             }
             guard let status, !status.isHidden(in: audience.stream.place) else { continue }
             let mayQuote = audience.reader.map { posts.mayQuote(id, $0.name) } ?? false
             let hasPoll = status.original.post.results != nil
-            let quotable = status.changed { $0.mayQuote = mayQuote }
+            let quotable = status.changed { $0.readerState[.mayQuote] = mayQuote }
             for listener in listeners.values {
                 // Apps offer a vote only if the poll says that this reader has given none.
                 var view = View(listener, reader: hasPoll ? audience.reader : reader)

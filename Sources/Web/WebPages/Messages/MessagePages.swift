@@ -75,7 +75,7 @@ struct MessagePages: PageArea {
     private func mute(_ id: UInt64, _ isSet: Bool, as user: SignedInUser) async throws -> Bool {
         let page = try await timelines.conversation(id, before: nil, upTo: 1, of: user)
         try await relationships.muteConversation(of: page.conversation.last.id, isSet, as: user)
-        return page.conversation.last.original.post.isMuted
+        return page.conversation.last.original.post.readerState[.isMuted]
     }
 
     private static func conversationID(_ context: RequestContext) throws(APIError) -> UInt64 {

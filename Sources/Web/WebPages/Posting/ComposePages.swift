@@ -31,7 +31,7 @@ struct ComposePages: PageArea {
             form.warning = query["warning"] ?? ""
             form.hasWarning = !form.warning.isEmpty
             form.poll = PollFormView(PollDraft(Parameters(context.query)), viewer.say)
-            var (heading, audience) = (viewer.say("New post"), query["visibility"].flatMap(PostAudience.init(value:)))
+            var (heading, audience) = (viewer.say("New post"), query["visibility"].flatMap(AudienceChoice.init(value:)))
             var (isPrivate, staysHere) = (false, false)
             var parentGroup: GroupLabel?
             if let id = query["answers"].flatMap(TupleID.init) {
@@ -42,9 +42,9 @@ struct ComposePages: PageArea {
                     let answered = status.original
                     form.inReplyTo = id.description
                     heading = viewer.say("Reply to \(answered.account.distinctName)")
-                    audience = audience ?? PostAudience(answering: answered.post, by: viewer)
+                    audience = audience ?? AudienceChoice(answering: answered.post, by: viewer)
                     isPrivate = answered.post.visibility == .direct
-                    staysHere = answered.post.details.isMembersOnly
+                    staysHere = answered.post.audience.isMembersOnly
                     parentGroup = answered.post.group
                     postForms.continueConversation(of: status, in: &form, viewer)
                 } catch let problem as BlogError where problem.kind == .notFound {}
@@ -54,11 +54,11 @@ struct ComposePages: PageArea {
                 form.quoted = postForms.quotedView(quoted, viewer)
                 form.topic = quoted.original.post.audience.privateTopic?.text ?? form.topic
                 heading = viewer.say("Quote this post")
-                if quoted.original.post.visibility == .private { audience = audience ?? PostAudience(.private) }
-                staysHere = staysHere || quoted.original.post.details.isMembersOnly
+                if quoted.original.post.visibility == .private { audience = audience ?? AudienceChoice(.followers()) }
+                staysHere = staysHere || quoted.original.post.audience.isMembersOnly
             }
-            if PostTopic(form.topic).isGroup { audience = audience ?? .wholeGroup(viewer) }
-            form.audiences = (audience ?? PostAudience(of: viewer)).choices(
+            if PostTopic(form.topic).isGroup { audience = audience ?? AudienceChoice(usual: .public, viewer) }
+            form.audiences = (audience ?? AudienceChoice(of: viewer)).choices(
                 isPrivate: isPrivate, staysHere: staysHere, viewer)
             postForms.explainMessage(&form, unlessAllowedIn: parentGroup, viewer)
             if let id = query["visibility"].flatMap(GroupOption.id) { form.offer([.init(chosen: id, viewer.say)]) }

@@ -20,7 +20,9 @@ struct DeletionPages: PageArea {
                 guard case .post(let post) = status.content else {
                     throw BlogError(.notAllowed, "Only the author can delete a post.")
                 }
-                if !post.isParentGone { answered = post.parent.map { PagePath.post($0.post, by: $0.account.name) } }
+                if !post.readerState[.isParentGone] {
+                    answered = post.parent.map { PagePath.post($0.post, by: $0.account.name) }
+                }
                 try await posts.remove(id, canUndo: true, as: user)
             } catch let problem as BlogError where problem.kind == .notFound {
                 // The user may have pressed the button twice.

@@ -44,8 +44,7 @@ struct EnteredPost: Sendable {
     /// The post that it replies to, if any.
     var inReplyTo: TupleID?
     var warning: String
-    var visibility: Visibility
-    var isMembersOnly: Bool
+    var choice: Audience
     /// The option that the author chose for the audience.
     let option: String
     /// The group that this option names.
@@ -86,14 +85,15 @@ struct EnteredPost: Sendable {
         inReplyTo = TupleID(value("answers"))
         let chosen = value("visibility")
         group = GroupOption.id(of: chosen)
-        var audience = PostAudience(value: chosen) ?? PostAudience(of: viewer)
+        var audience = AudienceChoice(value: chosen) ?? AudienceChoice(of: viewer)
         // A post for a group whose id is damaged must not get the default readers.
-        if GroupOption.isGroup(chosen) { audience = group == nil ? PostAudience(.direct) : .wholeGroup(viewer) }
-        if audience.visibility == .public, value("unlisted") == "yes" { audience.visibility = .unlisted }
+        if GroupOption.isGroup(chosen) {
+            audience = group == nil ? AudienceChoice(.people()) : .init(usual: .public, viewer)
+        }
         option = audience.value
         shownReaders = form["readers"].map(ShownReaders.init)
-        visibility = audience.visibility
-        isMembersOnly = audience.isMembersOnly
+        choice = audience.audience
+        if choice.visibility == .public, value("unlisted") == "yes" { choice.visibility = .unlisted }
         language = value("language").isEmpty ? nil : value("language")
         quotes = TupleID(value("quote"))
         quotePolicy = QuotePolicy(rawValue: value("quotable")) ?? viewer.quotePolicy
@@ -107,7 +107,7 @@ struct EnteredPost: Sendable {
         String(text.drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace).reversed())
     }
 
-    var audience: PostAudience { PostAudience(visibility, isMembersOnly: isMembersOnly) }
+    var audience: AudienceChoice { AudienceChoice(choice) }
 
     /// The topic that the user typed, or else the one that the message names.
     var usedTopic: String { topic.isEmpty ? Post.defaultTopic(of: message) : topic }
@@ -148,11 +148,11 @@ struct EnteredPost: Sendable {
     var idempotencyKey: IdempotencyKey? {
         guard FormKey.isValid(key) else { return nil }
         var fields = [user, topic, message, inReplyTo?.description ?? "", warning]
-        fields.append(visibility == .public ? "" : visibility.rawValue)
+        fields.append(choice.visibility == .public ? "" : choice.visibility.rawValue)
         // Most posts have none of the following. Servers of all versions compute the same digest for them.
         if let quoted { fields.append("quote \(quoted.original.id)") }
         fields += poll.fields
-        if isMembersOnly { fields.append("members") }
+        if choice.isMembersOnly { fields.append("members") }
         if let group { fields.append("group \(group.text)") }
         if let to { fields.append(to) }
         if schedule.isSet { fields.append("at \(schedule.text)") }

@@ -43,8 +43,8 @@ struct FormReaders: PagePart {
         guard let user = viewer.user else { return form }
         let (say, isMessage) = (viewer.say, form.recipients != nil)
         let hasOptions = !isMessage && form.edited == nil
-        let offered = origin == nil ? form.audiences.compactMap { PostAudience(value: $0.value) } : PostAudience.all
-        let options = hasOptions ? offered : [PostAudience(.direct)]
+        let offered = origin == nil ? form.audiences.compactMap { AudienceChoice(value: $0.value) } : AudienceChoice.all
+        let options = hasOptions ? offered : [AudienceChoice(.people())]
         let chosen = form.audiences.first(where: \.isChosen)?.value
         var (view, shown) = (ReadersView(), ShownReaders())
         for (option, thread) in zip(options, await outcomes(of: form, options, origin, user)) {
@@ -62,7 +62,7 @@ struct FormReaders: PagePart {
                     shown.add(readers, for: form.edited == nil ? option.value : Self.editOption, isMessage: isMessage)
                     (line.label, line.icon) = (readers.shortLabel(say), readers.icon)
                     line.text = readers.sentence(isMessage: isMessage, say)
-                    if audience.kind == .members, form.edited == nil, !groups.reachesAllMembers(user) {
+                    if audience.isForAllMembers, form.edited == nil, !groups.reachesAllMembers(user) {
                         line.text += " " + say("Only your followers get it on Home.")
                     }
                 }
@@ -89,7 +89,7 @@ struct FormReaders: PagePart {
 
     /// For each option, the audiences of the form's posts.
     private func outcomes(
-        of form: PostFormView, _ options: [PostAudience], _ origin: RequestOrigin?, _ user: SignedInUser
+        of form: PostFormView, _ options: [AudienceChoice], _ origin: RequestOrigin?, _ user: SignedInUser
     )
         async -> [[Outcome]]
     {
@@ -106,7 +106,7 @@ struct FormReaders: PagePart {
             if let id = form.edited.flatMap(TupleID.init) {
                 return [[.success(try await posts.audience(afterEditing: id, draft.message, draft.details, as: user))]]
             }
-            let choices = options.map { Audience($0.visibility, isMembersOnly: $0.isMembersOnly) }
+            let choices = options.map(\.audience)
             let outcomes = try await posts.audiences(of: draft, choosing: choices, as: user)
             return try await threads(from: outcomes, of: draft, followedBy: Array(texts.dropFirst()), user)
         } catch {

@@ -71,7 +71,7 @@ package struct PostFormView: Encodable, Sendable {
     var topicProblem = false
     var messageProblem = false
     var warning = ""
-    var audiences: [PostAudience.Option]
+    var audiences: [AudienceChoice.Option]
     /// The groups among which the author can choose. A choice takes the place of the topic.
     private(set) var groups: [GroupOption] = []
     private(set) var hasGroups = false
@@ -141,7 +141,7 @@ package struct PostFormView: Encodable, Sendable {
         user = viewer.user?.name.text ?? ""
         key = FormKey.random()
         self.back = back
-        audiences = PostAudience(of: viewer).choices(viewer)
+        audiences = AudienceChoice(of: viewer).choices(viewer)
         languages = PostLanguage.options(chosen: viewer.writtenLanguage ?? viewer.say.code)
         quotePolicies = QuotePolicy.choices(chosen: viewer.quotePolicy, viewer.say)
     }
@@ -221,7 +221,7 @@ extension QuotePolicy {
     func replyChoices(_ say: Language) -> [Choice] {
         zip(
             Self.allCases,
-            [say("All its readers"), say("Followers and mentioned people"), say(AudienceKind.people.label)]
+            [say("All its readers"), say("Followers and mentioned people"), say(Audience.people().label)]
         ).map {
             Choice(value: $0.rawValue, label: $1, isChosen: $0 == self)
         }
@@ -232,7 +232,7 @@ extension Visibility {
     /// The options of a user's default. The site decides whether the first two are public.
     static func choices(chosen: Visibility, _ viewer: Viewer) -> [Choice] {
         allCases.map {
-            let label = PostAudience($0, isMembersOnly: viewer.access != .open).label(viewer.say)
+            let label = AudienceChoice(usual: $0, viewer).label(viewer.say)
             let detail = $0 == .unlisted ? " · " + viewer.say("Unlisted") : ""
             return .init(value: $0.rawValue, label: label + detail, isChosen: $0 == chosen)
         }

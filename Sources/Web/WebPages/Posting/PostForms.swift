@@ -13,21 +13,21 @@ package struct PostForms: PagePart {
         var form = PostFormView(back: PagePath.group(group.id), viewer: viewer)
         form.topic = group.id.topic
         form.question = viewer.say("Write to the group")
-        form.audiences = PostAudience.wholeGroup(viewer).choices(viewer).filter(\.isChosen)
+        form.audiences = AudienceChoice(usual: .public, viewer).choices(viewer).filter(\.isChosen)
         return await formReaders.added(to: form, viewer)
     }
 
     /// The form for a reply, or nil if the viewer is not signed in or may not reply.
     func replyForm(to status: Status, back: String, _ viewer: Viewer) async -> PostFormView? {
         let (id, author, post) = status.original
-        guard post.mayReply, let user = viewer.user else { return nil }
+        guard !post.readerState[.mayNotReply], let user = viewer.user else { return nil }
         let mayPost = site.rights(of: post.topic.text, for: user.name)?.mayPost(user) ?? true
         var form = PostFormView(back: back, viewer: viewer)
         // Do not repeat the topic of a closed post. It may be a word of that post, and other people may read the reply.
         form.inReplyTo = id.description
         form.topic = mayPost && !post.visibility.isClosed ? post.topic.text : ""
-        form.audiences = PostAudience(answering: post, by: viewer).choices(
-            isPrivate: post.visibility == .direct, staysHere: post.details.isMembersOnly, viewer)
+        form.audiences = AudienceChoice(answering: post, by: viewer).choices(
+            isPrivate: post.visibility == .direct, staysHere: post.audience.isMembersOnly, viewer)
         form.question = viewer.say("Reply to \(author.distinctName)")
         continueConversation(of: status, in: &form, viewer)
         explainMessage(&form, unlessAllowedIn: post.group, viewer)
@@ -95,7 +95,7 @@ extension QuotePolicy {
     private func label(_ say: Language) -> String {
         switch self {
         case .everybody: say("All its readers")
-        case .followers: say(AudienceKind.followers.label)
+        case .followers: say(Audience.followers().label)
         case .nobody: say("Only me")
         }
     }

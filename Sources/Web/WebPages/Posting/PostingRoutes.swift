@@ -21,7 +21,7 @@ struct PostingRoutes: PageArea {
         var entered = EnteredPost(form, viewer, sentTo: context.origin)
         // Whatever the form says, nobody replies to a private message in public by accident.
         let isPrivate = entered.to != nil || entered.inReplyTo.map(timelines.isDirect) ?? false
-        if isPrivate { entered.visibility = .direct }
+        if isPrivate { entered.choice.visibility = .direct }
         var pictureProblems: [String] = []
         if !viewer.choosesName {
             let user = try await author(of: entered, form, context, viewer)
@@ -68,7 +68,7 @@ struct PostingRoutes: PageArea {
 
     /// The people who can read the first post of a closed thread can read the later ones only if those mention them.
     private func addressParts(of entered: inout EnteredPost, _ viewer: Viewer) async {
-        guard entered.visibility.isClosed, !entered.parts.isEmpty, let user = viewer.user else { return }
+        guard entered.choice.visibility.isClosed, !entered.parts.isEmpty, let user = viewer.user else { return }
         // If the first post has no audience, posting reports that.
         let people = (try? await posts.audience(of: draft(entered, by: user), as: user).people) ?? []
         let names = people.filter { $0 != user.name }.compactMap { name -> AccountName? in
@@ -109,7 +109,7 @@ struct PostingRoutes: PageArea {
             }
             let (id, visibility) = try await post(first, viewer)
             // The microblog may have given the first post fewer readers than the form asked for.
-            entered.visibility = visibility
+            entered.choice.visibility = visibility
             let published = entered
             var last = id
             while let rest = entered.rest(after: last) {
@@ -188,8 +188,7 @@ struct PostingRoutes: PageArea {
             message: origin.withLocalNames(entered.text, isMarkdown: entered.isMarkdown),
             topic: entered.group?.topic ?? (entered.topic.isEmpty ? nil : entered.topic),
             inReplyTo: entered.inReplyTo)
-        draft.visibility = entered.visibility
-        draft.details.isMembersOnly = entered.audience.isMembersOnly
+        draft.choice = entered.audience.audience
         draft.quoted = entered.quoted.map(origin.address)
         draft.quotePolicy = entered.quotePolicy
         draft.details.replyPolicy = entered.replyPolicy
@@ -234,7 +233,7 @@ struct PostingRoutes: PageArea {
         let result = try await PostStore(store: store).post(
             user: entered.user, topic: entered.usedTopic, message: entered.message, key: key)
         positions.advance(to: result.position)
-        return (result.id, entered.visibility)
+        return (result.id, entered.choice.visibility)
     }
 
     /// Stores a post for its time, or for the end of its video's conversion, and leads to the list of such posts.
@@ -261,11 +260,11 @@ struct PostingRoutes: PageArea {
         let start = viewer.beginsOnHome ? "/home" : "/"
         let fallback =
             entered.inReplyTo.map { "/posts/\($0)#post-\(id)" }
-            ?? (entered.visibility == .public ? start : "/posts/\(id)")
+            ?? (entered.choice.visibility == .public ? start : "/posts/\(id)")
         let back = WayBack.own(entered.back)
         // The latest posts include none for followers or named people. Without the new post, people would not know whether it was posted.
         let isShown =
-            !entered.back.isEmpty && (entered.visibility == .public || !["/", PagePath.latest].contains(back))
+            !entered.back.isEmpty && (entered.choice.visibility == .public || !["/", PagePath.latest].contains(back))
         var response = Response.redirect(isShown ? "\(back == "/" ? start : back)#post-\(id)" : fallback)
         if entered.to != nil, let user = viewer.user {
             // A message is in its conversation.

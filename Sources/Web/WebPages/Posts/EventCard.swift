@@ -29,7 +29,9 @@ struct EventCard: Sendable {
         results = content.details.event == nil ? nil : content.results
         place = TextHTML(people: content.mentioned).html(ofPlain: plan.occasion.place)
         post = id
-        mayChange = source.reader.name == author.name && !content.isKeptByGroup || content.isInOwnedGroup
+        mayChange =
+            source.reader.name == author.name && !content.readerState[.isKeptByGroup]
+            || content.readerState[.isInOwnedGroup]
         isInList = source.place.folds
         language = content.details.language
         times = source.times

@@ -4,12 +4,12 @@ import Microblog
 extension GroupLabel {
     static func icon(isOpen: Bool) -> String { isOpen ? "group" : "lock" }
 
-    package func shownTitle(_ say: Language) -> String { id == .everybody ? say(AudienceKind.members.label) : title }
+    package func shownTitle(_ say: Language) -> String { id == .everybody ? say(Audience.members().label) : title }
 
     /// The group as a post's audience. A title alone could pass for another audience.
     package func audience(_ say: Language) -> String {
         if id == .everybody { return shownTitle(say) }
-        return title.isEmpty ? say(AudienceKind.group.label) : say("Group: \(title)")
+        return title.isEmpty ? say("Group") : say("Group: \(title)")
     }
 
     /// Tells the author who will read a post.

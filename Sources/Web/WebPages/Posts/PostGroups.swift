@@ -17,7 +17,7 @@ struct PostGroups {
         init(_ status: Status) {
             self.status = status
             id = status.originalID
-            (author, parent, isParentGone) = (status.author.name, status.parentID, status.isParentGone)
+            (author, parent, isParentGone) = (status.author.name, status.parentID, status.readerState[.isParentGone])
         }
     }
 

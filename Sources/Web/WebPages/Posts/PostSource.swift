@@ -89,17 +89,17 @@ struct PostSource: Equatable, Sendable {
     let filters: PostFilter.Place?
     private(set) var place: PostView.Place
     var surroundings = Surroundings()
-    /// The reader's marks and rights, one bit each.
-    private let marks: Int
+    /// That of `status`, whose content is costly to reach.
+    private let readerState: ReaderState
 
     /// Tells apart the usual ways in which one post appears at the same time.
     var variant: Int {
         Self.bits(
             surroundings.hidesParent, surroundings.parent == nil, surroundings.hidesTopic, surroundings.isOnGroupPage,
-            after: marks)
+            after: Int(readerState.bits))
     }
 
-    @inline(__always) private static func bits(_ flags: Bool..., after start: Int = 0) -> Int {
+    @inline(__always) private static func bits(_ flags: Bool..., after start: Int) -> Int {
         flags.reduce(start) { $0 << 1 | ($1 ? 1 : 0) }
     }
 
@@ -112,8 +112,7 @@ struct PostSource: Equatable, Sendable {
         self.status = status
         // Unless a filter matches, a post looks the same in all timelines.
         self.filters = post.filters.isEmpty && post.quote == nil ? nil : filters
-        marks = Self.bits(
-            post.isFavourite, post.isBoosted, post.isBookmarked, post.mayQuote, post.mayBoost, post.isInOwnedGroup)
+        readerState = post.readerState
         self.place = place
         reader = Reader(viewer, of: post, by: account.name)
         times = Times(id, post, clock, viewer.say)
@@ -122,9 +121,9 @@ struct PostSource: Equatable, Sendable {
 
     /// Whether the reader expects this audience here, so that the post needs no label.
     func isObvious(_ audience: Audience, isRemote: Bool) -> Bool {
-        switch audience.kind {
+        switch audience {
         // Where posts are usually for members, a public one is the exception.
-        case .public: audience == Audience(.public) && (reader.access != .members || !reader.isSignedIn || isRemote)
+        case .public: audience == .public() && (reader.access != .members || !reader.isSignedIn || isRemote)
         case .members:
             surroundings.isOnGroupPage
                 || reader.access != .open && (audience.group != nil || audience.visibility == .public)

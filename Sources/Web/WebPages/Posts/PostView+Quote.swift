@@ -8,7 +8,7 @@ import TupleSpace
 /// The quoted post below a post, and the reader's actions on quotes.
 extension PostView {
     mutating func addQuote(of post: PostContent, _ source: PostSource) {
-        mayQuote = post.mayQuote
+        mayQuote = post.readerState[.mayQuote]
         quotes = post.quotes
         defer {
             // In lists, only the menu has this link. Visitors have no menu.

@@ -256,7 +256,7 @@ package struct PostView: Sendable {
         messageHTML = renderer.html(of: text, emoji: shownEmoji, showsQuote: post.quote != nil)
         hasBlocks = text.hasBlocks
         emoji = shownEmoji
-        mayReply = post.mayReply
+        mayReply = !post.readerState[.mayNotReply]
         isVerbatim = !body.hasBlocks && TextHTML.isVerbatim(shown)
         isShortened = post.isShortened
         if post.remote != nil {
@@ -282,7 +282,7 @@ package struct PostView: Sendable {
         let readers = NamedAudience(post.audience, in: post.group, by: account.name) { name in
             post.mentioned.first { $0.name == name }?.handle
         }
-        isPublic = readers.audience == Audience(.public)
+        isPublic = readers.audience == .public()
         audience = source.isObvious(readers.audience, isRemote: post.remote != nil) ? nil : readers.label(say)
         audienceIcon = readers.icon
         groupURL = post.group.flatMap { $0.title.isEmpty ? nil : PagePath.group($0.id) }
@@ -302,7 +302,7 @@ package struct PostView: Sendable {
         // The preview's picture may show the sensitive content, too.
         if post.details.isSensitive || isBlurred { card?.picture = nil }
         parent = post.parent.map { parent in
-            post.isParentGone
+            post.readerState[.isParentGone]
                 ? Link(name: say("a post that is gone"))
                 : Self.link(to: parent.account, at: PagePath.post(parent.post, by: parent.account.handle)).shown(
                     to: reader)
@@ -316,11 +316,11 @@ package struct PostView: Sendable {
         if source.surroundings.hidesParent { parent = nil }
         replies = post.replies
         isOwn = reader.name == account.name
-        mayChange = isOwn && !post.isKeptByGroup
+        mayChange = isOwn && !post.readerState[.isKeptByGroup]
         otherPerson =
             isOwn || !reader.isSignedIn || account.isStranger && account.remote == nil ? nil : account.name.text
-        isAuthorMuted = post.isAuthorMuted
-        mayRemoveFromGroup = !isOwn && post.isInOwnedGroup && post.group?.id != .everybody
+        isAuthorMuted = post.readerState[.isAuthorMuted]
+        mayRemoveFromGroup = !isOwn && post.readerState[.isInOwnedGroup] && post.group?.id != .everybody
         mayRemove = !isOwn && reader.isModerator
         token = reader.isSignedIn ? fields.token : nil
         marks = []
@@ -349,30 +349,34 @@ package struct PostView: Sendable {
         }
         guard reader.isSignedIn else { return }
         marks = [
-            Mark("boost", "boost", say("Boost"), post.boosts, isSet: post.isBoosted),
-            Mark("favourite", "like", say("Like"), post.favourites, isSet: post.isFavourite),
-            Mark("bookmark", "bookmark", say("Bookmark"), isSet: post.isBookmarked),
+            Mark("boost", "boost", say("Boost"), post.boosts, isSet: post.readerState[.isBoosted]),
+            Mark("favourite", "like", say("Like"), post.favourites, isSet: post.readerState[.isFavourite]),
+            Mark("bookmark", "bookmark", say("Bookmark"), isSet: post.readerState[.isBookmarked]),
         ]
         // Nobody can boost a post that is not for everybody.
-        if post.visibility.isClosed || !post.mayBoost && !post.isBoosted { marks.removeAll { $0.action == "boost" } }
+        if post.visibility.isClosed || post.readerState[.mayNotBoost] && !post.readerState[.isBoosted] {
+            marks.removeAll { $0.action == "boost" }
+        }
         // The script replaces the notice after a boost, so it needs an empty one.
         if post.details.boostRule != nil { boostNotice = "" }
-        if post.isBoosted, post.mustAskToBoost { boostNotice = say("Your boost is waiting for the author’s approval.") }
-        if !post.mayBoost, isMain || post.isBoosted {
+        if post.readerState[.isBoosted], post.readerState[.mustAskToBoost] {
+            boostNotice = say("Your boost is waiting for the author’s approval.")
+        }
+        if post.readerState[.mayNotBoost], isMain || post.readerState[.isBoosted] {
             boostNotice = say("The author has limited who can boost this post.")
         }
         if isOwn, post.visibility != .direct {
-            let label = post.isPinned ? say("Unpin from your profile") : say("Pin to your profile")
-            more.append(Mark("pin", "", label, isSet: post.isPinned))
+            let label = post.readerState[.isPinned] ? say("Unpin from your profile") : say("Pin to your profile")
+            more.append(Mark("pin", "", label, isSet: post.readerState[.isPinned]))
         }
-        if post.isInOwnedGroup {
-            let label = post.isPinnedInGroup ? say("Unpin from the group") : say("Pin to the group")
-            more.append(Mark("group-pin", "", label, isSet: post.isPinnedInGroup))
+        if post.readerState[.isInOwnedGroup] {
+            let label = post.readerState[.isPinnedInGroup] ? say("Unpin from the group") : say("Pin to the group")
+            more.append(Mark("group-pin", "", label, isSet: post.readerState[.isPinnedInGroup]))
         }
         // Only these conversations notify the reader.
-        if isOwn || post.isMuted || post.mentioned.contains(where: { $0.name == reader.name }) {
-            let label = post.isMuted ? say("Unmute the conversation") : say("Mute the conversation")
-            more.append(Mark("mute", "", label, isSet: post.isMuted))
+        if isOwn || post.readerState[.isMuted] || post.mentioned.contains(where: { $0.name == reader.name }) {
+            let label = post.readerState[.isMuted] ? say("Unmute the conversation") : say("Mute the conversation")
+            more.append(Mark("mute", "", label, isSet: post.readerState[.isMuted]))
         }
     }
 

@@ -11,7 +11,7 @@ extension SiteAccess {
     }
 
     package func hint(_ say: Language) -> String {
-        let (anyone, members) = (say(AudienceKind.public.label), say(AudienceKind.members.label))
+        let (anyone, members) = (say(Audience.public().label), say(Audience.members().label))
         return switch self {
         case .open: say("Anyone on the Internet can read new posts, unless their authors choose “\(members)”.")
         case .members:

@@ -82,7 +82,7 @@ struct ThreadPages: PageArea {
             url: origin + PagePath.post(id, by: account.name), title: account.plainName,
             description: post.excerpt(say))
         preview.kind = "article"
-        if !post.visibility.isClosed, !post.details.isMembersOnly {
+        if case .public = post.audience.choice {
             preview.embedding = "\(origin)/api/oembed?format=json&url=\(PercentCoding.encode(preview.url))"
         }
         if post.details.warning.isEmpty, !post.details.isSensitive, let picture = post.attachments.first,

@@ -48,7 +48,7 @@ struct FedIndex {
     mutating func message(to reader: AccountName, from name: AccountName) -> TupleID {
         let map = Value.map(["visibility": .string("direct"), "audience": .list([.name(reader)])])
         return write(
-            [.name(name), .string("tea"), .string("@\(reader)"), LimitedPost.ownID, map], to: BlogSpaces.limited)
+            [.name(name), .string("tea"), .string("@\(reader)"), .int(0), map], to: BlogSpaces.limited)
     }
 
     func notifications(of name: AccountName) -> [TupleID] { state.person(name)?.notifications.map(\.id.tuple) ?? [] }

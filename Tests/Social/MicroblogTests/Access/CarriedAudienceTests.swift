@@ -3,6 +3,7 @@ import BlogModel
 import BlogStore
 import Federation
 @testable import IndexFixtures
+import Localization
 @testable import Microblog
 @testable import MicroblogFixtures
 import Testing
@@ -69,7 +70,7 @@ struct CarriedAudienceTests {
             let later = try await posts.schedule(
                 Draft(message: "#2027 without @mallory"), at: blog.clock.now + 600_000, as: bob)
             await expectProblem(.invalid) { try await blog.site.change("2027", .isPrivate(false), by: "a test") }
-            #expect(later.audience?.kind == .group)
+            #expect(later.audience?.label == Phrase("Group"))
             _ = try await blog.imports.importData(try await blog.exports.export(of: bob), as: carol)
             #expect(posts.scheduledPosts(StatusPage(limit: 5), of: carol).map(\.audience) == [Audience(.direct)])
         }

@@ -1,4 +1,5 @@
 import BlogModel
+import Localization
 import Testing
 
 @Suite("The rules that decide a post's audience")
@@ -6,13 +7,14 @@ struct DestinationTests {
     private typealias Sign = @Sendable (inout AudienceSigns, AudienceSigns.Topic) -> Void
     private static let topicSigns: [Sign] = [
         { $0.chosenTopic = $1 }, { $0.namedTopics = [$1] }, { $0.decidedTopic = $1 },
-        { $0.parent = .init(by: "bob", .public, in: $1) }, { $0.quoted = .init(by: "ada", .public, in: $1) },
+        { $0.parent = .init(by: "bob", for: Audience(.public), in: $1) },
+        { $0.quoted = .init(by: "ada", for: Audience(.public), in: $1) },
     ]
 
     @Test("Each sign of a private topic wins over open topics, and any two that differ are refused")
     func topics() throws {
         for (place, sign) in Self.topicSigns.enumerated() {
-            var signs = AudienceSigns(by: "ada", .public)
+            var signs = AudienceSigns(by: "ada", choosing: Audience(.public))
             signs.chosenTopic = .init("tea")
             signs.hashtag = .init("cake")
             sign(&signs, .init("board", isPrivate: true))
@@ -29,11 +31,11 @@ struct DestinationTests {
     func oneAudience(_ visibility: Visibility) throws {
         for sign in Self.topicSigns {
             for name in ["board", "!0123456789abcdef"] {
-                var signs = AudienceSigns(by: "ada", visibility)
+                var signs = AudienceSigns(by: "ada", choosing: Audience(visibility))
                 signs.mentioned = ["bob"]
                 sign(&signs, .init(PostTopic(name), isPrivate: true, readers: ["ada", "bob"]))
                 let audience = try Destination(signs).audience
-                #expect(audience.kind == (visibility == .direct ? .people : .group))
+                #expect(audience.label == (visibility == .direct ? Phrase("Mentioned people only") : Phrase("Group")))
                 #expect((audience.privateTopic == nil) == (visibility == .direct))
             }
         }
@@ -42,16 +44,19 @@ struct DestinationTests {
     @Test("A post for the followers within a topic gains no readers when it is published or answered")
     func earlierRelease() throws {
         let topic = AudienceSigns.Topic("board", isPrivate: true, readers: ["ada", "bob"])
-        var (scheduled, reply) = (AudienceSigns(by: "ada", .private), AudienceSigns(by: "ada", .private))
+        var (scheduled, reply) = (
+            AudienceSigns(by: "ada", choosing: Audience(.private)),
+            AudienceSigns(by: "ada", choosing: Audience(.private))
+        )
         (scheduled.isStored, scheduled.chosenTopic) = (true, topic)
         #expect(try Destination(scheduled).audience == Audience(.private, privateTopic: "board"))
-        reply.parent = .init(by: "bob", .private, in: topic)
+        reply.parent = .init(by: "bob", for: Audience(.private), in: topic)
         #expect(try Destination(reply).audience == Audience(.direct, people: ["bob"]))
     }
 
     @Test("A scheduled post keeps each of its limits", arguments: Visibility.allCases)
     func copies(_ visibility: Visibility) throws {
-        var signs = AudienceSigns(by: "ada", visibility)
+        var signs = AudienceSigns(by: "ada", choosing: Audience(visibility))
         signs.mentioned = ["bob", "carol"]
         signs.decided = Audience(.direct, isMembersOnly: true, people: ["carol"])
         #expect(try Destination(signs).audience == signs.decided)

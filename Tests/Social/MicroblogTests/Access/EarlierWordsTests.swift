@@ -15,11 +15,11 @@ struct EarlierWordsTests {
             try await site.change(topic, .isPrivate(true), by: "a test")
             for other in ["boards", "ünrelated"] {
                 _ = try await program.write(
-                    Post.tuple(user: "bob", topic: other, message: "Hello"), to: BlogSpaces.posts, key: nil)
+                    PostTuple.plain(user: "bob", topic: other, message: "Hello"), to: BlogSpaces.posts, key: nil)
             }
             // Release 0.4.0 wrote the posts of pages and apps like those of programs.
             let post = try await program.write(
-                Post.tuple(user: "bob", topic: spelling, message: "Secret"), to: BlogSpaces.posts, key: nil)
+                PostTuple.plain(user: "bob", topic: spelling, message: "Secret"), to: BlogSpaces.posts, key: nil)
             await #expect(throws: BlogError.topicStaysPrivate) {
                 try await site.change(topic, .isPrivate(false), by: "a test")
             }

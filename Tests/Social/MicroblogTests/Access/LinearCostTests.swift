@@ -35,7 +35,9 @@ struct LinearCostTests {
         "language": { PostDetails.language(of: $0)?.count ?? 0 },
         "a post's Markdown": { markdown.parts(of: $0).count + markdown.furtherWords(of: $0).count },
         "rules against spam": {
-            spam.reason(toRefuse: Post(id: .init(0), user: "a", topic: "a", message: $0), markdown) == nil ? 0 : 1
+            var post = Post(id: .init(0), user: "a", topic: "a", message: $0)
+            post.details = markdown
+            return spam.reason(toRefuse: post) == nil ? 0 : 1
         },
         "topics and names": { Spelling.loose(Spelling.key(PostRules.plain(topic: $0))).utf8.count },
         "a post's problems": { PostRules.problems(user: $0, topic: $0, message: $0).count },

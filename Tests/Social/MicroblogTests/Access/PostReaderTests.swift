@@ -84,7 +84,7 @@ struct PostReaderTests {
             var export = AccountExport()
             export.personal.preferences.approvesFollowers = true
             export.posts = [.init(time: 1_700_000_000_000, message: "old")]
-            export.limitToMembers()
+            export.limit(to: .members())
             #expect(try await blog.imports.importData(export, as: bob).posts == 1)
             #expect(blog.accounts.preferences(of: "bob") == own.narrowed(by: export.personal.preferences))
             #expect(blog.accounts.preferences(of: "bob").approvesFollowers)

@@ -142,7 +142,7 @@ struct GroupAudienceTests {
         try await TestChoir.use { (choir) async throws in
             func isAtHome(_ post: TupleID) -> Bool { choir.blog.timelines.isAtHome(post, by: "bob", for: "mallory") }
             var draft = Draft(message: "A lift, anybody? #cars")
-            draft.details.isMembersOnly = true
+            draft.choice = draft.choice.keptOnSite()
             let post = try await choir.blog.posts.post(draft, as: choir.bob)
             #expect(isAtHome(post) && choir.readers(post) == "alice bob carol mallory")
             #expect(choir.blog.timelines.hasHashtag("cars", post))

@@ -179,6 +179,37 @@ struct GroupDeliveryTests {
         }
     }
 
+    @Test("The announcement of an admin who has left All members is a post, too, and notifies each member once")
+    func announcementByOtherAdmin() async throws {
+        try await withClub { club in
+            try await club.blog.groups.leave(.everybody, as: club.alice)
+            try await club.news.setAlerts(.all, in: .everybody, as: club.carol)
+            try await club.blog.announcements.publish("We meet @bob", by: .user(club.alice))
+            let id = try #require(club.blog.announcements.current(for: nil).first).announcement.id
+            #expect(try await club.blog.timelines.status(id, for: "mallory").account.name == "alice")
+            #expect(try await club.kinds(toldTo: "mallory") == [.announcement])
+            #expect(try await club.kinds(toldTo: "carol") == [.announcement])
+            #expect(try await club.kinds(toldTo: "bob") == [.mention])
+            #expect(try await club.kinds(toldTo: "alice") == [])
+        }
+    }
+
+    @Test("An announcement that an earlier release stored without a post can be edited and deleted")
+    func storedAnnouncement() async throws {
+        try await withClub { club in
+            let (service, stored) = (
+                club.blog.announcements, Announcement(text: "We meet", updated: club.blog.clock.now)
+            )
+            let id = try await club.test.raw(BlogSpaces.server).write(
+                Tuple(stored.fields), to: BlogSpaces.settings, key: nil
+            ).id
+            try await service.edit(id, text: "We sing", by: .user(club.alice))
+            #expect(service.current(for: "bob").map(\.announcement.text) == ["We sing"])
+            try await service.delete(id, by: .user(club.alice))
+            #expect(service.current(for: "bob").isEmpty)
+        }
+    }
+
     @Test("Announcements and admins' posts notify everybody who wants that, and is in the group at the time")
     func everybody() async throws {
         try await withClub { club in

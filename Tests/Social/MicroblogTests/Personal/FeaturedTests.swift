@@ -26,8 +26,8 @@ struct FeaturedTests {
                 try await blog.accounts.pinned(by: "bob", for: reader.map(Reader.member)).map(\.id)
             }
             #expect(try await pinned(nil) == posts.dropLast().reversed())
-            #expect(try await blog.timelines.status(posts[0], for: "bob").original.post.isPinned)
-            #expect(try await !blog.timelines.status(posts[0], for: "carol").original.post.isPinned)
+            #expect(try await blog.timelines.status(posts[0], for: "bob").original.post.readerState[.isPinned])
+            #expect(try await !blog.timelines.status(posts[0], for: "carol").original.post.readerState[.isPinned])
             try await blog.accounts.pin(posts[4], false, as: bob)
             _ = try await blog.posts.delete(posts[3], as: bob)
             #expect(try await pinned("carol") == [posts[2], posts[1], posts[0]])

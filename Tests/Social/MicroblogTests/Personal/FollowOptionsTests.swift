@@ -109,8 +109,8 @@ struct FollowOptionsTests {
             try await blog.posts.mark(first, .favourite, true, as: carol)
             _ = try await blog.posts.post(.init(message: "something else, @bob"), as: carol)
             #expect(try await blog.notifications.notifications(of: bob, StatusPage()).count == 1)
-            #expect(try await blog.timelines.status(first, for: "bob").original.post.isMuted)
-            #expect(try await !blog.timelines.status(first, for: "carol").original.post.isMuted)
+            #expect(try await blog.timelines.status(first, for: "bob").original.post.readerState[.isMuted])
+            #expect(try await !blog.timelines.status(first, for: "carol").original.post.readerState[.isMuted])
             try await blog.relationships.muteConversation(of: first, false, as: bob)
             #expect(try await blog.notifications.notifications(of: bob, StatusPage()).count == 4)
         }

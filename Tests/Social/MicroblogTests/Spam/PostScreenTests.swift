@@ -44,7 +44,7 @@ struct PostScreenTests {
     }
 
     private func post(_ message: String, by user: String = "bob", topic: String = "tea") -> TupleSpace.Operation {
-        .write(space: BlogSpaces.posts, tuple: Post.tuple(user: user, topic: topic, message: message))
+        .write(space: BlogSpaces.posts, tuple: PostTuple.plain(user: user, topic: topic, message: message))
     }
 
     @Test("A tuple cannot name its author's group, and no refusal tells whether a group exists")
@@ -88,7 +88,7 @@ struct PostScreenTests {
         let maps = [Value.map(["warning": .string(text)]), .map(["images": .list([image])]), .map(["poll": poll])]
         let facts = maps.map { [Value.string("details"), .string("bob"), .int(1), $0] }
         let edit = Fact.edit(by: "bob", post: 1, message: text, PostDetails()).fields
-        let posts = [("tea", text), (text, "hello")].map { Post.tuple(user: "bob", topic: $0, message: $1).fields }
+        let posts = [("tea", text), (text, "hello")].map { PostTuple.plain(user: "bob", topic: $0, message: $1).fields }
         return posts.map { ($0, BlogSpaces.posts) } + (facts + [edit]).map { ($0, BlogSpaces.relations) }
     }
 
@@ -103,7 +103,9 @@ struct PostScreenTests {
                     #expect(failure?.message.contains("does not allow “coins”") != false)
                 }
             }
-            for operation in ways(Post.tuple(user: "bob", topic: "tea", message: "coins").fields, in: "blog drafts") {
+            for operation in ways(
+                PostTuple.plain(user: "bob", topic: "tea", message: "coins").fields, in: "blog drafts")
+            {
                 #expect(try await site.refusal(operation) == nil)
             }
         }
@@ -206,7 +208,7 @@ struct PostScreenTests {
         try await use { (site) async throws in
             #expect(try await site.inspection(post("Tea at five!")) == nil)
             #expect(try await site.inspection(post("!é !é")) != nil)
-            let long = Post.tuple(
+            let long = PostTuple.plain(
                 user: "bob", topic: "tea", message: "https://a.example/" + String(repeating: "a", count: 30_000))
             for (count, code) in [(8, nil), (9, Failure.Code.notAllowed)] {
                 let steps = Array(repeating: Transaction.Step.write(long.fields, to: BlogSpaces.posts), count: count)

@@ -26,8 +26,9 @@ struct SpamRuleTests {
         var (rules, details) = (SpamRules(), PostDetails())
         Self.rules(&rules)
         details.isMarkdown = true
-        let post = Post(id: TupleID(0), user: "bob", topic: .none, message: text)
-        #expect(try (SpamFilter(rules.checked()).reason(toRefuse: post, details) != nil) == isRefused)
+        var post = Post(id: TupleID(0), user: "bob", topic: .none, message: text)
+        post.details = details
+        #expect(try (SpamFilter(rules.checked()).reason(toRefuse: post) != nil) == isRefused)
     }
 
     @Test("local and remote posts and edits are refused, and admins see them without private text")

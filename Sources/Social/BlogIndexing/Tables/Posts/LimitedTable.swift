@@ -1,19 +1,31 @@
 import BlogModel
 import TupleSpace
 
-/// The visibility, audience and details of the posts whose tuples are in `BlogSpaces.limited`.
+/// The audience and details of the posts that have a full tuple: see `PostTuple`.
 ///
 /// Each post has one small row, which answers the frequent questions. Posts share their topics and details, which are
 /// counted by reference. The subscript assembles the whole entry from several containers, so it is slower.
 package struct LimitedTable {
+    /// How far a post may travel, whoever its visibility lets read it.
+    package enum Reach: UInt8, BitwiseCopyable, Sendable {
+        case anywhere, thisSite
+        /// This site, where it goes to the Home of all members.
+        case allHomes
+    }
+
     package struct Entry: Sendable {
         package internal(set) var tuple: TupleID
         package internal(set) var visibility: Visibility
+        package internal(set) var reach: Reach
+        /// The people whom the post names as readers, or addresses.
         package internal(set) var audience: Set<AccountName>
         /// The key of the post's topic.
         package internal(set) var topic: String
         package internal(set) var details: PostDetails
         package internal(set) var isBackfilled: Bool
+
+        /// The topic that lists an event.
+        var agenda: String { reach == .allHomes ? GroupID.everybody.topic : topic }
     }
 
     private struct Row: BitwiseCopyable, Sendable {
@@ -23,7 +35,7 @@ package struct LimitedTable {
         /// The place in `visibilities`.
         var visibility: UInt8
         var isBackfilled: Bool
-        var isMembersOnly: Bool
+        var reach: Reach
         var hasAudience: Bool
         var isForListeners: Bool
     }
@@ -47,7 +59,7 @@ package struct LimitedTable {
         get {
             guard let row = rows[id] else { return nil }
             return .init(
-                tuple: row.tuple, visibility: Self.visibility(row),
+                tuple: row.tuple, visibility: Self.visibility(row), reach: row.reach,
                 audience: row.hasAudience ? audiences[id] ?? [] : [], topic: topics[row.topic] ?? "",
                 details: details[row.details, id] ?? PostDetails(), isBackfilled: row.isBackfilled)
         }
@@ -71,7 +83,7 @@ package struct LimitedTable {
             rows[id] = Row(
                 tuple: newValue.tuple, topic: topics.add(newValue.topic), details: details.add(newValue.details, id),
                 visibility: UInt8(visibility), isBackfilled: newValue.isBackfilled,
-                isMembersOnly: newValue.details.isMembersOnly, hasAudience: !newValue.audience.isEmpty,
+                reach: newValue.reach, hasAudience: !newValue.audience.isEmpty,
                 isForListeners: newValue.details.news?.isOfDeletion == true)
         }
     }
@@ -87,8 +99,8 @@ package struct LimitedTable {
 
     func topic(of id: TupleID) -> String? { rows[id].flatMap { topics[$0.topic] } }
 
-    func limits(of id: TupleID) -> (visibility: Visibility, isMembersOnly: Bool, isForListeners: Bool)? {
-        rows[id].map { (Self.visibility($0), $0.isMembersOnly, $0.isForListeners) }
+    func limits(of id: TupleID) -> (visibility: Visibility, reach: Reach, isForListeners: Bool)? {
+        rows[id].map { (Self.visibility($0), $0.reach, $0.isForListeners) }
     }
 
     /// An event's news posts, oldest first. Only release 0.5.0 has left several.
@@ -106,7 +118,7 @@ package struct LimitedTable {
 
     func details(of id: TupleID) -> PostDetails? { rows[id].flatMap { details[$0.details, id] } }
 
-    package func isMembersOnly(_ id: TupleID) -> Bool { rows[id]?.isMembersOnly ?? false }
+    package func reach(of id: TupleID) -> Reach { rows[id]?.reach ?? .anywhere }
 
     package func audience(of id: TupleID) -> Set<AccountName> { audiences[id] ?? [] }
 
@@ -126,5 +138,16 @@ package struct LimitedTable {
             if !Self.visibility(row).isClosed, isWanted[row.topic] == true { found.append(id) }
         }
         return found
+    }
+}
+
+extension LimitedTable.Entry {
+    init(_ post: Post) {
+        let reach: LimitedTable.Reach =
+            post.goesToAllMembers ? .allHomes : post.audience.isMembersOnly ? .thisSite : .anywhere
+        self.init(
+            tuple: post.tupleID, visibility: post.visibility, reach: reach,
+            audience: Set(post.audience.people + post.addressed), topic: post.topic.key,
+            details: post.remote == nil ? post.details : post.details.outline, isBackfilled: post.isBackfilled)
     }
 }
