@@ -79,7 +79,9 @@ extension BlogIndex.State {
             case .record(let record) where record.kind == .announcementReaction: gone = .fact(old, id: event.tuple.id)
             // Apps show the quoted post again.
             case .withdrawnQuote: gone = .fact(old, id: event.tuple.id)
-            default: break
+            case .favourite, .follow, .reply, .details, .edit, .quote, .quotePolicy, .bookmark, .mute, .block,
+                .followedTopic, .cleared, .dismissed, .record:
+                break
             }
             factIndexer.change(old, id, isPresent: false)
         }

@@ -165,7 +165,9 @@ extension Fact {
     fileprivate var isFederated: Bool {
         switch self {
         case .boost, .favourite, .follow, .block, .withdrawnQuote: true
-        default: false
+        case .reply, .details, .edit, .quote, .quotePolicy, .bookmark, .mute, .followedTopic, .cleared, .dismissed,
+            .record:
+            false
         }
     }
 }

@@ -15,7 +15,9 @@ extension InboxService {
         case .post(let note, let answered) where note.isForAll: (parent, uri) = (answered?.id, note.id)
         case .edit(let note) where note.isForAll: (parent, uri) = (self.parent(ofPublicReply: note.id), note.id)
         case .delete(let deleted): parent = self.parent(ofPublicReply: deleted)
-        default: return []
+        case .follow, .refusedFollow, .post, .edit, .like, .vote, .request, .response, .pin, .relay, .boost, .boostNote,
+            .accept, .reject, .move, .report, .block, .changeProfile, .deleteAccount, .undo, .undoByID:
+            return []
         }
         let author = index.read { state -> AccountName? in
             guard let parent, state.federatedPosts.isPublic(parent), let author = state.author(ofPost: parent),

@@ -61,7 +61,9 @@ extension InboxService {
             let end = [Value.bytes(Self.end(ofFollowOf: followed, by: name))]
             more.append(.write(end, to: FederationSpaces.marks, lease: .lasting(Self.lateWindow)))
         case .boost(let name, let post, _): records = [.closedBoost(of: post, by: name)]
-        default: break
+        case .favourite, .reply, .details, .edit, .quote, .quotePolicy, .withdrawnQuote, .bookmark, .mute, .block,
+            .followedTopic, .cleared, .dismissed, .record:
+            break
         }
         more += records.map { .takeIfAny(space: $0.kind.space, .init($0.template)) }
         return SeenActivity.undo(.take(space: fact.space, .init(fact.template)), more, once: activity.digest, id: id)
@@ -76,7 +78,9 @@ extension VerifiedActivity.Kind {
         case .like(let post): .favourite(by: name, post: post.id, author: AccountName(post.author))
         case .boost(let post): .boost(by: name, post: post.id, author: AccountName(post.author))
         case .block(let blocked): .block(by: name, AccountName(blocked))
-        default: nil
+        case .refusedFollow, .post, .edit, .delete, .vote, .request, .response, .pin, .relay, .boostNote, .accept,
+            .reject, .move, .report, .changeProfile, .deleteAccount, .undo, .undoByID:
+            nil
         }
     }
 }

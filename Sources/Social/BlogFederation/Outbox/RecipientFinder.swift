@@ -226,7 +226,9 @@ struct RecipientFinder {
         case .profile, .move: return true
         case .delete: return !entry.isForFollowers || isBeforeBlock && entry.to.contains(other.name)
         case .edit: return isBeforeBlock && state.federatedPosts.isPublic(entry.object)
-        default: return false
+        case .post, .deleting, .boost, .like, .follow, .undoBoost, .undoFollow, .accept, .reject, .report, .refresh,
+            .pin, .unpin, .vote, .requestQuote, .acceptQuote, .acceptReply, .forward:
+            return false
         }
     }
 }

@@ -11,7 +11,9 @@ extension InboxService {
     func holdIfNew(_ activity: VerifiedActivity, _ transaction: inout BlogTransaction) throws(Failure) {
         switch activity.kind {
         case .post, .edit, .follow, .like, .boost, .request: break
-        default: return
+        case .refusedFollow, .delete, .vote, .response, .pin, .relay, .boostNote, .accept, .reject, .move, .report,
+            .block, .changeProfile, .deleteAccount, .undo, .undoByID:
+            return
         }
         let (person, name) = (activity.person, AccountName(activity.person.name))
         guard index.read({ Self.mustHold(person, in: $0) }) else { return }

@@ -13,7 +13,7 @@ struct GatheredMarks {
         var by: PersonID
         /// The number of the person to notify; nil if there is none.
         var notified: PersonID?
-        var isBoost: Bool
+        var reaction: Reaction
     }
 
     /// How many marks are gathered at a time.
@@ -36,10 +36,9 @@ struct GatheredMarks {
     mutating func move(to state: BlogIndex.State) {
         sort(among: state.people.count) { $0.by }
         for mark in sorted {
-            if mark.isBoost {
-                state.people.list(boost: mark.id, by: mark.by, isPresent: true)
-            } else {
-                state.people.list(favourite: mark.id, by: mark.by, isPresent: true)
+            switch mark.reaction {
+            case .boost: state.people.list(boost: mark.id, by: mark.by, isPresent: true)
+            case .favourite: state.people.list(favourite: mark.id, by: mark.by, isPresent: true)
             }
         }
         sort(among: state.people.count) { $0.notified }
@@ -50,7 +49,7 @@ struct GatheredMarks {
             state.notifier.notify(
                 notified,
                 .init(
-                    id: NotificationID(mark.id), kind: mark.isBoost ? .boost : .favourite, from: mark.by,
+                    id: NotificationID(mark.id), kind: mark.reaction.notification, from: mark.by,
                     post: mark.post, pollEnd: nil)
             )
         }

@@ -152,7 +152,7 @@ struct IndexLoader {
     }
 
     private mutating func addMark(
-        _ kind: MarkTable.Kind, _ id: TupleID, by name: UnsafeRawBufferPointer, on post: TupleID, _ rest: EncodedFields
+        _ reaction: Reaction, _ id: TupleID, by name: UnsafeRawBufferPointer, on post: TupleID, _ rest: EncodedFields
     ) -> Bool {
         var rest = rest
         guard let claimed = rest.nextString(), claimed.count <= RecordLimits.Size.tiny.rawValue / 2 else {
@@ -160,20 +160,17 @@ struct IndexLoader {
         }
         let person = person(name)
         if let author = knownPerson(claimed) {
-            state.facts.add(kind, id, on: post, by: person, author: author)
+            state.facts.add(reaction, id, on: post, by: person, author: author)
         } else {
             // This mark must be gathered, too, because it may replace an equal one that is.
             let (by, author) = (state.facts.names[person], AccountName(String(decoding: claimed, as: UTF8.self)))
-            let fact: Fact =
-                kind == .boost
-                ? .boost(by: by, post: post, author: author) : .favourite(by: by, post: post, author: author)
-            state.facts.add(fact, id, by: person) { _ in nil }
+            state.facts.add(reaction.fact(by: by, on: post, of: author), id, by: person) { _ in nil }
         }
-        let change = state.marks.set(kind, id, by: person, on: post, isPresent: true)
+        let change = state.marks.set(reaction.kind, id, by: person, on: post, isPresent: true)
         var notified = state.posts[post]?.author
         if let reader = notified, !isNotified(reader, of: id, by: person) { notified = nil }
         if let reader = notified, let former = change.former { gathered.withdraw(min(former, id), from: reader) }
-        gathered.add(.init(id: id, post: post, by: person, notified: notified, isBoost: kind == .boost))
+        gathered.add(.init(id: id, post: post, by: person, notified: notified, reaction: reaction))
         if gathered.isFull { gathered.move(to: state) }
         return true
     }

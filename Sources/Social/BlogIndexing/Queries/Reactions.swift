@@ -7,7 +7,7 @@ package struct Reactions {
 
     /// The remote actors who reacted to a post. A few of each instance are enough.
     package func reactors(to post: TupleID) -> [AccountName] {
-        var names = (state.marks.all(.boost, on: post) + state.marks.all(.favourite, on: post)).map {
+        var names = Reaction.allCases.flatMap { state.marks.all($0.kind, on: post) }.map {
             state.people.name(of: $0.person)
         }
         names += state.polls.voters(in: post).sorted()
@@ -54,8 +54,12 @@ package struct Reactions {
     /// Whether a person has liked, boosted, bookmarked, answered or quoted a post, or voted in it.
     /// - Parameter version: the id of the post or of an edit. After an edit, earlier reactions and bookmarks do not count.
     package func hasReacted(_ person: PersonID, to post: TupleID, after version: TupleID) -> Bool {
-        func has(_ kind: MarkTable.Kind) -> Bool { state.marks.id(of: kind, by: person, on: post) ?? .zero > version }
-        if has(.favourite) || has(.boost) || version == post && hasBookmarked(post, person: person) { return true }
+        func has(_ reaction: Reaction) -> Bool {
+            state.marks.id(of: reaction.kind, by: person, on: post) ?? .zero > version
+        }
+        if Reaction.allCases.contains(where: has) || version == post && hasBookmarked(post, person: person) {
+            return true
+        }
         if let vote = state.polls.vote(in: post, by: state.people.name(of: person)), vote.id > version { return true }
         var (isAnswered, rest) = (false, Self.searchedAnswers)
         func examine(_ answer: TupleID) -> Bool {

@@ -22,7 +22,9 @@ package struct RetentionFacts: RetentionSource {
             return nil
         }
         let (boosts, parent) = (state.marks.all(.boost, on: id), state.parent(of: id))
-        let markers = (boosts + state.marks.all(.favourite, on: id)).map(\.person) + state.bookmarks.readers(of: id)
+        let markers =
+            Reaction.allCases.flatMap { state.marks.all($0.kind, on: id) }.map(\.person)
+            + state.bookmarks.readers(of: id)
         var (names, replies) = (readers + markers.map { state.people.name(of: $0) }, [TupleID]())
         func addAuthor(of post: TupleID) -> Bool {
             if state.federation.posts[post] == nil, let name = state.author(ofPost: post) { names.append(name) }

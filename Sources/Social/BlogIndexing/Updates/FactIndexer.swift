@@ -71,17 +71,17 @@ struct FactIndexer {
 
     /// - Parameter author: the post's author as the tuple claims.
     private func mark(
-        _ post: TupleID, _ kind: MarkTable.Kind, _ id: TupleID, by name: AccountName, of author: AccountName,
+        _ post: TupleID, _ reaction: Reaction, _ id: TupleID, by name: AccountName, of author: AccountName,
         isPresent: Bool
     ) {
-        let change = state.marks.set(kind, id, by: state.people.register(name), on: post, isPresent: isPresent)
+        let change = state.marks.set(reaction.kind, id, by: state.people.register(name), on: post, isPresent: isPresent)
         guard change.former != change.now else { return }
         // Equal tuples share one notification, and only the first one is news.
         let known = state.author(ofPost: post)
         if let former = change.former { state.notifier.retract(known ?? author, former) }
         guard let known, let now = change.now else { return }
         state.notifier.notify(
-            known, .init(id: NotificationID(now), kind: kind == .boost ? .boost : .favourite, from: name, post: post))
+            known, .init(id: NotificationID(now), kind: reaction.notification, from: name, post: post))
         if change.former != nil { state.newNotifications.drop { $0.notification.id.tuple == now } }
     }
 

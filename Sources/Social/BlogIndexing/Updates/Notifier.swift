@@ -140,12 +140,13 @@ struct Notifier {
     /// Notifies a post's author of the likes, boosts and quotes that arrived before the post.
     func notifyOfReactions(to post: TupleID) {
         guard let author = state.author(ofPost: post) else { return }
-        for (kind, notification) in [(.favourite, .favourite), (.boost, .boost)] as [(MarkTable.Kind, NotificationKind)]
-        {
-            for (person, id) in state.marks.all(kind, on: post) {
+        for reaction in Reaction.allCases {
+            for (person, id) in state.marks.all(reaction.kind, on: post) {
                 notify(
                     author,
-                    .init(id: NotificationID(id), kind: notification, from: state.people.name(of: person), post: post))
+                    .init(
+                        id: NotificationID(id), kind: reaction.notification, from: state.people.name(of: person),
+                        post: post))
             }
         }
         for quote in state.quoteRules.newestQuotes(of: post).reversed() {

@@ -45,7 +45,9 @@ struct CarriedShares {
             case .collection, .filter, .scheduled, .conversation: false
             default: true
             }
-        default: return true
+        case .boost, .favourite, .follow, .reply, .details, .edit, .quote, .quotePolicy, .bookmark, .followedTopic,
+            .cleared, .dismissed:
+            return true
         }
     }
 }

@@ -55,7 +55,10 @@ extension RestoreService {
                 case .reject: isFollower
                 case .block: isFollowed || isFollower || isBlockedAnew
                 case .undoBlock: isBlockedAnew
-                default: false
+                case .post, .edit, .deleting, .delete, .boost, .like, .undoBoost, .undoLike, .accept, .profile,
+                    .deleteAccount, .move, .report, .refresh, .pin, .unpin, .vote, .requestQuote, .acceptQuote,
+                    .rejectQuote, .revokeQuote, .acceptReply, .rejectReply, .forward:
+                    false
                 }
             if isOutdated { outdated.append(stored.id) }
         }

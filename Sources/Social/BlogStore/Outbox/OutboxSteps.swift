@@ -143,7 +143,9 @@ package struct OutboxSteps {
             let record = RemoteFollow.template(of: name.text, by: follower.text)
             more.append(.takeIfAny(space: FederationSpaces.people, .init(record)))
         case .block(_, let other), .follow(_, let other): entry.to = [other.text]
-        default: return []
+        case .reply, .details, .edit, .quote, .quotePolicy, .withdrawnQuote, .bookmark, .mute, .followedTopic, .cleared,
+            .dismissed, .record:
+            return []
         }
         return [entry.step(object: step.id)] + more
     }
@@ -162,7 +164,9 @@ package struct OutboxSteps {
         case .follow(let follower, let followed):
             if follower.isRemote { return .reject }
             return followed.isRemote ? isUndone ? .undoFollow : .follow : nil
-        default: return nil
+        case .reply, .details, .edit, .quote, .quotePolicy, .withdrawnQuote, .bookmark, .mute, .followedTopic, .cleared,
+            .dismissed, .record:
+            return nil
         }
     }
 

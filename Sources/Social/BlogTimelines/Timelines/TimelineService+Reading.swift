@@ -148,7 +148,8 @@ extension TimelineService {
     package func accounts(
         who mark: Mark, _ id: TupleID, _ page: StatusPage, for reader: Reader?
     ) -> AccountList {
-        let kind = mark == .boost ? MarkTable.Kind.boost : .favourite
+        // Bookmarks are private.
+        guard let kind = Reaction(mark)?.kind else { return AccountList(accounts: []) }
         return accounts(
             page, where: { $0.listings.isSeen(by: reader) },
             in: { state -> [(key: AccountName, value: TupleID)]? in

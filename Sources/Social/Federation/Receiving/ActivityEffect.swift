@@ -94,7 +94,9 @@ struct Interpreter<Known: KnownState> {
         switch kind {
         case .follow(let name): return known.isBlocked(person.name, name)
         case .like(let post), .boost(let post): return known.isBlocked(person.name, post.author)
-        default: return false
+        case .refusedFollow, .post, .edit, .delete, .vote, .request, .response, .pin, .relay, .boostNote, .accept,
+            .reject, .move, .report, .block, .changeProfile, .deleteAccount, .undo, .undoByID:
+            return false
         }
     }
 

@@ -41,18 +41,30 @@ extension OutboxEntry {
             .acceptReply, .rejectReply:
             object
         case .boost: post
-        default: nil
+        case .deleting, .delete, .like, .follow, .block, .undoBoost, .undoLike, .undoFollow, .undoBlock, .accept,
+            .reject, .profile, .deleteAccount, .move, .report, .vote, .forward:
+            nil
         }
     }
 
     /// Whether this activity has the same effect without the previous one about its matter.
     func replaces(_ earlier: OutboxEntry) -> Bool {
-        switch (earlier.action, action) {
-        case (.profile, .deleteAccount), (.acceptQuote, .revokeQuote), (.revokeQuote, .acceptQuote): true
-        case (.edit, .edit), (.refresh, .edit), (.refresh, .refresh), (.profile, .profile), (.pin, .unpin),
-            (.unpin, .pin), (.like, .undoLike), (.boost, .undoBoost), (.follow, .undoFollow), (.accept, .reject):
-            object == earlier.object && to == earlier.to
-        default: false
+        let isSame = object == earlier.object && to == earlier.to
+        switch earlier.action {
+        case .profile: return action == .deleteAccount || action == .profile && isSame
+        case .acceptQuote: return action == .revokeQuote
+        case .revokeQuote: return action == .acceptQuote
+        case .edit: return action == .edit && isSame
+        case .refresh: return (action == .edit || action == .refresh) && isSame
+        case .pin: return action == .unpin && isSame
+        case .unpin: return action == .pin && isSame
+        case .like: return action == .undoLike && isSame
+        case .boost: return action == .undoBoost && isSame
+        case .follow: return action == .undoFollow && isSame
+        case .accept: return action == .reject && isSame
+        case .post, .deleting, .delete, .block, .undoBoost, .undoLike, .undoFollow, .undoBlock, .reject, .deleteAccount,
+            .move, .report, .vote, .requestQuote, .rejectQuote, .acceptReply, .rejectReply, .forward:
+            return false
         }
     }
 
@@ -63,7 +75,10 @@ extension OutboxEntry {
         // These are built from the current data.
         case .post, .edit, .refresh: return false
         case .block, .undoBlock: return action == .block || action == .undoBlock
-        default: return true
+        case .deleting, .delete, .boost, .like, .follow, .undoBoost, .undoLike, .undoFollow, .accept, .reject, .profile,
+            .deleteAccount, .move, .report, .pin, .unpin, .vote, .requestQuote, .acceptQuote, .rejectQuote,
+            .revokeQuote, .acceptReply, .rejectReply, .forward:
+            return true
         }
     }
 

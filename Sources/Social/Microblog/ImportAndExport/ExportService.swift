@@ -232,7 +232,9 @@ extension Fact {
     fileprivate var markedPost: TupleID? {
         switch self {
         case .boost(_, let post, _), .favourite(_, let post, _), .bookmark(_, let post): post
-        default: nil
+        case .follow, .reply, .details, .edit, .quote, .quotePolicy, .withdrawnQuote, .mute, .block, .followedTopic,
+            .cleared, .dismissed, .record:
+            nil
         }
     }
 }

@@ -157,7 +157,9 @@ extension FederationHTTP {
     private func limit(of activity: VerifiedActivity) -> RequestLimits.Kind {
         switch activity.kind {
         case .follow, .delete, .deleteAccount, .undo, .undoByID, .report, .changeProfile, .response, .relay: .activity
-        default: microblog.federation.isLinked(host: activity.person.host) ? .activity : .strangeActivity
+        case .refusedFollow, .post, .edit, .like, .vote, .request, .pin, .boost, .boostNote, .accept, .reject, .move,
+            .block:
+            microblog.federation.isLinked(host: activity.person.host) ? .activity : .strangeActivity
         }
     }
 

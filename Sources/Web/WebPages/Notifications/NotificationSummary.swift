@@ -16,6 +16,7 @@ struct NotificationSummary: Encodable, Sendable {
     }
 
     private static let shownFaces = 6
+    private static let listsOfPeople: [NotificationKind: String] = [.boost: "/reblogs", .favourite: "/favourites"]
 
     var icon: String
     var people: [Person] = []
@@ -78,7 +79,7 @@ struct NotificationSummary: Encodable, Sendable {
                 face: Avatar.url(of: $0))
         }
         if group.peopleCount > people.count {
-            let list = postURL.map { $0 + (kind == .boost ? "/reblogs" : "/favourites") }
+            let list = Self.listsOfPeople[kind].flatMap { list in postURL.map { $0 + list } }
             others = .init(
                 name: "+" + say.number(group.peopleCount - people.count),
                 url: list ?? PagePath.person(reader.name).map { $0 + Follows.followers.rawValue })

@@ -163,9 +163,12 @@ package final class FactTable: IndexTable {
     /// - Parameters:
     ///   - person: the number of the person who marked the post.
     ///   - author: that of the post's author, as the tuple claims.
-    func add(_ kind: MarkTable.Kind, _ id: TupleID, on post: TupleID, by person: PersonID, author: PersonID) {
+    func add(_ reaction: Reaction, _ id: TupleID, on post: TupleID, by person: PersonID, author: PersonID) {
         let mark = Mark(post: post, by: person, author: author)
-        if kind == .boost { boosts[id] = mark } else { favourites[id] = mark }
+        switch reaction {
+        case .boost: boosts[id] = mark
+        case .favourite: favourites[id] = mark
+        }
         use(person, author, isPresent: true)
     }
 
