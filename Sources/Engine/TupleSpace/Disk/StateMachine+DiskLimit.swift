@@ -92,15 +92,6 @@ extension StateMachine {
     }
 }
 
-extension MemoryReport {
-    /// Like `refusal(to:)`, for a report about the limit that posts count against.
-    package func refusalOfPost(by user: Int) -> Failure? {
-        guard refusal(to: user) != nil else { return nil }
-        let limit = Int(clamping: shared)
-        return total >= shared ? .postsFull(limit) : .postsShare(Int(clamping: users[user]), of: limit)
-    }
-}
-
 extension Failure {
     static func postsFull(_ limit: Int) -> Failure {
         Failure(
