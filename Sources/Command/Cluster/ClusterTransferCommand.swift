@@ -10,7 +10,7 @@ struct ClusterTransferCommand: AsyncParsableCommand {
               starling cluster transfer b --operator-file operator.json
 
             Without a name, leadership goes to the server with the longest log. Clients notice a pause of a few \
-            milliseconds.
+            milliseconds. After 30 seconds, leadership moves on if another voter hears more servers, or is much nearer to them.
             """)
 
     @Argument(help: ArgumentHelp("The voter to become leader.", valueName: "name"))
@@ -25,9 +25,9 @@ struct ClusterTransferCommand: AsyncParsableCommand {
                 throw CLIError(.failed, "\(target.name) is a learner, and only a voter can lead: promote it first")
             }
             if let target, status.leader == target.name { return Terminal.line("\(target.name) leads already") }
-            Terminal.line(
-                "leadership goes from \(status.leader ?? "nobody") to \(target?.name ?? "the voter with the longest log")"
-            )
+            // A server that is cut off does not know who leads.
+            let origin = status.leader.map { " from \($0)" } ?? ""
+            Terminal.line("leadership goes\(origin) to \(target?.name ?? "the voter with the longest log")")
             let outcome = try await ClusterChange(client: client).perform(.transfer(to: target?.id)) { after in
                 target.map { after.leader == $0.name } ?? (after.leader != nil && after.leader != status.leader)
             }

@@ -59,7 +59,7 @@ extension Replica {
     private mutating func roleChanged() {
         let leads = raft.role == .leader
         if leads, !wasLeader {
-            leaseClock.begin(from: machine.leaseTime, at: now)
+            beginLeaseTime()
             clocksAwaitedSince = now
             sessions.begin(machine.sessions, at: now)
             effects.notices.append(.becameLeader(raft.term))
@@ -88,6 +88,7 @@ extension Replica {
         commands.changeLeader(at: now)
         handOver.changeLeader(at: now)
         overload.lag = ApplyLag()
+        overload.behindLeader = ApplyLag()
         overload.delay = 0
         tuneWindows()
         guard let leader = raft.leader else { return }

@@ -30,6 +30,9 @@ public struct Replica: Sendable {
     var handOver = HandOver()
     var linkTest: LinkTest?
     var unfitLeader: UnfitLeader?
+    var placeSearch = PlaceSearch()
+    /// The shell's report on this server's health, which goes to the others with each status. It has at most `PeerStanding.maximumReportBytes`.
+    public var healthReport: [UInt8] = []
 
     // MARK: Clients
 
@@ -169,6 +172,8 @@ public struct Replica: Sendable {
     }
     /// False after damage to the log, until the other servers have repaired it.
     public var mayVote: Bool { raft.mayVote }
+    /// Whether this leader has a batch that is stamped, and that consensus has not taken yet.
+    package var hasPostponedBatch: Bool { commands.postponed != nil }
     public var pendingCommandCount: Int { commands.pending.count }
     /// The size of this server's unanswered commands.
     public var pendingCommandBytes: Int { commands.pending.byteCount }

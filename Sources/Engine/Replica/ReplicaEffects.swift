@@ -220,6 +220,8 @@ public enum Notice: Sendable, Equatable {
     case linkTooSlowToLead(successor: NodeID)
     /// This leader hands over, because it cannot serve.
     case unfitToLead(successor: NodeID)
+    /// This leader hands over, because the successor hears more voters, or else is much nearer to a majority.
+    case badlyPlacedToLead(successor: NodeID, hearsMore: Bool)
     /// This server has no state, and asks a peer for it, or hears none that has one.
     case asksForState(NodeID)
     case nobodyHasState

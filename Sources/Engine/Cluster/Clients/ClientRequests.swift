@@ -156,6 +156,10 @@ final class ClientRequests {
         var reader = ByteReader(request.payload)
         let wanted = try ClusterRequest(from: &reader)
         try reader.requireEnd("cluster request")
+        // A failure makes the client try another server. An outcome would not.
+        if replica.isCutOff {
+            return replies.answer(connection, request.id, .failed(.noLeaderToAsk), at: replica.position)
+        }
         do throws(Failure) {
             if let learner = withdrawing(by: wanted, in: frame, replica.configuration) {
                 try usedInvitations?.noteWithdrawal(of: learner)

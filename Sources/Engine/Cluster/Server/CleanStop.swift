@@ -41,6 +41,7 @@ struct CleanStop {
         case .endingSession:
             guard isSessionOver || isLate(CleanStop.sessionMilliseconds) else { return }
             enter(.handingOver, now)
+            replica.recordLeaseTime()
             if replica.isLeader, !isAlone(replica) { replica.clusterRequest(CleanStop.token, .transfer(to: nil)) }
             advance(&replica, isSessionOver: isSessionOver, now: now)
         case .handingOver:

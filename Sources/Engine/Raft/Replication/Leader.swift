@@ -131,7 +131,10 @@ extension Node {
     /// Whether the peer has not been told yet of a commit index that it could use.
     func owesCommit(to peer: Progress) -> Bool {
         guard peer.state == .replicate else { return false }
-        return peer.commitTold < (isBackedUp(peer) ? min(commit, peer.match) : commit)
+        guard isBackedUp(peer) else { return peer.commitTold < commit }
+        // A heartbeat ahead of the entries refers to `match`, and can tell no commit index if that entry is compacted away.
+        let canTell = peer.match >= log.base || isPlanted(.untellableCommitOwed)
+        return canTell && peer.commitTold < min(commit, peer.match)
     }
 
     /// Sends a heartbeat that may overtake the entries on their way, because it refers only to entries that have certainly arrived.
@@ -231,7 +234,8 @@ extension Node {
             }
             // A heartbeat may have overtaken entries. Its answer does not show that they arrived, and must not make their rejection look outdated.
             let saysNothing = match <= progress[i].match && match < progress[i].next.previous
-            progress[i].accept(match, sentAt: saysNothing ? 0 : response.sentAt, base: log.base, now: now)
+            let index = isPlanted(.anyAcceptanceEndsProbe) ? max(match, progress[i].match) : match
+            progress[i].accept(index, sentAt: saysNothing ? 0 : response.sentAt, base: log.base, now: now)
         case .rejected(let previous, let hintIndex, let hintTerm):
             guard progress[i].believesRejection(of: previous, sentAt: response.sentAt) else { break }
             remind(peer, ofMoreThan: hintIndex, madeAfter: MonotonicTime(nanoseconds: response.sentAt), into: &effects)

@@ -136,8 +136,9 @@ struct Progress: Sendable {
         case .replicate:
             next = max(next, match.next)
         case .probe, .snapshot:
-            // This answers a heartbeat that overtook the probe. Entries of an earlier term may still be on their way, so do not send them again yet.
-            if state == .probe, next.previous >= base, match < next.previous { return }
+            // This answers an older request, or a heartbeat that overtook the probe. If it ended the probe, an old rejection could begin the
+            // next one, and each such pair would send all entries again.
+            if state == .probe, next.previous >= base, index < next.previous { return }
             guard match < base else { return enter(.replicate, next: match.next) }
             // The member has installed the snapshot, but the log was compacted meanwhile. It needs the next snapshot, and its clients wait.
             if let awaitedSnapshot, match >= awaitedSnapshot.index { return enter(.probe, next: match.next) }

@@ -174,17 +174,22 @@ extension Replica {
             timers.status = now
             sendStatus()
             askForState()
+            handOverIfBadlyPlaced()
         }
     }
 
     private mutating func sendStatus() {
         let checkpoint = digests.newest
+        // A server's own level is not enough: a peer that went back to an earlier release could read no status at all.
+        let standing =
+            featureLevel >= FeatureLevels.standings
+            ? PeerStanding(place: offeredPlace, leaseTime: tellLeaseTime(), report: healthReport) : nil
         for member in reachableMembers where member.id != id {
             let echo = peers.echo(to: member.id, at: now)
             let status = PeerStatus(
                 role: raft.role, term: raft.term, commit: raft.commit, applied: appliedIndex, last: raft.durableIndex,
                 checkpoint: checkpoint.index, digest: checkpoint.digest, sentAt: now.nanoseconds, echo: echo.clock,
-                echoHeld: echo.held, version: settings.version)
+                echoHeld: echo.held, version: settings.version, standing: standing)
             // This comes first, so that no peer takes the status for that of a server that can serve.
             tellObstacle(to: member.id)
             effects.send(.status(status), to: member.id)
@@ -195,7 +200,11 @@ extension Replica {
 
     mutating func receive(_ status: PeerStatus, from sender: NodeID) {
         peers.received(status, from: sender, at: now)
-        if sender == raft.leader, status.role == .leader { overload.lag.leaderHas(status.last, at: now) }
+        if sender == raft.leader, status.role == .leader {
+            overload.lag.leaderHas(status.last, at: now)
+            overload.behindLeader.leaderHas(status.applied, at: now)
+        }
+        if let time = status.standing?.leaseTime { hear(time) }
         // Older releases may report entries that are not on their disk yet, so nobody remembers how much they had.
         let isDurable = understandsReminders(sender)
         step(

@@ -41,7 +41,7 @@ extension Replica {
         settings.mutations.contains(.leaderTrustsItsClock) ? wallMilliseconds : clusterTime
     }
 
-    private mutating func proposeNow() {
+    mutating func proposeNow() {
         guard let lease = leaseClock.now(now) else { return }
         let stamp = settings.mutations.contains(.leaseTimeFromWallClock) ? wallMilliseconds : lease
         let time = wallStamp

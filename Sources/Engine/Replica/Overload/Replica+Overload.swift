@@ -29,6 +29,9 @@ struct Overload: Sendable {
     static let slowDisksPause: UInt64 = 60_000_000_000
 
     var lag = ApplyLag()
+    /// The same for entries that the leader has applied, and its last result in nanoseconds.
+    var behindLeader = ApplyLag()
+    var timeBehind: UInt64 = 0
     /// The nanoseconds by which slow disks extend all time limits.
     var diskAllowance: UInt64 = 0
     var slowDisksAt: MonotonicTime?
@@ -64,6 +67,9 @@ extension Replica {
     /// The nanoseconds for which the oldest command or entry that this server knows of has waited to be applied here.
     public var commitDelay: UInt64 { overload.delay }
 
+    /// The nanoseconds for which this server has lacked an entry that its leader has applied; 0 without a leader.
+    public var timeBehindLeader: UInt64 { overload.timeBehind }
+
     /// Updates the delay. After a pause of this process, the confirmations may have arrived unread, so the old value stays for a moment.
     mutating func detectStall() {
         guard !standstill.isRecent else { return }
@@ -75,6 +81,7 @@ extension Replica {
     }
 
     mutating func reviewOverload() {
+        overload.timeBehind = overload.behindLeader.measure(applied: appliedIndex, at: now)
         if overload.isStalled { overload.noteFailure(at: now) }
         guard let leader = raft.leader else { return }
         if overload.cause == nil, overload.isLasting(at: now) {

@@ -45,7 +45,7 @@ public enum PeerMessage: Sendable, Equatable {
         case uncheckedPiece
         case snapshotProgress, clusterQuestion
         case clusterAnswer, snapshotPiece, snapshotRefused, reminder, clock, memory, strain, linkTest, disk
-        case obstacle, stateRequest
+        case obstacle, stateRequest, statusWithStanding
     }
 
     /// Encodes the message.
@@ -69,8 +69,9 @@ public enum PeerMessage: Sendable, Equatable {
             writer.writeVarint(UInt64(sessions.count))
             for session in sessions { writer.write(session.rawValue) }
         case .status(let status):
-            writer.write(Kind.status.rawValue)
+            writer.write((status.standing == nil ? Kind.status : .statusWithStanding).rawValue)
             status.encode(into: &writer)
+            status.standing?.encode(into: &writer)
         case .snapshotPiece(let chunk):
             writer.write(Kind.snapshotPiece.rawValue)
             writer.write(chunk.checksum)
@@ -169,8 +170,10 @@ public enum PeerMessage: Sendable, Equatable {
             var sessions: [SessionID] = []
             for _ in 0..<count { sessions.append(SessionID(try reader.readUInt64("session"))) }
             self = .keepAlive(sessions)
-        case .status:
-            self = .status(try PeerStatus(from: &reader))
+        case .status, .statusWithStanding:
+            var status = try PeerStatus(from: &reader)
+            if kind == .statusWithStanding { status.standing = try PeerStanding(from: &reader) }
+            self = .status(status)
         case .uncheckedPiece:
             self = .snapshotPiece(try SnapshotChunk(from: &reader))
         case .snapshotPiece:
@@ -271,6 +274,7 @@ public struct PeerStatus: Sendable, Equatable {
     public var echo: UInt64
     public var echoHeld: UInt64
     public var version: String
+    public var standing: PeerStanding?
 }
 
 extension PeerStatus {

@@ -9,6 +9,8 @@ struct PeerTable: Sendable {
         var roundTrip: UInt64 = 0
         /// The round trip without the time that messages spend in queues; nil before the first measurement.
         var leastRoundTrip: UInt64?
+        /// The least round trips of the present period and of the one before. They follow a longer route within seconds.
+        var recentTrips: (period: UInt64, present: UInt64, former: UInt64)?
         /// The highest feature level that the peer supports; nil if it has not reported it yet.
         var featureLevel: UInt32?
         /// The bytes of memory that the peer has for the tuplespace; nil if it has not reported them yet.
@@ -73,6 +75,16 @@ struct PeerTable: Sendable {
         peers[id].flatMap { now.since($0.statusAt) < Self.recent ? $0.status : nil }
     }
 
+    private static let tripPeriod: UInt64 = 4_000_000_000
+
+    /// The least round trip of the last seconds, in nanoseconds; nil unless the two servers hear each other now.
+    func recentRoundTrip(to id: NodeID, at now: MonotonicTime) -> UInt64? {
+        guard let peer = peers[id], now.since(peer.statusAt) < Self.recent, let status = peer.status,
+            status.echo != 0, status.echoHeld < Self.recent
+        else { return nil }
+        return peer.recentTrips.map { min($0.present, $0.former) }
+    }
+
     /// Notes that the peer was reminded that it had everything up to `index`.
     /// - Returns: false if it was reminded of that before.
     mutating func reminded(_ id: NodeID, of index: LogIndex) -> Bool {
@@ -97,6 +109,11 @@ struct PeerTable: Sendable {
                 peer.roundTrip = peer.roundTrip == 0 ? sample : (peer.roundTrip * 7 + sample) / 8
                 // The minimum rises slowly, in case the route has become longer.
                 peer.leastRoundTrip = min(sample, (peer.leastRoundTrip ?? sample) + 100_000)
+                let period = now.nanoseconds / Self.tripPeriod
+                let trips = peer.recentTrips ?? (period, sample, sample)
+                peer.recentTrips =
+                    trips.period == period
+                    ? (period, min(trips.present, sample), trips.former) : (period, sample, trips.present)
             }
         }
         peers[id] = peer

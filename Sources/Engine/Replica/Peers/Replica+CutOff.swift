@@ -39,4 +39,7 @@ extension Replica {
 
 extension Failure {
     public static let cutOff = Failure(.noLeader, "this server is cut off from the cluster's leader: ask another one")
+    /// The same for an operator's request.
+    public static let noLeaderToAsk = Failure(
+        .noLeader, "this server reaches no leader: a majority of voters is needed; nothing was done")
 }

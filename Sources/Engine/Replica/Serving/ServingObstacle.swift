@@ -40,7 +40,7 @@ extension Replica {
     }
 
     /// The other voters that were heard lately, and have all committed entries.
-    private var electableVoters: [NodeID] {
+    var electableVoters: [NodeID] {
         let (status, voters) = (raft.status, raft.configuration.voters)
         return status.peers.filter {
             $0.match >= status.commit && voters.contains($0.id) && peers.recentStatus(of: $0.id, at: now) != nil

@@ -77,6 +77,9 @@ public enum FeatureLevels {
     /// A schedule's next run is restored if it is lost, and follows the rules of its time zone.
     public static let scheduleRepair: UInt32 = 12
 
+    /// A status also says how well its sender is placed to lead, the lease time, and what is wrong with the sender.
+    public static let standings: UInt32 = 13
+
     /// The highest level that any feature needs, including those of the microblog.
     public static let highest: UInt32 = 13
 

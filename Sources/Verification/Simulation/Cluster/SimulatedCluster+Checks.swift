@@ -14,6 +14,7 @@ extension SimulatedCluster {
             if leads { checkTime(of: write, by: server, process) }
             if leads { checkRepetitions(in: write, by: server, process) }
         }
+        notePostponedBatch(of: process)
         if status.role != process.seenRole || status.term != process.seenTerm {
             trace.mix(6, now, UInt64(server.number), status.term.rawValue)
             trace.note(now, "\(name(server)) is \(status.role.rawValue) in term \(status.term)")
@@ -130,6 +131,7 @@ extension SimulatedCluster {
             let leads = receiver.map { $0.seenRole == .leader && $0.seenTerm == raft.term } ?? false
             let stands = receiver.map { $0.seenRole == .candidate && $0.seenTerm == raft.term } ?? false
             checkOwed(raft, server)
+            checkBounds(of: raft, from: server, to: to)
             checker.sends(
                 raft, from: server.id, durable: server.durable, isDamaged: server.isDamaged,
                 leaderLog: leads ? receiver?.issued : nil,

@@ -246,6 +246,7 @@ extension SimulatedCluster {
         if let drops, let decoded = try? message.bytes.withUnsafeBytes({ try PeerMessage(decoding: $0) }),
             drops(decoded, server.number, to)
         {
+            noteLoss(between: server.number, and: to)
             return record(message, from: server, to: to, delay: nil)
         }
         if trace.isReadable { noteMessage(message, from: server) }
@@ -254,7 +255,10 @@ extension SimulatedCluster {
             delays = delays.map { $0 + lateness(decoded) }
         }
         record(message, from: server, to: to, delay: delays.min())
-        guard !delays.isEmpty else { return statistics.messagesLost += 1 }
+        guard !delays.isEmpty else {
+            noteLoss(between: server.number, and: to)
+            return statistics.messagesLost += 1
+        }
         guard connections.isEmpty else { return carry(message, from: server, to: to) }
         // A refusal promises that a command was not done. That relies on the transports, which deliver each message at most once.
         if PeerMessage.isForward(message.bytes) { delays.removeLast(delays.count - 1) }

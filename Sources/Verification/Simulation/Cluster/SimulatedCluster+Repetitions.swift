@@ -19,6 +19,25 @@ extension SimulatedCluster {
         }
     }
 
+    /// See `AppendBounds`. Only connections deliver in order, so copies of entries count only there.
+    func checkBounds(of message: Message, from server: SimulatedServer, to: Int) {
+        guard case .appendRequest(let request) = message.body, let process = server.process else { return }
+        let (known, life) = (process.appendBounds.removeValue(forKey: to), servers[to].life)
+        var bounds =
+            known.flatMap { $0.term == message.term && $0.life == life ? $0 : nil }
+            ?? AppendBounds(term: message.term, life: life)
+        if connections.isEmpty { bounds.forgetCopies() }
+        if let excess = bounds.excess(of: request, at: server.clock(now)) {
+            checker.report("an entry costs few messages", "\(name(server)) sends \(name(servers[to])) \(excess)")
+        }
+        process.appendBounds[to] = bounds
+    }
+
+    func noteLoss(between one: Int, and other: Int) {
+        servers[one].process?.appendBounds[other]?.forgetCopies()
+        servers[other].process?.appendBounds[one]?.forgetCopies()
+    }
+
     /// Reads a batch by docs/formats/tuples.md: 17 bytes of version and stamps, then each command with its length.
     private static func keys(inBatch batch: [UInt8]) -> [CommandKey] {
         batch.withUnsafeBytes { bytes in

@@ -199,6 +199,10 @@ final class ServerProcess {
     var passes = 0
     /// The latest entry in which this process has appended each command as a leader.
     var appended: [CommandKey: (index: LogIndex, term: Term)] = [:]
+    /// By the follower's number.
+    var appendBounds: [Int: AppendBounds] = [:]
+    /// Not nil while the replica has a batch that it has stamped, but could not propose yet.
+    var postponedStamp: ExpectedStamp?
 
     struct StampedWrite {
         var write: StorageWrite

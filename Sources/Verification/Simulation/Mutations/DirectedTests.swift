@@ -75,7 +75,8 @@ extension KnownMutation {
             "compactionIgnoresCatchUps"
         ],
         "Verification/SimulationTests/OverloadTests.swift": [
-            "appendsRepetitions", "admitsEverything", "heartbeatsWaitBehindData",
+            "appendsRepetitions", "admitsEverything", "heartbeatsWaitBehindData", "anyAcceptanceEndsProbe",
+            "untellableCommitOwed",
         ],
         "Verification/SimulationTests/ScenarioTests.swift": [
             "leaseTimeFromWallClock"

@@ -206,6 +206,8 @@ package struct KnownMutation: Sendable {
         .init(
             "heartbeatsWaitBehindData", 0, .heartbeatsWaitBehindData,
             .overload.noting("A needless election is no violation.")),
+        .init("anyAcceptanceEndsProbe", 0, .anyAcceptanceEndsProbe, .overload),
+        .init("untellableCommitOwed", 0, .untellableCommitOwed, .overload),
         .init("hangingDiskStands", 0, .hangingDiskStands, .slowDisks.scripted("a hanging disk")),
     ]
 
