@@ -292,3 +292,24 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: starling}
             exp_annotations: {summary: "The room for posts is full", description: "Posts may be refused. docs/administration/troubleshooting.md"}
+  - interval: 1m
+    input_series:
+      - {series: 'starling_problems{job="starling", instance="a", kind="server-down"}', values: '0x1 1x8 0x3'}
+      - {series: 'starling_problems{job="starling", instance="b", kind="server-down"}', values: '0x1 1x8 0x3'}
+      - {series: 'starling_problems{job="starling", instance="a", kind="clock"}', values: '0x14'}
+      - {series: 'starling_problems{job="starling", instance="a", kind="files-scarce"}', values: '1x14'}
+      - {series: 'starling_problems{job="starling", instance="a", kind="server-starting"}', values: '1x14'}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: StarlingProblem
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: StarlingProblem
+        exp_alerts:
+          - exp_labels: {severity: warning, job: starling, kind: server-down}
+            exp_annotations:
+              summary: "The site has a problem: server-down"
+              description: "starling cluster status and the page /cluster say what to do. docs/administration/monitoring.md"
+      - eval_time: 12m
+        alertname: StarlingProblem
+        exp_alerts: []

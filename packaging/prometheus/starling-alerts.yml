@@ -3,6 +3,14 @@
 groups:
   - name: starling
     rules:
+      # The servers' own list of problems. The two excluded kinds are no faults, and pass by themselves.
+      - alert: StarlingProblem
+        expr: max by (job, kind) (starling_problems{job=~"starling.*", kind!~"files-scarce|server-starting"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The site has a problem: {{ $labels.kind }}"
+          description: "starling cluster status and the page /cluster say what to do. docs/administration/monitoring.md"
       - alert: StarlingServerDown
         expr: up{job=~"starling.*"} == 0
         for: 1m
