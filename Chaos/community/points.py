@@ -9,6 +9,8 @@ FILES = {
     "directory": ".",
     "identity": "identity",
     "genesis": "genesis",
+    # It is removed as soon as it is open, so its path ends with " (deleted)".
+    "probe": "probe*",
     "log": "segment-*",
     "spare-log": "prepared-*",
     "reserve": "reserve-*",
@@ -67,6 +69,7 @@ OPERATIONS = {
         "directory": "list*4",
         "identity": "read",
         "genesis": "read",
+        "probe": "open sync",
         "reserve": "read*4",
         "log": "open*3 read*6",
         "snapshot": "open*2 read*6",
