@@ -71,6 +71,7 @@ def server_jobs() -> list[Job]:
     }
     jobs = [Job(name, command, needs=PROGRAMS) for name, command in commands.items()]
     jobs.append(Job("audience/series", f"Tests/Audience/run {PROGRAM} --part series", needs=PROGRAMS, kind=Kind.WAITING))
+    jobs.append(Job("problems/quick", f"Tests/Problems/run {PROGRAM} --part quick --jobs 4", needs=PROGRAMS, is_timed=True))
     return jobs + [short_plan.compatibility_job(part, PROGRAMS) for part in parts_of("Tests/Compatibility/run")]
 
 

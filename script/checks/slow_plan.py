@@ -79,6 +79,17 @@ def server_jobs() -> list[Job]:
     return jobs
 
 
+def problem_jobs() -> list[Job]:
+    run, last = f"Tests/Problems/run {PROGRAM}", short_plan.LAST_RELEASE
+    upgrade = f'old=$({UNPACK} {last}) && {run} --scene rolling-upgrade --old-program "$old"'
+    return [
+        Job("problems/slow", f"{run} --part slow", needs=RELEASE, is_timed=True),
+        Job("problems/overload", f"{run} --part alone", Kind.LOAD, RELEASE, is_timed=True),
+        Job("problems/upgrade", upgrade, Kind.WAITING, RELEASE, (released_program(last),), is_timed=True),
+        Job("problems/real-time", f"{run} --real-time --part quick --part slow", Kind.WAITING, RELEASE, is_timed=True),
+    ]
+
+
 def network_jobs() -> list[Job]:
     """These make networks, small disks or cgroups."""
 
@@ -146,6 +157,7 @@ def jobs() -> list[Job]:
         *computing_jobs(),
         *jobs_with_own_builds(),
         *server_jobs(),
+        *problem_jobs(),
         *full_plan.manual_jobs(PROGRAM, RELEASE, for_admins=True),
         *network_jobs(),
         *package_jobs(),

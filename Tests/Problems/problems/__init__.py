@@ -1,0 +1,1 @@
+"""Causes each kind of problem on real servers: see README.md."""

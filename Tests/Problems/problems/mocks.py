@@ -1,0 +1,72 @@
+"""Services on the loopback interface: a bucket, and a monitor that expects heartbeats."""
+
+import threading
+import time
+from contextlib import suppress
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from typing import Self
+
+
+class Service(ThreadingHTTPServer):
+    def __init__(self) -> None:
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.url = f"http://127.0.0.1:{self.server_port}"
+
+    def __enter__(self) -> Self:
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.shutdown()
+        self.server_close()
+
+    def answer(self, method: str, path: str, body: bytes) -> tuple[int, bytes]:
+        raise NotImplementedError
+
+
+class Bucket(Service):
+    """Checks no signature, and lists no objects."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.objects: dict[str, bytes] = {}
+        self.accepts_key = True
+
+    def answer(self, method: str, path: str, body: bytes) -> tuple[int, bytes]:
+        if not self.accepts_key:
+            return 403, b"<Error><Code>InvalidAccessKeyId</Code></Error>"
+        if "?list-type" in path:
+            return 200, b"<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>"
+        if method == "PUT":
+            self.objects[path] = body
+        if method != "GET":
+            return 200, b""
+        return (200, self.objects[path]) if path in self.objects else (404, b"<Error><Code>NoSuchKey</Code></Error>")
+
+
+class Monitor(Service):
+    def __init__(self) -> None:
+        super().__init__()
+        self.calls: list[tuple[float, str]] = []
+
+    def answer(self, method: str, path: str, body: bytes) -> tuple[int, bytes]:
+        self.calls.append((time.monotonic(), path))
+        return 200, b"OK"
+
+    def paths_since(self, moment: float) -> list[str]:
+        return [path for arrival, path in self.calls if arrival >= moment]
+
+
+class Handler(BaseHTTPRequestHandler):
+    server: Service
+
+    def handle(self) -> None:
+        # Servers are killed at any moment.
+        with suppress(OSError):
+            super().handle()
+
+    def respond(self) -> None:
+        status, body = self.server.answer(self.command, self.path, self.rfile.read(int(self.headers.get("Content-Length", 0))))
+        self.wfile.write(b"HTTP/1.1 %d -\r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s" % (status, len(body), body))
+
+    do_GET = do_PUT = do_DELETE = respond
