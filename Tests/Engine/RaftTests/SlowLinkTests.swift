@@ -103,4 +103,42 @@ struct SlowLinkTests {
         tick(&bench, 3_925)
         #expect(bench.node.status.electionTimeoutMilliseconds == 150)
     }
+
+    @Test(
+        "Late acceptances and late rejections in turn do not send the entries again and again",
+        arguments: [([], 1), (.anyAcceptanceEndsProbe, 9)] as [(Mutations, Int)])
+    func lateAnswers(mutations: Mutations, copies: Int) throws {
+        var bench = Bench.leader { $0.mutations = mutations }
+        for _ in 2...4 {
+            var effects = Effects()
+            try bench.node.propose([1], into: &effects)
+        }
+        tick(&bench, 3_040)
+        var resent = 0
+        for turn in 0..<5 as Range<UInt64> {
+            answer(
+                &bench, .rejected(previousIndex: LogIndex(3), hintIndex: LogIndex(1), hintTerm: Term(2)),
+                sentAt: 3_001 + turn)
+            resent += sent(bench.last).count { $0.entries > 0 }
+            if turn < 4 { answer(&bench, .accepted(match: .zero), sentAt: 3_000) }
+            resent += sent(bench.last).count { $0.entries > 0 && turn < 4 }
+        }
+        #expect(resent == copies)
+        answer(&bench, .accepted(match: LogIndex(4)), sentAt: 3_040)
+        #expect(bench.node.status.peers.first?.match == LogIndex(4))
+    }
+
+    @Test(
+        "If a follower's last entry is compacted away, its answers cause no further heartbeats",
+        arguments: [([], 0), (.untellableCommitOwed, 1)] as [(Mutations, Int)])
+    func compactedMatch(mutations: Mutations, heartbeats: Int) throws {
+        var bench = try leader { $0.mutations = mutations }
+        bench.hearAnswer(.accepted(match: LogIndex(3)), from: 3, term: 2)
+        let taken = bench.node.snapshotMetadata(at: LogIndex(2))
+        bench.step(.snapshotTaken(taken, keepFrom: taken.index.next))
+        tick(&bench, 3_050)
+        #expect(sent(bench.last).map(\.previous) == [0])
+        answer(&bench, .accepted(match: LogIndex(1)), sentAt: 3_050)
+        #expect(sent(bench.last).count == heartbeats)
+    }
 }

@@ -106,4 +106,22 @@ struct CutOffTests {
         #expect(world.servers[follower].ended[client]?.code == .noLeader)
         #expect(world.servers[follower].ended[gateways] == nil)
     }
+
+    @Test("A follower measures how long it has lacked what its leader has applied, but not while it is cut off")
+    func timeBehind() throws {
+        var (world, follower, _) = begin()
+        let (leader, id) = (try #require(world.leader), NodeID(UInt64(follower + 1)))
+        world.loses = { letter in
+            guard letter.to == id, case .raft(let message)? = letter.message,
+                case .appendRequest(let request) = message.body
+            else { return false }
+            return !request.entries.isEmpty
+        }
+        world.command(leader, write(1), 1)
+        world.run(milliseconds: 3_000)
+        #expect((2_500...3_000).contains(world.servers[follower].replica.timeBehindLeader / 1_000_000))
+        world.isolate(follower)
+        world.run(milliseconds: 2_000)
+        #expect(world.servers[follower].replica.timeBehindLeader == 0)
+    }
 }

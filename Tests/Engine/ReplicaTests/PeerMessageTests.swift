@@ -12,6 +12,13 @@ struct PeerMessageTests {
         checkpoint: LogIndex(64),
         digest: 0xDEAD_BEEF, sentAt: 5, echo: 6, echoHeld: 7, version: "0.1.0 \u{E9}")
 
+    private static func status(place: LeaderPlace?) -> PeerMessage {
+        var status = status
+        status.standing = PeerStanding(
+            place: place, leaseTime: ToldLeaseTime(term: Term(3), milliseconds: 99), report: [1, 2])
+        return .status(status)
+    }
+
     static let messages: [PeerMessage] =
         [
             .raft(
@@ -28,7 +35,8 @@ struct PeerMessageTests {
                 CommandKey(session: SessionID(1), sequence: 2), CommandKey(session: SessionID(.max), sequence: .max),
             ]
             ),
-            .keepAlive([SessionID(1), SessionID(.max)]), .status(status),
+            .keepAlive([SessionID(1), SessionID(.max)]), .status(status), status(place: nil),
+            status(place: LeaderPlace(voters: 3, roundTrip: 8)),
             .snapshotPiece(SnapshotChunk(index: LogIndex(5), term: Term(6), offset: 7, total: 800, bytes: [1, 2])),
             .snapshotProgress(index: LogIndex(5), nextOffset: .max, complete: true),
             .snapshotRefused(index: LogIndex(5), reason: "the checksum of a chunk does not match"),

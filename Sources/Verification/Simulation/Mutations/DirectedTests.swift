@@ -10,6 +10,9 @@ extension KnownMutation {
             "newsAskedAsCandidate", "foreignMessagesTaken", "logComparedByLengthFirst", "preVoteTeachesNoTerm",
             "noCheckQuorum", "voteNotSaved",
         ],
+        "Engine/RaftTests/SlowLinkTests.swift": [
+            "anyAcceptanceEndsProbe", "untellableCommitOwed",
+        ],
         "Engine/RaftTests/LearnerTests.swift": [
             "learnersCount", "departingNotTold", "levelRaisedUnheard", "promotedBehind",
         ],
@@ -75,8 +78,7 @@ extension KnownMutation {
             "compactionIgnoresCatchUps"
         ],
         "Verification/SimulationTests/OverloadTests.swift": [
-            "appendsRepetitions", "admitsEverything", "heartbeatsWaitBehindData", "anyAcceptanceEndsProbe",
-            "untellableCommitOwed",
+            "appendsRepetitions", "admitsEverything", "heartbeatsWaitBehindData",
         ],
         "Verification/SimulationTests/ScenarioTests.swift": [
             "leaseTimeFromWallClock"

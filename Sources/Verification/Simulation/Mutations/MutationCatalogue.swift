@@ -206,8 +206,12 @@ package struct KnownMutation: Sendable {
         .init(
             "heartbeatsWaitBehindData", 0, .heartbeatsWaitBehindData,
             .overload.noting("A needless election is no violation.")),
-        .init("anyAcceptanceEndsProbe", 0, .anyAcceptanceEndsProbe, .overload),
-        .init("untellableCommitOwed", 0, .untellableCommitOwed, .overload),
+        .init(
+            "anyAcceptanceEndsProbe", 0, .anyAcceptanceEndsProbe,
+            .overload.noting("It needs a slow link that also loses or repeats messages.")),
+        .init(
+            "untellableCommitOwed", 0, .untellableCommitOwed,
+            .overload.noting("It needs a compaction while a slow link is full.")),
         .init("hangingDiskStands", 0, .hangingDiskStands, .slowDisks.scripted("a hanging disk")),
     ]
 
