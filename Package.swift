@@ -75,7 +75,7 @@ let engine = folder(
     module("Queues", on: "TupleSpace", "ZoneInfo", exclude: "README.md"),
     module(
         "StarlingClient", on: "ClientProtocol", "InputFiles", "Queues", "Raft", "ServerLogging", "Timeouts", "ZeroMQ"),
-    module("ClusterStatus", on: "PluralNouns", "Raft", "TupleSpace", "ZeroMQ"),
+    module("ClusterStatus", on: "Localization", "PluralNouns", "Raft", "TupleSpace", "ZeroMQ"),
     module("PeerTransport", on: "Certificates", "Raft", "StarlingSockets"),
     module(
         "Cluster", on: "Blobs", "ClientProtocol", "ClusterStatus", "PeerTransport", "Queues", "Replica", "Semaphores",
@@ -107,7 +107,7 @@ let social = folder(
     module("BlogEvents", on: "BlogActions", exclude: "README.md"),
     module("BlogFederation", on: "BlogActions", exclude: "README.md"),
     module("BlogGroups", on: "BlogStore"),
-    module("BlogOperations", on: "BlogActions", exclude: "README.md"),
+    module("BlogOperations", on: "BlogActions", "ClusterStatus", exclude: "README.md"),
     module("Microblog", on: "BlogEvents", "BlogFederation", "BlogGroups", "BlogOperations", exclude: "README.md"),
     module("AccountArchives", on: "Microblog")
 )
@@ -116,7 +116,7 @@ let social = folder(
 let web = folder(
     "Sources/Web",
     module(
-        "HTTPServer", on: "Certificates", "ClusterStatus", "HTTPMessages", "Localization", "ServerLogging",
+        "HTTPServer", on: "Certificates", "ClusterStatus", "HTTPMessages", "ServerLogging",
         "StarlingSockets", "Timeouts", "TupleJSON", "WebResources", "Zlib", exclude: "README.md"),
     module("MicroblogHTTP", on: "HTTPServer", "Microblog", exclude: "README.md"),
     module("TupleAPI", on: "HTTPServer", "Queues", "Semaphores"),
@@ -163,6 +163,7 @@ let testSupport = folder(
     module("Repository"),
     module("TestKeys", on: "Federation"),
     module("TestPlan"),
+    module("SampleStatus", on: "ClusterStatus"),
     module("TestZones", on: "ZoneInfo"),
     cModule("CTestTLS", links: "ssl", "crypto"),
     module("TestReceiver", on: "CTestTLS", "Sodium", "StarlingCrypto"),
@@ -224,7 +225,7 @@ let engineTests = folder(
     tests("ClusterTests", on: "Cluster", "Recipes", "TestPlan", "TupleStoreConformance"),
     tests("BlobsTests", on: "Simulation"),
     tests("QueuesTests", on: "Queues", "Repository", "TestZones"),
-    tests("ClusterStatusTests", on: "ClusterStatus"),
+    tests("ClusterStatusTests", on: "SampleStatus"),
     tests("ObjectStorageTests", on: "ObjectStorage", "Repository", "TestReceiver", exclude: "object_store.py")
 )
 
@@ -237,8 +238,8 @@ let socialTests = folder(
     tests("WebPushTests", on: "TestReceiver", "WebPush"),
     tests("AccountArchivesTests", on: "AccountArchives"),
     tests(
-        "MicroblogTests", on: "AccountArchives", "IndexFixtures", "MicroblogFixtures", "Repository", "TestPlan",
-        "TestZones"),
+        "MicroblogTests", on: "AccountArchives", "IndexFixtures", "MicroblogFixtures", "Repository", "SampleStatus",
+        "TestPlan", "TestZones"),
     tests("FederationTests", on: "Federation", "Simulation", "TestIDs", "TestPlan"),
     tests("BlogFederationTests", on: "IndexFixtures", "MicroblogFixtures"),
     tests("BlogIndexingTests", on: "IndexFixtures", "Simulation", "Waiting"),

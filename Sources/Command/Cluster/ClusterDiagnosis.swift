@@ -1,33 +1,28 @@
 import ClusterStatus
 import PluralNouns
 
-/// Says why a cluster cannot write. Only each server itself knows whether its disk is full or its log is damaged, so this needs their reports.
+/// Says why a cluster cannot write, for the exit code of `cluster status`, and with servers of any release. Only each server itself knows whether its disk is full or its log is damaged, so this needs their reports.
 struct ClusterDiagnosis {
     private let status: ClusterStatus
     /// The names of the voters with each problem.
-    let full: [String]
+    private let full: [String]
     private let damaged: [String]
 
     /// - Parameter reports: the statuses of other voters, as far as they have answered.
     init(_ status: ClusterStatus, reports: [ClusterStatus]) {
-        func voters(failing check: String) -> [String] {
-            let failing = ([status] + reports).filter { $0.problems.contains { $0.hasPrefix(check + ":") } }
+        func voters(failing check: CheckName) -> [String] {
+            let failing = ([status] + reports).filter { $0.problems.contains { CheckName(ofFailure: $0) == check } }
             return status.voters.map(\.name).filter(failing.map(\.server).contains)
         }
         self.status = status
-        full = voters(failing: ServerChecks.diskHasRoom)
-        damaged = voters(failing: ServerChecks.mayVote)
+        full = voters(failing: .diskHasRoom)
+        damaged = voters(failing: .mayVote)
     }
 
     /// Whether a status shows signs of such problems. Otherwise asking is a waste of time, above all if a firewall hides the other servers.
     static func needsReports(_ status: ClusterStatus) -> Bool {
         status.leader == nil || !status.problems.isEmpty || !status.slowDisks.isEmpty
             || status.voters.contains { $0.isReachable && $0.trailsBy ?? 0 > 0 }
-    }
-
-    var lines: [String] {
-        full.map { "the disk of \($0) is full, and takes no writes until there is room" }
-            + damaged.map { "the log of \($0) is damaged: it does not vote until a leader has repaired it" }
     }
 
     /// Why the cluster takes no writes; nil if no reason is known.

@@ -6,10 +6,11 @@ import StarlingClient
 
 struct ClusterStatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "status", abstract: "Show the servers, the leader, and how far the others are behind.",
+        commandName: "status", abstract: "Show the servers, the leader, and the site's problems.",
         discussion: """
               starling cluster status
               starling cluster status --json
+              starling cluster status --check || echo 'something is wrong'
 
             ★ leader, ● follower, ◌ learner, ○ candidate or unknown, ✗ unreachable. This is the view of the server that \
             answers; a leader knows most. Exits with 5 if no server answers, if the one that answers knows no leader, or if \
@@ -20,6 +21,9 @@ struct ClusterStatusCommand: AsyncParsableCommand {
     @Flag(help: "Print JSON, as GET /v1/cluster answers.")
     var json = false
 
+    @Flag(help: "Exit with 1 if there is any problem.")
+    var check = false
+
     func run() async throws {
         let address = try ClusterAddress(try connection.settings(), as: .user)
         let text = try await address.withClient { client in try await Self.recentStatus { try await client.status() } }
@@ -28,8 +32,11 @@ struct ClusterStatusCommand: AsyncParsableCommand {
         let reports = await StopInquiry(isEncrypted: address.isEncrypted) { status }
             .reports(of: ClusterDiagnosis.needsReports(status) ? others : [], in: status, waitsForLog: false)
         let diagnosis = ClusterDiagnosis(status, reports: reports)
-        json ? Terminal.line(text) : show(status, diagnosis)
+        json ? Terminal.line(text) : show(status)
         if let failure = diagnosis.failure { throw CLIError(.unavailable, failure) }
+        if check, case let count = status.siteProblems.count, count > 0 {
+            throw CLIError(.failed, "the site has \(Figures.count(count, "problem"))")
+        }
     }
 
     /// Asks once more if the status has no leader, because it may be older than an election that has just ended.
@@ -41,12 +48,9 @@ struct ClusterStatusCommand: AsyncParsableCommand {
         return try await ask()
     }
 
-    private func show(_ status: ClusterStatus, _ diagnosis: ClusterDiagnosis) {
-        var status = status
-        // To its peers, a server with a full disk looks slow.
-        status.slowDisks.removeAll(where: diagnosis.full.contains)
+    private func show(_ status: ClusterStatus) {
         Terminal.line("cluster \(status.id), seen by server \(status.server)")
-        for line in status.lines + diagnosis.lines { Terminal.line(line) }
+        for line in status.lines { Terminal.line(line) }
         if status.own?.appliedIndex == .zero, status.own?.lastIndex != .zero {
             Terminal.line("server \(status.server) has not applied its log yet, so it cannot count the tuples")
         } else {

@@ -1,4 +1,5 @@
 import ClusterStatus
+import Localization
 import Raft
 import WebBasics
 
@@ -26,35 +27,7 @@ extension ClusterStatus {
                 Self.text(member.commitIndex?.rawValue), Self.text(member.appliedIndex?.rawValue),
                 Self.text(member.trailsBy), member.shownRoundTrip, member.page)
         }
-        return table.lines + conditions.map(\.text) + foreignLines + pictureLines + diskLines + clockLines
-    }
-
-    private var foreignLines: [String] {
-        foreignServers.map {
-            "the listed server \($0) belongs to another cluster, and serves another site: stop the servers of the unwanted cluster, and empty their data directories"
-        }
-    }
-
-    private var pictureLines: [String] {
-        func files(_ count: UInt64) -> String {
-            "\(Self.text(count)) picture \(count == 1 ? "file has" : "files have")"
-        }
-        let lacking = lackingPictures.map { "\($0.name) lacks \(Self.text($0.missingPictures))" }
-        let scarce =
-            "\(files(scarcePictures)) too few copies (\(lacking.joined(separator: ", "))): replace no disk until they are copied"
-        let lost = "\(files(lostPictures)) no copy on any server: see docs/administration/troubleshooting.md"
-        return (lacking.isEmpty ? [] : [scarce]) + (lostPictures == 0 ? [] : [lost])
-    }
-
-    private var diskLines: [String] { slowDisks.map { "the disk of \($0) is slow, and writes wait for it" } }
-
-    private var clockLines: [String] {
-        guard !wrongClocks.isEmpty else { return [] }
-        return wrongClocks.map { "the clock of \($0.member.name) is wrong: \($0.clock.words)" } + [
-            isTimeCertain
-                ? "set it, and have NTP keep it right; the cluster follows the other clocks"
-                : "no majority of the clocks agrees: see which is right, set the others, and have NTP keep them right"
-        ]
+        return table.lines + siteProblems.flatMap(\.lines)
     }
 
     /// The table of `starling cluster members`: also their ids, versions and peer addresses.
@@ -88,6 +61,13 @@ extension MemberStatus {
     fileprivate var shownRole: String { isReachable ? role.rawValue : "unreachable" }
     fileprivate var shownRoundTrip: String {
         roundTripMilliseconds.map { "\(Figures.decimal($0, 2)) ms" } ?? "-"
+    }
+}
+
+extension SiteProblem {
+    fileprivate var lines: [String] {
+        ["problem: \(title)", "    \(consequence)", "    \(remedy)"]
+            + (command ?? "").split(separator: "\n").map { "        \($0)" }
     }
 }
 

@@ -13,30 +13,32 @@ struct ClusterAdapter: ClusterView {
 
     /// Nil unless the server was started with a list of servers.
     private let list: ListWatch?
+    private let probe: ServerProbe
     private let recentVerdict = RecentVerdict()
     private let inquiry: StopInquiry
 
-    init(server: Server, list: ListWatch?, isEncrypted: Bool) {
+    init(server: Server, list: ListWatch?, probe: ServerProbe, isEncrypted: Bool) {
         inquiry = StopInquiry(isEncrypted: isEncrypted) { server.status.cluster }
         self.server = server
         self.list = list
+        self.probe = probe
     }
 
-    func snapshot() async -> ClusterStatus {
-        var status = server.status.cluster
-        status.pictureStoreProblem = (server.blobs as? ObjectStorage)?.condition.shown
-        return status
-    }
+    func snapshot() async -> ClusterStatus { server.status.cluster }
 
     func clusterID() async -> String { server.clusterID.description }
     func hasLeader() async -> Bool { server.hasLeader }
 
     func metrics() async -> [MetricFamily] {
         let objectStore = (server.blobs as? ObjectStorage).map { ServerMetrics.objectStore($0.condition) }
-        return ServerMetrics.families(server.status) + (objectStore ?? [])
+        let dropped = MetricFamily.counter(
+            "starling_dropped_log_lines_total", "Lines of the log that were dropped, because nobody read it in time.",
+            Double(LogWriter.standardOutput.droppedLines))
+        return ServerMetrics.families(server.status) + (objectStore ?? []) + [dropped]
     }
 
     func liveness() async -> HealthCheck {
+        if let reason = probe.reasonToRestart { return HealthCheck(.responds, problem: reason) }
         guard let nanoseconds = await server.probe() else {
             return HealthCheck(
                 name: "replica-thread", isOK: false, detail: "the replica thread did not answer within 2 seconds")
@@ -109,16 +111,8 @@ struct ClusterAdapter: ClusterView {
         // Without the vote, a rolling update would stop the next server too early.
         let votes = status.cluster.voters.contains { $0.id == status.node }
         return checks + [
-            HealthCheck("is-voter", problem: votes ? nil : "this server is still joining"),
-            HealthCheck("one-site", problem: list.problem),
+            HealthCheck(.isVoter, problem: votes ? nil : "this server is still joining"),
+            HealthCheck(.oneSite, problem: list.problem),
         ]
-    }
-}
-
-extension ObjectStorage.Condition {
-    /// The problem that matters most; nil if all is well.
-    fileprivate var shown: PictureStoreProblem? {
-        if let problem { return .outOfOrder(problem) }
-        return otherMarks.isEmpty ? nil : .shared(marks: otherMarks)
     }
 }

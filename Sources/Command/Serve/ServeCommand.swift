@@ -59,7 +59,13 @@ struct ServeCommand: AsyncParsableCommand {
             visibility: .hidden))
     var passwordRounds: Int?
 
+    @Option(
+        help: ArgumentHelp(
+            "Tell of problems, and call heartbeat-url, this many times sooner: for tests.", visibility: .hidden))
+    var timeLapse = 1
+
     func validate() throws {
+        try checkRange("--time-lapse", timeLapse, in: 1...300)
         try checkRange("--feature-level", featureLevel, in: FeatureLevels.released...FeatureLevels.highest)
         try checkRange("--password-rounds", passwordRounds, in: 1...24)
     }
@@ -71,6 +77,7 @@ struct ServeCommand: AsyncParsableCommand {
         for number in [SIGINT, SIGTERM] { signal(number) { _ in _exit(0) } }
         ServerMemory.tuneAllocator()
         ServerMemory.spareAddresses()
+        defer { LogWriter.standardOutput.flush() }
         let settings = try Settings(
             flags: flags.mapValues { $0.isEmpty ? nil : $0.joined(separator: ",") }, config: config)
         let listed = try await ListedStart.begin(settings)
@@ -80,6 +87,7 @@ struct ServeCommand: AsyncParsableCommand {
         for name in settings.unknownVariables { plan.log.warn("the environment variable \(name) is not a setting") }
         plan.limitConnections()
         plan.gateway.isDemo = demo
+        plan.watch.lapse = timeLapse
         plan.gateway.microblog.log = { [log = plan.log] in log.warn($0) }
         if let passwordRounds { plan.gateway.microblog.passwordRounds = passwordRounds }
         if let featureLevel { plan.configuration.settings.raft.supportedFeatureLevel = featureLevel }

@@ -38,6 +38,18 @@ extension ServePlan {
         return proxy
     }
 
+    static func heartbeatAddress(_ settings: Settings) throws(CLIError) -> OutgoingURL? {
+        guard let text = settings[.heartbeatURL] else { return nil }
+        guard let url = OutgoingURL(text) else {
+            // The address is a secret, so the message does not repeat it.
+            throw CLIError(
+                .wrongUsage,
+                "\(settings.origin(of: .heartbeatURL)): write a whole address without a password, such as https://checks.example/ping/ID"
+            )
+        }
+        return url
+    }
+
     /// - Returns: a function that makes the server's blob store, or nil if pictures are stored on the servers' disks.
     static func objectStorage(
         _ settings: Settings, _ data: String, of cluster: ClusterID

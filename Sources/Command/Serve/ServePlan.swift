@@ -23,6 +23,7 @@ struct ServePlan {
     var gateway = GatewayConfiguration()
     var backups: BackupSetting
     var log: ServerLog
+    var watch = ProblemWatch.Settings()
     /// How to join the cluster, if it still has to add this server.
     var joining: (how: JoinRequest, status: ClusterStatus)?
     /// True if the server was told to join but no server answered. It can then start only if it is already a member.
@@ -72,6 +73,7 @@ struct ServePlan {
         if let certificate = gateway.certificate { try Self.check(certificate, settings) }
         try Self.orderCertificate(for: &gateway, settings, data, plan.keys)
         httpRedirect = try Self.redirect(settings)
+        watch.heartbeat = try Self.heartbeatAddress(settings)
         if let problem = Self.sharedPorts(ports).first { throw problem }
         configuration.blobs = try Self.objectStorage(settings, data, of: plan.cluster)
         configuration.hasSecurePages = gateway.certificate != nil

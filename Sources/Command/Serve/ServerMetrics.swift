@@ -10,7 +10,18 @@ import Replica
 enum ServerMetrics {
     static func families(_ status: ServerStatus) -> [MetricFamily] {
         consensus(status) + overload(status) + members(status) + certificate(status) + log(status) + peers(status)
-            + state(status) + clients(status) + blobs(status)
+            + state(status) + clients(status) + blobs(status) + [problems(status.cluster)]
+    }
+
+    private static func problems(_ status: ClusterStatus) -> MetricFamily {
+        let problems = status.siteProblems
+        return MetricFamily(
+            name: "starling_problems", help: "Problems of the site and its servers, by kind, as this server sees them.",
+            kind: .gauge,
+            series: SiteProblem.Kind.allCases.map { kind in
+                .init(
+                    labels: [.init("kind", kind.rawValue)], value: .number(Double(problems.count { $0.kind == kind })))
+            })
     }
 
     private static func consensus(_ status: ServerStatus) -> [MetricFamily] {

@@ -47,6 +47,7 @@ struct ServerProcess {
 
     private static func fail(_ plan: ServePlan, because reason: String) -> Never {
         plan.log.logger.critical("server \(plan.configuration.plan.name) cannot go on: \(reason)")
+        LogWriter.standardOutput.flush()
         // A clean stop could hang after a failure. Everything that matters is on the disk.
         _exit(ExitCode.failed.rawValue)
     }
@@ -186,6 +187,7 @@ struct ServerProcess {
     /// Replaces this process by a new one. systemd does that itself, once this process has ended.
     private func startAgain() throws(CLIError) {
         guard ServiceManager(ProcessInfo.processInfo.environment) == nil else { return }
+        LogWriter.standardOutput.flush()
         execv("/proc/self/exe", CommandLine.unsafeArgv)
         throw CLIError(
             .failed, "the server cannot start again by itself: \(String(cString: strerror(errno))). Start it")
@@ -239,11 +241,11 @@ struct ServerProcess {
         case removed(String)
     }
 
-    /// Sends signs of life to the service manager. Each one needs an answer from the replica thread.
-    private func tell(_ manager: ServiceManager?, of server: Server) async {
+    /// Sends signs of life to the service manager. Each one needs an answer from the replica thread, and they end if a probe is stuck for long.
+    private func tell(_ manager: ServiceManager?, of server: Server, _ probe: ServerProbe) async {
         guard let manager else { return }
         manager.tell("READY=1", "STATUS=server \(server.name) runs")
-        await manager.keepTelling(byThread: { server.answers() })
+        await manager.keepTelling(byThread: { server.answers() && probe.reasonToRestart == nil })
     }
 
     private func serveUntilAsked(
@@ -278,17 +280,20 @@ struct ServerProcess {
         }
         let manager = ServiceManager(ProcessInfo.processInfo.environment) ?? parent
         let list = plan.listed.map { ListWatch($0.names, server, log: log) }
+        let probe = ServerProbe(server)
+        defer { probe.stop() }
         do {
             try open(&configuration, manager)
             gateway = try GatewayServer(
                 store: server.store,
-                cluster: ClusterAdapter(server: server, list: list, isEncrypted: plan.configuration.isEncrypted),
+                cluster: ClusterAdapter(
+                    server: server, list: list, probe: probe, isEncrypted: plan.configuration.isEncrypted),
                 configuration: configuration, logger: log.logger)
+            try probe.start(gateway, directory: plan.configuration.dataDirectory)
         } catch {
             return .failed(error)
         }
-        server.watchGateways { [gateway] in gateway.view != .loading }
-        server.watchGateways { [gateway] in gateway.view.isSettled }
+        server.watchGateways { [gateway] in gateway.view.isSettled && probe.passes }
         // Old volumes may have a leader of their own, so a listed server first asks the others.
         if list != nil { gateway.withhold(as: .starting) }
         let publicAddress = plan.gateway.publicAddress?.description
@@ -311,7 +316,7 @@ struct ServerProcess {
             group.addTask {
                 for await _ in openings {}
                 guard !Task.isCancelled else { return .asked }
-                async let telling: Void = tell(manager, of: server)
+                async let telling: Void = tell(manager, of: server, probe)
                 if await !gateway.hasAccounts(), let secret = plan.gateway.setupSecret {
                     await gateway.shareSetupSecret(of: server.name)
                     // After `starling serve > file`, everybody could read the secret in the file.
@@ -330,6 +335,10 @@ struct ServerProcess {
             group.addTask { await keepPlace(of: server) }
             group.addTask {
                 await HealthWatch(server: server, gateway: gateway, log: log).run()
+                return .asked
+            }
+            group.addTask {
+                await ProblemWatch(server, gateway.problems, plan.watch, log: log).run()
                 return .asked
             }
             group.addTask {

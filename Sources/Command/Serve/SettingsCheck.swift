@@ -33,6 +33,7 @@ struct SettingsCheck {
         case .trustedProxies: _ = try ServePlan.trustedProxies(settings)
         case .outgoingHost: _ = try ServePlan.outgoingHosts(settings)
         case .outgoingProxy: _ = try ServePlan.outgoingProxy(settings)
+        case .heartbeatURL: _ = try ServePlan.heartbeatAddress(settings)
         case .objectStore, .backupStore: _ = try ServePlan.bucketAddress(settings, setting)
         case .backups: try ServePlan.requireOneBackupLocation(settings)
         case .logFormat: _ = try ServerLog.format(settings)

@@ -20,13 +20,16 @@ struct ServerLog: Sendable {
 
     init(
         server: String, format: Format, level: Logger.Level,
-        write: @escaping @Sendable (String) -> Void = { Terminal.line($0) }
+        write: @escaping @Sendable (String) -> Void = { LogWriter.standardOutput.add($0) }
     ) {
         logger = Logger(level: level) { write(Self.line($0, server: server, format: format)) }
     }
 
     init(_ settings: Settings, server: String) throws(CLIError) {
         self.init(server: server, format: try Self.format(settings), level: try Self.level(settings))
+        LogWriter.standardOutput.onLoss { [logger] in
+            logger.error("lines of this log that were dropped, because nobody read it in time: \($0)")
+        }
     }
 
     static func format(_ settings: Settings) throws(CLIError) -> Format {

@@ -49,6 +49,7 @@ enum Setting: String, CaseIterable {
     case objectStoreKeyFile = "object-store-key-file"
     case backups
     case backupStore = "backup-store"
+    case heartbeatURL = "heartbeat-url"
     case memoryMebibytes = "memory-mebibytes"
     case diskMebibytes = "disk-mebibytes"
     case snapshotEntries = "snapshot-entries"
@@ -283,6 +284,10 @@ enum Setting: String, CaseIterable {
             Record(
                 "A bucket for backups instead of a folder, such as https://s3.example/backups. It has the region and the key of the "
                     + "object store.", "url")
+        case .heartbeatURL:
+            Record(
+                "An address to call every two minutes while the site is well, such as that of a check at Healthchecks. The service there "
+                    + "tells you when the calls stop.", "url", isSecret: true, flag: .value)
         case .memoryMebibytes:
             Record(
                 "How much memory the server may use, in MiB: half of it is for tuples. The smallest server sets the limit for all. "

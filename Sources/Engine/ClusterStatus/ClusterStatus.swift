@@ -41,8 +41,13 @@ package struct ClusterStatus: Sendable, Equatable {
     /// The terms of the last entries in this server's log, the newest first, and at most `shownEntries`. Its page alone shows them.
     package var lastTerms: [Term] = []
     package static let shownEntries = 12
-    /// The problem of the object store for pictures, if any. It appears only on this server's page.
-    package var pictureStoreProblem: PictureStoreProblem?
+    /// The used parts of what users may take of the memory, and of the room for posts, from 0 to 1. Programs are not told.
+    package var memoryShare = 0.0
+    package var postShare = 0.0
+    /// Nil while this server cannot read them. Programs are not told.
+    package var site: SiteFacts?
+    /// The problems that the server has found, if this status was read from its JSON. Use `siteProblems`.
+    package var listedProblems: [SiteProblem]?
     /// The number of picture and video files that tuples refer to, and that no server has.
     package var lostPictures: UInt64 = 0
     /// The voters whose slow disks delay every write, by name.

@@ -21,6 +21,8 @@ package struct MemberStatus: Sendable, Equatable {
     package var commitIndex: LogIndex?
     package var appliedIndex: LogIndex?
     package var lastIndex: LogIndex?
+    /// The last index on the reporting server's own disk. Nil for other members, and before release 0.6.0.
+    package var durableIndex: LogIndex?
     /// The highest index that is known to be durable there. The leader alone knows it.
     package var matchIndex: LogIndex?
     /// The number of entries by which the server is behind the leader.
@@ -32,6 +34,9 @@ package struct MemberStatus: Sendable, Equatable {
     package var missingPictures: UInt64?
     /// Bytes of pictures for which the server's disk still has room. Nil if it has not reported this. The reporting server's page alone shows this.
     package var pictureRoom: UInt64?
+
+    /// Nil if the server has sent none lately, as below feature level 13. Programs are not told.
+    package var report: ServerReport?
 
     package init(_ member: Member) { self.member = member }
 

@@ -45,10 +45,15 @@ package enum SiteCondition: String, Sendable, CaseIterable {
         }
     }
 
+    /// The used part of what users may take of a limit.
+    /// - Parameter limit: bytes; 0 if there is no limit.
+    package static func share(_ used: Int, of limit: UInt64) -> Double {
+        limit == 0 ? 0 : Double(used) / Double(limit - limit / Limits.memoryKept)
+    }
+
     /// Whether the users' part of a limit counts as full. Writes are refused before they would exceed it, so it is never
     /// quite reached. It is full from 95 % on, and then until 90 %, so that the signal does not flap.
-    /// - Parameter limit: bytes; 0 if there is no limit.
     package static func isFull(_ used: Int, of limit: UInt64, wasFull: Bool) -> Bool {
-        limit > 0 && Double(used) >= Double(limit - limit / Limits.memoryKept) * (wasFull ? 0.9 : 0.95)
+        share(used, of: limit) >= (wasFull ? 0.9 : 0.95)
     }
 }

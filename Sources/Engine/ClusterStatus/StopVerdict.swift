@@ -48,7 +48,8 @@ package struct StopVerdict: Sendable, Equatable {
     private static func fault(of report: ClusterStatus, since status: ClusterStatus) -> String? {
         if report.leader == nil { return "knows no leader" }
         if let problem = report.problems.first { return "is not healthy (\(problem))" }
-        if report.isBehind(status) { return "has not caught up with the log" }
+        if report.own?.appliedIndex ?? .zero < status.highestCommit { return "has not caught up with the log" }
+        if report.isBehind(status) { return "has not stored the whole log" }
         if let missing = report.own?.missingPictures, missing > 0 { return "still lacks picture files: \(missing)" }
         return nil
     }
@@ -64,10 +65,14 @@ package struct StopVerdict: Sendable, Equatable {
 }
 
 extension ClusterStatus {
-    /// Whether this server has yet to apply an entry that an earlier status shows as committed.
+    /// Whether this server has yet to apply or to store an entry that an earlier status shows as committed. A follower applies entries that its
+    /// own disk lacks.
     package func isBehind(_ earlier: ClusterStatus) -> Bool {
-        (own?.appliedIndex ?? .zero) < (earlier.members.compactMap(\.commitIndex).max() ?? .zero)
+        min(own?.appliedIndex ?? .zero, own?.durableIndex ?? LogIndex(.max))
+            < earlier.highestCommit
     }
+
+    fileprivate var highestCommit: LogIndex { members.compactMap(\.commitIndex).max() ?? .zero }
 
     fileprivate func hears(_ other: ClusterStatus) -> Bool {
         members.contains { $0.name == other.server && $0.isReachable }

@@ -64,6 +64,7 @@ package enum Records {
         BackupProblem.layout.shape,
         BackupPlan.layout.shape,
         ExpiringCertificate.layout.shape,
+        ToldProblem.layout.shape,
         OrderAttempts.layout.shape,
         SharedCertificate.layout.shape,
         PostponedPush.layout.shape,

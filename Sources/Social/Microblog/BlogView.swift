@@ -37,6 +37,11 @@ package struct BlogView: BlogService {
     /// Why commands must not touch the site; nil if they may.
     package var upgradeRefusal: BlogError? { database.upgrade.isOpen ? nil : ViewState.upgrading.refusal }
 
+    /// Waits for the index's lock, as each page does. An index that is being built may hold it for long, and no page asks then.
+    package func passThroughIndex() {
+        if index.isServing { index.read { _ in } }
+    }
+
     /// Sets a reason not to serve that the index cannot know; nil removes it.
     package func withhold(as state: ViewState?) { index.withhold(as: state) }
 

@@ -40,6 +40,7 @@ package final class Microblog: Sendable {
     package let site: SiteService
     package let backups: BackupService
     package let logCopy: LogCopyService
+    package let problems: ProblemService
     package let restoring: RestoreService
     package let restoreChoice: RestoreChoice
     let trustedTime: TrustedTime
@@ -191,6 +192,9 @@ package final class Microblog: Sendable {
         backups = BackupService(
             database: database, site: site, store: settings.backups, restored: settings.restored?.time)
         logCopy = LogCopyService(database: database, backups: backups)
+        problems = ProblemService(
+            database: database, site: site, backups: backups, mail: mail, directory: settings.directory,
+            key: settings.serverKeys?.secretKey)
         restoring = RestoreService(
             database: database, sessions: sessions, posts: posts, accounts: accounts, backups: backups,
             data: settings.directory, restored: settings.restored)

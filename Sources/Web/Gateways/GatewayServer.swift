@@ -88,6 +88,7 @@ package struct GatewayServer: Sendable {
     private let previews: PreviewFetcher
     private let federation: FederationHTTP
     private let certificate: WebCertificate?
+    private let readThreads = ReadThreads()
     private let logger: Logger
 
     package init(
@@ -197,7 +198,7 @@ package struct GatewayServer: Sendable {
             admission: RequestAdmission(
                 microblog: microblog, sessions: sessions, limits: limits, accounts: accounts
             ).admit, limits: limits,
-            readThreads: ReadThreads(), memory: RequestMemory(limit: configuration.memory.requestBytes),
+            readThreads: readThreads, memory: RequestMemory(limit: configuration.memory.requestBytes),
             entrance: Entrance(microblog: microblog, names: names, routes: routes).check,
             errorPage: { await parts.errorPages.errorPage($0, $1) })
         let connections = OpenConnections(
@@ -258,6 +259,16 @@ package struct GatewayServer: Sendable {
 
     /// The checks of `/readyz` and `/writez` that fail.
     package func failedChecks() async -> [HealthCheck] { await operations.failedChecks() }
+
+    /// Calls `done` once a reader's thread has read the index, as for a page.
+    package func passThroughReaders(_ done: @escaping @Sendable () -> Void) {
+        Task {
+            await readThreads.runAdmitted(for: "probe") { microblog.view.passThroughIndex() }
+            done()
+        }
+    }
+
+    package var problems: ProblemService { microblog.problems }
 
     /// Makes this server's setup secret valid at every server, because a proxy may lead people to any of them.
     /// - Parameter server: this server's name.
@@ -367,7 +378,7 @@ package struct GatewayServer: Sendable {
         let began = ContinuousClock.now
         while began.duration(to: .now) < configuration.readyWithin * (view == .loading ? 3 : 1), !Task.isCancelled {
             // Only searches need to wait for the search file.
-            let checks = await operations.checks(for: .writes).filter { $0.name != OperationsRoutes.searchCheck }
+            let checks = await operations.checks(for: .writes).filter { $0.name != CheckName.searchBuilt.rawValue }
             if checks.allSatisfy(\.isOK) { return }
             // This pause is short, because connections wait at the open port meanwhile.
             try? await Task.sleep(for: .milliseconds(20))

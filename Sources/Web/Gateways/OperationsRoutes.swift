@@ -105,7 +105,7 @@ struct OperationsRoutes: Sendable {
         get async {
             var isStopping = openRequests.isStopping
             if !isStopping, openRequests.isStopAnnounced { isStopping = await hasOtherServers() }
-            return HealthCheck("not-stopping", problem: isStopping ? "this server is stopping" : nil)
+            return HealthCheck(.notStopping, problem: isStopping ? "this server is stopping" : nil)
         }
     }
 
@@ -123,7 +123,7 @@ struct OperationsRoutes: Sendable {
         var notes = await allChecks().filter { !$0.isOK && $0.only ?? question != question }.map {
             "[!]\($0.name): \($0.detail)"
         }
-        if await cluster.snapshot().pictureStoreProblem != nil {
+        if await cluster.snapshot().own?.report?.pictureStoreProblem != nil {
             notes.append("[!]object-store: the log and the page /cluster say what is wrong")
         }
         return await notes + cluster.snapshot().conditions.map { "[!]\($0.rawValue): \($0.text)" }
@@ -147,10 +147,8 @@ struct OperationsRoutes: Sendable {
             case .superseded(let server): "server \(server) has a newer history of this site"
             case .stopped: "this server is stopping"
             }
-        return await cluster.readiness() + [HealthCheck("index-built", problem: problem)] + searchChecks()
+        return await cluster.readiness() + [HealthCheck(.indexBuilt, problem: problem)] + searchChecks()
     }
-
-    static let searchCheck = "search-built"
 
     /// Only an upgrade counts. After a restore, all servers build the file at once, and must serve meanwhile.
     private func searchChecks() async -> [HealthCheck] {
@@ -159,7 +157,7 @@ struct OperationsRoutes: Sendable {
         else {
             return []
         }
-        return [HealthCheck(Self.searchCheck, problem: "this server is building its search file after an upgrade")]
+        return [HealthCheck(.searchBuilt, problem: "this server is building its search file after an upgrade")]
     }
 
     private static func isVerbose(_ context: RequestContext) throws(APIError) -> Bool {

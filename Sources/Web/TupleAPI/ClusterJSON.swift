@@ -1,4 +1,5 @@
 import ClusterStatus
+import Localization
 import Raft
 import TupleJSON
 import TupleSpace
@@ -28,6 +29,7 @@ enum ClusterJSON {
             "feature_level": number(status.featureLevel.map { UInt64($0) }),
             "conditions": .array(status.conditions.map { .string($0.rawValue) }),
             "problems": .array(status.problems.map { .string($0) }),
+            "site_problems": .array(status.siteProblems.map(json)),
             "events": .array(
                 status.events.map {
                     ["time": .text(Timestamp.iso8601(milliseconds: $0.millisecondsSince1970)), "text": .text($0.text)]
@@ -54,7 +56,16 @@ enum ClusterJSON {
             "match_index": number(member.matchIndex?.rawValue), "trails_by": number(member.trailsBy),
             "round_trip_ms": member.roundTripMilliseconds.map(number) ?? .null,
             "clock_ahead_ms": member.clock.map { .int($0.aheadMilliseconds) } ?? .null,
-            "missing_pictures": number(member.missingPictures),
+            "missing_pictures": number(member.missingPictures), "durable_index": number(member.durableIndex?.rawValue),
+        ]
+    }
+
+    /// Everybody can read this, so it has no `detail`.
+    private static func json(_ problem: SiteProblem) -> JSON {
+        [
+            "kind": .string(problem.kind.rawValue), "servers": .array(problem.servers.map { .string($0) }),
+            "title": .string("\(problem.title)"), "consequence": .string("\(problem.consequence)"),
+            "remedy": .string("\(problem.remedy)"), "command": .text(problem.command),
         ]
     }
 
@@ -101,12 +112,24 @@ extension ClusterJSON {
         status.featureLevel = json["feature_level"]?.count.map { UInt32(clamping: $0) }
         status.conditions = (json["conditions"]?.elements ?? []).compactMap { $0.word.flatMap(SiteCondition.init) }
         status.problems = (json["problems"]?.elements ?? []).compactMap(\.word)
+        status.listedProblems = json["site_problems"]?.elements?.map(problem)
         status.events = (json["events"]?.elements ?? []).compactMap { event in
             guard let time = event["time"]?.word.flatMap(Timestamp.milliseconds), let text = event["text"]?.word
             else { return nil }
             return .init(millisecondsSince1970: time, text: text)
         }
         return status
+    }
+
+    /// A kind of a later release must still count as a problem.
+    private static func problem(_ json: JSON) -> SiteProblem {
+        func phrase(_ name: String) -> Phrase { Phrase(verbatim: json[name]?.word ?? "") }
+        var problem = SiteProblem(
+            json["kind"]?.word.flatMap(SiteProblem.Kind.init) ?? .serverSick,
+            of: (json["servers"]?.elements ?? []).compactMap(\.word), phrase("title"),
+            consequence: phrase("consequence"), remedy: phrase("remedy"))
+        problem.command = json["command"]?.word
+        return problem
     }
 
     private static func member(_ json: JSON) throws(InvalidJSONValue) -> MemberStatus {
@@ -130,6 +153,7 @@ extension ClusterJSON {
         member.commitIndex = json["commit_index"]?.count.map { LogIndex($0) }
         member.appliedIndex = json["applied_index"]?.count.map { LogIndex($0) }
         member.lastIndex = json["last_index"]?.count.map { LogIndex($0) }
+        member.durableIndex = json["durable_index"]?.count.map { LogIndex($0) }
         member.matchIndex = json["match_index"]?.count.map { LogIndex($0) }
         member.trailsBy = json["trails_by"]?.count
         member.roundTripMilliseconds = json["round_trip_ms"]?.number

@@ -31,6 +31,7 @@ extension PagePart {
     package var auditLog: AuditLog { parts.microblog.auditLog }
     package var autoDeletion: AutoDeletionService { parts.microblog.autoDeletion }
     package var backups: BackupService { parts.microblog.backups }
+    package var problems: ProblemService { parts.microblog.problems }
     package var blocklists: BlocklistService { parts.microblog.blocklists }
     package var blogView: BlogView { parts.microblog.view }
     package var clock: BlogClock { parts.microblog.clock }

@@ -23,9 +23,9 @@ struct ClusterDiagnosisTests {
         return ClusterDiagnosis(reports[2], reports: reports.dropLast())
     }
 
-    @Test("Full disks are named, and are a failure once they leave no majority") func fullDisks() {
+    @Test("Full disks are a failure once they leave no majority") func fullDisks() {
         let one = diagnosis("disk-has-room", failsAt: ["b"], leader: "a")
-        #expect(one.lines == ["the disk of b is full, and takes no writes until there is room"] && one.failure == nil)
+        #expect(one.failure == nil)
         for leader in ["a", nil] {
             #expect(
                 diagnosis("disk-has-room", failsAt: ["a", "b"], leader: leader).failure
@@ -38,7 +38,7 @@ struct ClusterDiagnosisTests {
             try #require(diagnosis("may-vote", failsAt: names, leader: nil).failure)
         }
         let repaired = diagnosis("may-vote", failsAt: ["b"], leader: "a")
-        #expect(repaired.lines.count == 1 && repaired.failure == nil)
+        #expect(repaired.failure == nil)
         #expect(try failure([]) == "server c knows of no leader: is a majority of the 3 servers running?")
         #expect(try failure(["a"]).hasSuffix("start the other servers, because the log of a is damaged"))
         #expect(try failure(["a", "b"]).contains("the logs of a and b are damaged"))

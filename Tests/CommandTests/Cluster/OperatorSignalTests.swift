@@ -67,7 +67,9 @@ struct OperatorSignalTests {
             Ports.ask("/v1/cluster", port: port).contains("[\"\(name)\"]")
         }
         try await cluster.waitUntil("a", says: text)
-        #expect(try await cluster.run(["cluster", "status"]).output.contains(text))
+        let status = try await cluster.run(["cluster", "status"])
+        #expect(status.code == 0 && status.output.contains("problem: T" + text.dropFirst()))
+        #expect(try await cluster.run(["cluster", "status", "--check"]).code == 1)
         #expect(Ports.ask("/metrics", port: port).contains("\n\(metric) 1\n"))
         #expect(Ports.ask("/health", port: port).contains(name))
         let ready = Ports.ask("/readyz?verbose", port: port)

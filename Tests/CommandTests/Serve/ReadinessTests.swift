@@ -57,8 +57,9 @@ import TupleSpace
         var cluster = status().cluster
         (cluster.members[2].missingPictures, cluster.lostPictures) = (32, 1)
         #expect(
-            cluster.lines.suffix(2).map { $0.prefix { $0 != ":" } } == [
-                "32 picture files have too few copies (c lacks 32)", "1 picture file has no copy on any server",
+            cluster.lines.suffix(6).filter { $0.contains(":") } == [
+                "problem: Files are lost", "    Picture and video files that no server has: 1.",
+                "problem: Files are being copied", "    Picture and video files with too few copies: 32.",
             ])
     }
 
@@ -73,8 +74,29 @@ import TupleSpace
         status = self.status()
         status.isDiskFull = true
         status.mayVote = false
-        status.applied = LogIndex(999)
+        status.timeBehindLeader = .seconds(10)
         #expect(failed(status).map { $0.prefix { $0 != ":" } } == ["disk-has-room", "may-vote", "caught-up"])
+    }
+
+    @Test("Lag counts by its time, however many entries it has, and only while there is a leader") func lag() {
+        var status = status()
+        (status.applied, status.timeBehindLeader) = (LogIndex(1), .seconds(9))
+        #expect(failed(status, for: .ready).isEmpty)
+        (status.applied, status.timeBehindLeader) = (LogIndex(1_999), .seconds(12))
+        #expect(failed(status, for: .ready) == ["caught-up: 12 seconds behind the leader"])
+        status.leader = nil
+        #expect(failed(status, for: .ready).isEmpty)
+    }
+
+    @Test("A failed probe reaches the status and the report, even if nothing runs the checks any more") func probes() {
+        let board = StatusBoard(status(), meters: Meters(), clock: ClusterClock())
+        board.note(problems: [])
+        board.note { $0.failedProbes = [.responds: "it hangs"] }
+        #expect(board.current.cluster.problems == ["responds: it hangs"])
+        #expect(board.current.cluster.own?.report?.fails(.responds) == true)
+        for question in HealthCheck.Question.allCases {
+            #expect(failed(board.current, for: question) == ["responds: it hangs"])
+        }
     }
 
     @Test("A damaged server promises a repair only if it has a leader") func repair() {

@@ -37,7 +37,7 @@ import Testing
         #expect(shown.map(\.message) == ["3", "2", "1"] && shown.allSatisfy(isNow), "\(shown)")
 
         let status = try await cluster.run(["cluster", "status"]) { $0.output.contains("clock of c") }
-        #expect(status.output.contains("the clock of c is wrong"), "\(status.output)")
+        #expect(status.output.contains("problem: The clock of c is wrong"), "\(status.output)")
         let metrics = Ports.ask("/metrics", port: try cluster.httpPort("a"))
         let line = metrics.split(separator: "\n").first { $0.hasPrefix(#"starling_clock_ahead_seconds{server="c"}"#) }
         #expect(line.flatMap { Double($0.split(separator: " ")[1]) }.map { abs($0) > 3_500 } == true, "\(line ?? "")")

@@ -34,6 +34,7 @@ struct StopVerdictTests {
         case cutOff = "b knows no leader"
         case repairing = "b is not healthy (may-vote: it is being repaired)"
         case lagging = "b has not caught up with the log"
+        case lacksOnDisk = "b has not stored the whole log"
         case lacksPictures = "b still lacks picture files: 2"
 
         func atB(of reports: [ClusterStatus]) -> [ClusterStatus] {
@@ -43,6 +44,7 @@ struct StopVerdictTests {
             case .cutOff: reports[1].leader = nil
             case .repairing: reports[1].problems = ["may-vote: it is being repaired"]
             case .lagging: reports[1].members[1].appliedIndex = LogIndex(49)
+            case .lacksOnDisk: reports[1].members[1].durableIndex = LogIndex(49)
             case .lacksPictures: reports[1].members[1].missingPictures = 2
             }
             return reports

@@ -22,9 +22,12 @@ struct AppTypesTests {
         alerts.keys.sorted())
     func types(_ kind: NotificationKind, app: String) throws {
         let alerts = try #require(Self.alerts[app])
-        let isListed = AppTypes.listed(types: [], excluding: [], takesFallbacks: false).contains(kind)
-        #expect(isListed == Self.mastodon.contains(kind.apiName))
-        #expect(AppTypes.listed(types: [kind.apiName], excluding: [], takesFallbacks: false).contains(kind))
+        let (usual, asking) = (AppTypes.Selection(), AppTypes.Selection(types: [kind.apiName]))
+        #expect(usual.kinds.contains(kind) && Self.mastodon.contains(usual.type(of: kind)))
+        #expect(asking.kinds.contains(kind) && asking.type(of: kind) == kind.apiName)
+        let mentions = AppTypes.Selection(types: ["mention"], takesFallbacks: true)
+        #expect(mentions.kinds.contains(kind) == (usual.type(of: kind) == "mention"))
+        #expect(!AppTypes.Selection(excluding: [kind.apiName]).kinds.contains(kind))
         let pushed = AppTypes.pushed(kind, alerts: alerts)
         #expect(pushed.map { alerts.contains($0) && Self.mastodon.contains($0) } ?? true)
         if !Hearing(of: kind).channels.isDisjoint(with: [.mail, .dailyMail]) || kind == .accountNotice {

@@ -2,6 +2,7 @@ import AccountArchives
 import Blobs
 import BlogIndexing
 @testable import BlogOperations
+import ClusterStatus
 @testable import IndexFixtures
 @testable import Microblog
 @testable import MicroblogFixtures
@@ -114,10 +115,10 @@ struct BackupTests {
             store.fails.withLock { $0 = true }
             for day: UInt64 in 1...4 {
                 await blog.backups.look(now + .days(day))
-                await blog.backups.warnIfOld(now + .days(day))
             }
-            let old = store.warnings.filter { $0.contains("days old: see /admin/backups") }
-            #expect((2...3).contains(old.count), "\(old)")
+            let made = try #require(last?.time)
+            #expect(try await blog.backups.missingBackup(at: made + .days(1)) == nil)
+            #expect(try await blog.backups.missingBackup(at: made + .days(2)) == .old(days: 2))
         }
     }
 
@@ -129,8 +130,9 @@ struct BackupTests {
         } _: { test in
             let (blog, now) = (test.microblog, test.microblog.clock.now)
             await blog.backups.look(now)
-            await blog.backups.warnIfOld(now)
-            #expect(store.made == 0 && store.warnings.isEmpty)
+            #expect(store.made == 0)
+            #expect(try await blog.backups.missingBackup(at: now + .days(7)) == nil)
+            #expect(try await blog.backups.missingBackup(at: now + .days(9)) == .neverMade)
             let (alice, bob) = (try await test.signIn("alice"), try await test.signIn("bob"))
             await expectProblem(.notAllowed) { try await blog.backups.set(BackupPlan(isNightly: true), by: bob) }
             await expectProblem(.invalid) {
@@ -219,8 +221,7 @@ struct BackupTests {
             let looking = Task { await blog.backups.look(now + Self.day) }
             defer { looking.cancel() }
             try await eventually("a backup has begun") { blog.backups.isWorking }
-            await blog.backups.warnIfOld(now + .days(3) + 60_000)
-            #expect(store.warnings == ["the last good backup is 3 days old: see /admin/backups"])
+            #expect(try await blog.backups.missingBackup(at: now + .days(3) + 60_000) == .old(days: 3))
         }
     }
 

@@ -39,6 +39,7 @@ struct FakeCluster: ClusterView {
     var publicKey: [UInt8] = []
     /// How many of a, b and c are members.
     var count = 3
+    var change: @Sendable (inout ClusterStatus) -> Void = { _ in }
     let actions = FakeActions()
 
     func snapshot() async -> ClusterStatus {
@@ -59,7 +60,12 @@ struct FakeCluster: ClusterView {
         (status.events, status.time, status.isTimeCertain) = (events, 1_700_000_000_000, isTimeCertain)
         (status.tuples, status.joining, status.recentSeconds) = (7, joining, recentSeconds)
         (status.hasSecurePages, status.publicAddress) = (hasSecurePages, publicAddress)
-        status.pictureStoreProblem = pictureStoreProblem
+        var report = ServerReport()
+        report.heard = status.members.filter(\.isReachable).map(\.id)
+        report.failedChecks = leader == nil ? [CheckName.hasLeader.failure("no leader is known")] : []
+        report.pictureStoreProblem = pictureStoreProblem
+        for i in status.members.indices where reachable[i] { status.members[i].report = report }
+        change(&status)
         return status
     }
 

@@ -241,14 +241,18 @@ struct CertificateRenewalTests {
         var warning = ExpiringCertificate(server: "b", time: WallTime(milliseconds: 1_700_000_000_000))
         warning.file = "/etc/starling/x.pem"
         try await site.warn(warning, of: "b")
-        warning = ExpiringCertificate(server: "c", time: WallTime(milliseconds: 1_700_000_000_000))
-        warning.problem = "<nobody> answers"
-        try await site.warn(warning, of: "c")
         try await withServer(store: store) { client in
             let page = try await client.get("/cluster").body
-            #expect(page.contains("The certificate of b is valid until Nov 14, 2023"), "\(page)")
-            #expect(page.contains("<code>/etc/starling/x.pem</code>"))
-            #expect(page.contains("The last attempt failed: &lt;nobody&gt; answers"))
+            #expect(
+                page.contains("The certificate of b has expired") && page.contains("/etc/starling/x.pem"), "\(page)")
+            warning = ExpiringCertificate(server: "b", time: WallTime(milliseconds: 1_700_100_000_000))
+            warning.problem = "<nobody> answers"
+            let alice = TestBrowser(client, "alice")
+            try await alice.setUp()
+            try await site.warn(warning, of: "b")
+            let servers = try await alice.get("/cluster").body
+            #expect(servers.contains("After 2023-11-16, browsers") && servers.contains("&lt;nobody&gt; answers"))
+            #expect(try await alice.get("/admin").body.contains("The certificate of b expires soon"))
         }
     }
 }

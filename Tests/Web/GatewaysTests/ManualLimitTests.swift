@@ -191,6 +191,7 @@ struct ManualLimitTests {
         "mails with news in a day, from all members to one": MailedNews.remembered,
         "characters of a post in a mail": BlogLimits.mailQuoteLength,
         "listed mails that were given up": BlogLimits.failedMails,
+        "admins who are told of a problem, the oldest accounts first": BlogLimits.toldAdmins,
         "accounts that get a password link when their shared address is entered": BlogLimits.accountsPerReset,
         "activities from one remote instance": GatewayLimits.activities,
         "the same from an instance without follows in either direction": GatewayLimits.strangeActivities,

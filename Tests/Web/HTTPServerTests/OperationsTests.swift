@@ -1,3 +1,4 @@
+import ClusterStatus
 import Synchronization
 import Testing
 
@@ -44,7 +45,7 @@ struct OperationsTests {
     func questions() async throws {
         for (question, failing) in [(HealthCheck.Question.writes, ["/writez", "/health"]), (.ready, ["/readyz"])] {
             var cluster = FakeCluster()
-            cluster.checks = [.init("one-check", only: question, problem: "a reason")]
+            cluster.checks = [.init(.hasFiles, only: question, problem: "a reason")]
             try await withServer(cluster: cluster) { client in
                 try await eventually("the index is built") {
                     try await client.get("/readyz?verbose").body.contains("[+]index-built ok")
@@ -53,7 +54,7 @@ struct OperationsTests {
                     #expect(try await client.get(path).status == (failing.contains(path) ? 503 : 200), "\(path)")
                 }
                 let other = try await client.get(question == .ready ? "/writez?verbose" : "/readyz?verbose")
-                #expect(other.body.contains("[!]one-check: a reason"))
+                #expect(other.body.contains("[!]has-files: a reason"))
             }
         }
     }

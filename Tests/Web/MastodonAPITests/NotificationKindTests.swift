@@ -212,8 +212,28 @@ struct NotificationKindTests {
             #expect(shown.contains(#""fallback":{"title":""#) == kind.has(.needsFallback))
             #expect(try await alice.get("/notifications").body.contains(pageText) == (kind != .groupPost))
             let usual = try await site.alice.list("v1/notifications", "type")
-            #expect(usual.contains(kind.apiName) != kind.has(.isOurOwn))
+            #expect(usual.contains(kind.has(.isOurOwn) ? "mention" : kind.apiName))
+            if kind.has(.isOurOwn) {
+                try await expectMessage(with: pageText, site.alice, notFor: kind == .announcement ? nil : site.bob)
+            }
             #expect(!["", kind.apiName].contains(NotificationKind.commandText(of: kind.apiName)))
         }
+    }
+
+    /// Apps that know only Mastodon's types get a private message, which they can open.
+    private func expectMessage(with text: String, _ app: Application, notFor other: Application?) async throws {
+        func get(_ path: String) async throws -> JSON {
+            try JSONParser.parse(Array(try await app.ask("GET", "/api/" + path).body.utf8))
+        }
+        guard case .array(let list) = try await get("v1/notifications"), let status = list.first?["status"],
+            case .string(let id)? = status["id"], case .string(let content)? = status["content"]
+        else { throw BlogError.noPost }
+        #expect(content.contains(text) && status["visibility"] == "direct")
+        let grouped = try await get("v2/notifications")
+        #expect(grouped["statuses"]?.text.contains(status.text) == true)
+        #expect(grouped["notification_groups"]?.text.contains(#""status_id":"\#(id)""#) == true)
+        #expect(try await get("v1/statuses/\(id)") == status)
+        #expect(try await get("v1/statuses/\(id)/context") == ["ancestors": [], "descendants": []])
+        if let other { #expect(try await other.ask("GET", "/api/v1/statuses/\(id)").status == 404) }
     }
 }

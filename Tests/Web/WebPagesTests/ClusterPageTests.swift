@@ -21,7 +21,7 @@ struct ClusterPageTests {
             let page = try await client.get("/cluster").body
             #expect(
                 page.contains(
-                    "Everything works, but c cannot be reached. If another one fails, nothing can be posted until one is back."
+                    "The other servers do its work. If another one fails, nothing can be posted until one is back."
                 ))
             #expect(page.contains("aria-label=\"Seen from a: b answers in 0.25 ms; c does not answer\""), "\(page)")
             #expect(page.contains("12,345 changes behind") && page.contains("&lt;b&gt; became the leader"))
@@ -46,7 +46,6 @@ struct ClusterPageTests {
             let page = try await alice.get("/cluster").body
             #expect(try #require(page.split(separator: restart).first).contains("log-ends"), "advice follows the logs")
             #expect(page.contains(restart) && page.contains("href=\"/cluster/remove/3\""))
-            #expect(page.contains("starling serve --name c --data DIRECTORY --join HOST:7460"))
             #expect(try await !client.get("/cluster").body.contains(restart))
         }
     }
@@ -105,6 +104,35 @@ struct ClusterPageTests {
         }
     }
 
+    @Test("The pages and the JSON have the same problems, and only admins read their details")
+    func problems() async throws {
+        var cluster = FakeCluster(reachable: [true, true, true])
+        cluster.pictureStoreProblem = .outOfOrder("<the key> is wrong")
+        cluster.change = { $0.members[1].report?.heard.removeLast() }
+        try await withServer(cluster: cluster) { client in
+            let alice = TestBrowser(client, "alice")
+            try await alice.setUp()
+            let (admin, servers) = (try await alice.get("/admin").body, try await alice.get("/cluster").body)
+            let json = try await client.get("/v1/cluster").body
+            for title in ["Servers b and c cannot reach each other", "Pictures cannot be stored"] {
+                #expect([admin, servers, json].allSatisfy { $0.contains(title) }, "\(title)")
+            }
+            #expect(!servers.contains("can fail, and everything keeps working") && !servers.contains("Healthy"))
+            let visited = try await client.get("/cluster").body
+            #expect(servers.contains("&lt;the key&gt;") && !json.contains("the key") && !visited.contains("the key"))
+        }
+    }
+
+    @Test("The admins' first page opens without a majority, and says what is wrong")
+    func overviewWithoutLeader() async throws {
+        try await withServer(cluster: FakeCluster(leader: nil, reachable: [true, false, false])) { client in
+            let alice = TestBrowser(client, "alice")
+            try await alice.setUp()
+            let page = try await alice.get("/admin")
+            #expect(page.status == 200 && page.body.contains("Too few servers") && !page.body.contains("Last backup"))
+        }
+    }
+
     @Test("leads to the other servers as they are reached: by TLS, if pages are")
     func secureLinks() async throws {
         var cluster = FakeCluster()
@@ -138,9 +166,9 @@ struct ClusterPageTests {
                 "b", [true, true, true], "Healthy",
                 "All 3 servers answer. One of them can fail, and everything keeps working."
             ),
-            ("b", [true, true, false], "A server is missing", "c cannot be reached. If another one fails"),
-            (nil, [true, false, true], "Choosing a leader", "This takes about a second."),
-            (nil, [true, false, false], "Too few servers", "Check whether this page opens on b and c"),
+            ("b", [true, true, false], "Server c does not answer", "do its work. If another one fails"),
+            (nil, [true, false, true], "No server leads", "which usually takes a second."),
+            (nil, [true, false, false], "Too few servers", "Check whether the site opens on b and c"),
         ] as [(String?, [Bool], String, String)])
     func quorum(leader: String?, reachable: [Bool], word: String, text: String) async throws {
         try await withServer(cluster: FakeCluster(leader: leader, reachable: reachable)) { client in

@@ -72,7 +72,7 @@ struct SitePageTests {
             #expect(made.headers["location"] == "/admin")
             let first = try await alice.get("/admin").body
             for step in FirstStep.allCases { #expect(first.contains("/admin/steps/\(step.rawValue)/skip"), "\(step)") }
-            #expect(first.contains("No answer from c") && first.contains("None yet"))
+            #expect(first.contains("Server c does not answer") && first.contains("None yet"))
             let token = ("token", try await alice.token())
             _ = try await alice.send("/admin/site", [("name", "Elm Street"), ("rules", "Be kind."), token])
             try await bob.signUp(invitedBy: alice)

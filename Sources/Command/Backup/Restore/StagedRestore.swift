@@ -28,7 +28,7 @@ struct StagedRestore {
     private static let replaced = [
         "identity", "genesis", "repair", "removed", "origin", "recovery", "segment-", "snapshot-", "full-snapshot-",
         "receiving-", "tuples-", "index-", "search.sqlite", "blobs", "latest-state", "trusted-time", "used-invitations",
-        "remote-pictures", "moved",
+        "remote-pictures", "moved", "admin-contacts",
     ]
 
     /// The name in the data directory of what has the backups; nil if they are elsewhere.

@@ -1,6 +1,7 @@
 import Blobs
 import ByteCoding
 import ClientProtocol
+import ClusterStatus
 import PeerTransport
 import Raft
 import Replica
@@ -479,8 +480,9 @@ final class ReplicaThread<Files: FileSystem> {
         publishTime()
         // Leave out servers that were added meanwhile. They have stopped asking, but are remembered for some seconds.
         let joining = endpoint.requests.joining.members.filter { replica.configuration[$0.id] == nil }
-        board.publish(
+        let report = board.publish(
             replica, endpoint.counters, transport.statistics, joining: joining,
             malformedMessages: malformedMessages, applyLatency: applyLatency)
+        replica.healthReport = report.bytes
     }
 }

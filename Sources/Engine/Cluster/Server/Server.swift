@@ -247,7 +247,8 @@ public final class Server: Sendable {
     /// Adds the names of the listed servers that belong to another cluster to the status.
     package func note(foreignServers names: [String]) { board.note(foreignServers: names) }
     /// Adds the findings of the layers above to the status.
-    package func note(problems: [String]) { board.note(problems: problems) }
+    package func note(_ change: (inout OwnFindings) -> Void) { board.note(change) }
+    package func note(site: SiteFacts?) { board.note(site: site) }
     package func note(conditions: [SiteCondition]) { board.note(conditions: conditions) }
 
     /// Makes the server refuse all native clients but operators, because it waits for a restore, or serve them again.
@@ -259,6 +260,12 @@ public final class Server: Sendable {
     /// Makes this server hand over its leadership while its gateways refuse their clients.
     /// - Parameter serve: called on the replica thread, several times a second.
     package func watchGateways(_ serve: @escaping @Sendable () -> Bool) { inbox.post(.watchGateways(serve)) }
+
+    /// Calls `done` once the replica thread has its turn.
+    package func passThroughReplica(_ done: @escaping @Sendable () -> Void) { inbox.post(.run { _ in done() }) }
+
+    /// Calls `done` once the log's writes until now are durable, or wait for room on the disk.
+    package func passThroughLog(_ done: @escaping @Sendable () -> Void) { storage.perform(.probe(done)) }
 
     /// Sends a question to the replica thread, and waits for the answer.
     /// - Returns: how long that took in nanoseconds; nil if there was no answer within the time.

@@ -72,6 +72,10 @@ package struct ServerStatus: Sendable {
     /// When the certificate for other servers expires, in seconds since 1970. Nil if there is none.
     package var certificateExpires: UInt64?
     package var mayVote = true
+    /// How long this server has lacked an entry that its leader has applied.
+    package var timeBehindLeader = Duration.zero
+    /// The probes that have not come back, or have met an error.
+    package var failedProbes: [CheckName: String] = [:]
     /// Whether this server waits for a peer's snapshot, because its own state is damaged.
     package var lacksState = false
 

@@ -12,17 +12,18 @@ final class StatusBoard: Sendable {
     static let retainedEvents = 100
 
     private let status: Mutex<ServerStatus>
+    /// Take this lock after that of `status`.
+    private let findings = Mutex(OwnFindings())
     private let activity = Mutex(RecentActivity())
     private let meters: Meters
     private let clock: ClusterClock
     private let startedAt = MonotonicTime.current
 
     init(_ status: ServerStatus, meters: Meters, clock: ClusterClock) {
-        var status = status
-        status.cluster.problems = ["started: this server is starting"]
         self.status = Mutex(status)
         self.meters = meters
         self.clock = clock
+        note(problems: [CheckName.started.failure("this server is starting")])
     }
 
     var clusterID: ClusterID { status.withLock { $0.cluster.id } }
@@ -53,10 +54,11 @@ final class StatusBoard: Sendable {
         return current
     }
 
+    /// - Returns: the report for the other servers.
     func publish(
         _ replica: Replica, _ clients: ClientListener.Counters, _ transport: TransportStatistics, joining: [Member],
         malformedMessages: UInt64, applyLatency: Histogram
-    ) {
+    ) -> ServerReport {
         let dropped = DropReason.allCases.map { ($0, transport.dropped($0)) }
         let node = replica.status
         let members = members(replica)
@@ -68,7 +70,7 @@ final class StatusBoard: Sendable {
             $0.look(changes: replica.counters.appliedChanges, latency: replica.counters.commitLatency, at: .current)
             return $0.seconds
         }
-        status.withLock { status in
+        return status.withLock { status in
             status.cluster.members = members
             status.cluster.leader = status.name(of: node.leader)
             status.cluster.isCutOff = replica.isCutOff
@@ -121,6 +123,10 @@ final class StatusBoard: Sendable {
             status.refusedMessages = replica.counters.refusedMessages
             status.droppedFrames = dropped
             status.certificateExpires = transport.certificateExpires
+            status.timeBehindLeader = .nanoseconds(replica.timeBehindLeader)
+            status.cluster.memoryShare = SiteCondition.share(status.memoryUse, of: status.memoryLimit)
+            status.cluster.postShare = SiteCondition.share(status.diskUse, of: status.diskLimit)
+            return findings.withLock { $0.enter(into: &status) }
         }
     }
 
@@ -151,6 +157,7 @@ final class StatusBoard: Sendable {
                 shown.commitIndex = node.commit
                 shown.appliedIndex = replica.appliedIndex
                 shown.lastIndex = node.last
+                shown.durableIndex = node.durable
                 shown.matchIndex = node.role == .leader ? node.durable : nil
                 return shown
             }
@@ -168,12 +175,23 @@ final class StatusBoard: Sendable {
             shown.commitIndex = heard.status.commit
             shown.appliedIndex = heard.status.applied
             shown.lastIndex = heard.status.last
+            if shown.isReachable { shown.report = heard.status.standing.flatMap { ServerReport(bytes: $0.report) } }
             return shown
         }
     }
 
     func note(foreignServers names: [String]) { status.withLock { $0.cluster.foreignServers = names } }
-    func note(problems: [String]) { status.withLock { $0.cluster.problems = problems } }
+    func note(problems: [String]) { note { $0.failedChecks = problems } }
+    func note(site: SiteFacts?) { status.withLock { $0.cluster.site = site } }
+
+    func note(_ change: (inout OwnFindings) -> Void) {
+        status.withLock { status in
+            findings.withLock { findings in
+                change(&findings)
+                findings.enter(into: &status)
+            }
+        }
+    }
     func note(conditions: [SiteCondition]) { status.withLock { $0.cluster.conditions = conditions } }
 
     func note(_ text: String, meaning: ClusterStatus.Event.Meaning? = nil) {

@@ -14,6 +14,7 @@ final class StorageThread<Files: FileSystem>: Sendable {
         /// Notes that the log needs repair, for a reason that was found in the given term.
         case demandRepair(String, Term)
         case markRepaired
+        case probe(@Sendable () -> Void)
     }
 
     private let queue = WorkQueue<Job>()
@@ -119,6 +120,7 @@ final class StorageThread<Files: FileSystem>: Sendable {
         case .endSegment: try log.endSegment()
         case .demandRepair(let reason, let term): try log.demandRepair(reason, term: term)
         case .markRepaired: try log.markRepaired()
+        case .probe(let done): done()
         }
     }
 
@@ -144,6 +146,9 @@ final class StorageThread<Files: FileSystem>: Sendable {
     /// - Returns: false if this server is told to stop before there is room.
     private func waitForRoom(_ jobs: inout [Job]) throws(LogError) -> Bool {
         repeat {
+            // A full disk does not hang, and has a check of its own.
+            for case .probe(let done) in jobs { done() }
+            jobs.removeAll { if case .probe = $0 { true } else { false } }
             try makeRoom(&jobs)
             guard let more = queue.takeAll(until: MonotonicTime.current.advanced(byMilliseconds: 200)) else {
                 return false
@@ -169,7 +174,7 @@ final class StorageThread<Files: FileSystem>: Sendable {
             switch job {
             case .write: rest.append(.write(writes.removeFirst()))
             case .compact: try finish(job)
-            case .endSegment, .demandRepair, .markRepaired: rest.append(job)
+            case .endSegment, .demandRepair, .markRepaired, .probe: rest.append(job)
             }
         }
         jobs = rest

@@ -64,6 +64,8 @@ import BlogText
     package static let newsMailDays = 4
     /// The mails that were given up, and that admins still see.
     package static let failedMails = 100
+    /// The admins who are told of the site's problems. One transaction tells all of them.
+    package static let toldAdmins = 100
     /// The accounts with one address that get a password link if somebody enters this address.
     package static let accountsPerReset = 10
     package static let mailQuoteLength = 5_000

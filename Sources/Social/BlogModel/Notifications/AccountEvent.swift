@@ -31,6 +31,10 @@ package enum AccountEvent: String, Sendable, CaseIterable {
     case joinedByLink = "joined by link"
     /// The detail says which `AccountCredential` has ended.
     case recovered
+    /// For admins. The detail is the problem, with its consequence and its remedy.
+    case siteProblem = "site problem"
+    /// The detail is the problem's title.
+    case problemSolved = "solved problem"
 
     package func phrase(_ detail: Phrase) -> Phrase {
         switch self {
@@ -54,7 +58,8 @@ package enum AccountEvent: String, Sendable, CaseIterable {
         case .nextDateFailed: Phrase("The next date of your weekly event was not posted. \(detail)")
         case .removedByOwner: Phrase("An owner of the group has removed your post: \(detail)")
         case .inheritedGroup: Phrase("You now own the group \(detail), because it had no owner left.")
-        case .joinedByLink: detail
+        case .joinedByLink, .siteProblem: detail
+        case .problemSolved: Phrase("Solved: \(detail)")
         case .recovered: Phrase("Your account was secured against intruders. \(detail)")
         case .followersOnlyChange:
             Phrase(
@@ -69,7 +74,7 @@ package enum AccountEvent: String, Sendable, CaseIterable {
         case .passwordChanged, .passwordLink, .factorsChanged, .recoveryCodeUsed: Phrase("Your account’s security")
         case .scheduledPostFailed, .restored, .secretsReplaced, .restoredOnlyHere, .followersOnlyChange: nil
         case .eventDeleted, .eventRestored, .seriesEnded, .nextDateFailed, .removedByOwner, .inheritedGroup: nil
-        case .joinedByLink, .recovered: nil
+        case .joinedByLink, .recovered, .siteProblem, .problemSolved: nil
         }
     }
 

@@ -58,6 +58,19 @@ package enum AccountNotice: Equatable, Sendable {
         }
     }
 
+    /// Whether the notice tells an admin of the site's health.
+    private var concernsSite: Bool {
+        switch self {
+        case .event(let event, _, _): event == .siteProblem || event == .problemSolved
+        case .severed, .undelivered, .overQuota: false
+        }
+    }
+
+    /// Replaces the title of the notification's kind.
+    package var title: Phrase? { concernsSite ? Phrase("Your site") : nil }
+    /// The page that says more, if there is one.
+    package var path: String? { concernsSite ? "/admin" : nil }
+
     package var phrase: Phrase {
         switch self {
         case .severed(let target, _, let followers, let followed):

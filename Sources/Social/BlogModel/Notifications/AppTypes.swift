@@ -6,18 +6,36 @@ package enum AppTypes {
     package static let alerts =
         NotificationKind.allCases.filter { ($0 == .boost || $0.apiName == $0.rawValue) && !$0.has(.isGroupNotice) }.map(
             \.apiName) + ["admin.sign_up"]
-    /// The kinds for an app that asks for no types.
-    package static let usual = Set(NotificationKind.allCases).subtracting(NotificationKind.all(with: .isOurOwn))
+    /// The types that one request of an app asks for.
+    package struct Selection: Sendable {
+        private let types: [String]
+        private let unwanted: [String]
+        private let takesFallbacks: Bool
 
-    /// The kinds that an app gets in its list.
-    /// - Parameter takesFallbacks: whether it has sent `supported_types`.
-    package static func listed(types: [String], excluding unwanted: [String], takesFallbacks: Bool) -> Set<
-        NotificationKind
-    > {
-        let kinds = takesFallbacks || !types.isEmpty ? Set(NotificationKind.allCases) : usual
-        guard !types.isEmpty || !unwanted.isEmpty else { return kinds }
-        return kinds.filter { (types.isEmpty || types.contains($0.apiName)) && !unwanted.contains($0.apiName) }
+        /// - Parameter takesFallbacks: whether the app has sent `supported_types`.
+        package init(types: [String] = [], excluding unwanted: [String] = [], takesFallbacks: Bool = false) {
+            (self.types, self.unwanted, self.takesFallbacks) = (types, unwanted, takesFallbacks)
+        }
+
+        /// Whether the app gets one of our own kinds as a mention, because it may not know the type.
+        package func showsAsMention(_ kind: NotificationKind) -> Bool {
+            kind.has(.isOurOwn) && !(types.isEmpty ? takesFallbacks : types.contains(kind.apiName))
+        }
+
+        package func type(of kind: NotificationKind) -> String { (showsAsMention(kind) ? .mention : kind).apiName }
+
+        /// The kinds that the app gets in its list.
+        package var kinds: Set<NotificationKind> {
+            guard !types.isEmpty || !unwanted.isEmpty else { return AppTypes.allKinds }
+            return AppTypes.allKinds.filter { kind in
+                let type = type(of: kind)
+                return (types.isEmpty || types.contains(type))
+                    && !unwanted.contains { $0 == type || $0 == kind.apiName }
+            }
+        }
     }
+
+    private static let allKinds = Set(NotificationKind.allCases)
 
     /// The type of a push message; nil if a subscription with these alerts gets none.
     package static func pushed(_ kind: NotificationKind, alerts: [String]) -> String? {

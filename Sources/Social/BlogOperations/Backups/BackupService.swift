@@ -3,6 +3,7 @@ import BlogIndexing
 import BlogJobs
 import BlogModel
 import BlogStore
+import ClusterStatus
 import Localization
 import PluralNouns
 import Synchronization
@@ -31,8 +32,8 @@ package final class BackupService: BlogService {
         /// Results of this server's last backup: why earlier ones cannot be read, by their names.
         var damaged: [String: String] = [:]
         var restore = RestoreState.none
-        /// When to try again after a failure, and when to warn again.
-        var (retriesAt, warnsAt): (WallTime, WallTime) = (.epoch, .epoch)
+        /// When to try again after a failure.
+        var retriesAt = WallTime.epoch
     }
 
     private static let retryDelay = TimeSpan.hours(1)
@@ -41,7 +42,7 @@ package final class BackupService: BlogService {
     private static let turnLength = TimeSpan.minutes(10)
     /// If a server dies during the nightly backup, another one can make it after this time. A working server renews its claim every minute.
     private static let lease = Duration.seconds(600)
-    /// A backup that takes longer probably hangs. Then other servers can make one, and the warnings go on.
+    /// A backup that takes longer probably hangs. Then other servers can make one.
     private static let longestBackup = TimeSpan.hours(6)
     /// How long people, and a server that stops, wait for the disk.
     private let timeout: Duration
@@ -177,15 +178,12 @@ package final class BackupService: BlogService {
         }
     }
 
-    /// Makes the nightly backups, replaces a lost one, and warns if there are none, until the task is cancelled.
+    /// Makes the nightly backups, and replaces a lost one, until the task is cancelled.
     package func run() async {
         guard let store else { return }
         async let watching: Void = watchLastBackup(every: store.searchPause)
-        // A backup may never end, and the warnings must come even then.
-        async let warnings: Void = everyMinute(after: .seconds(60)) { await self.warnIfOld($0) }
         // Begin soon, because a machine may run for a short time only.
         await everyMinute(after: .seconds(5)) { await self.look($0) }
-        await warnings
         await watching
     }
 
@@ -277,22 +275,17 @@ package final class BackupService: BlogService {
         return now >= night + waits && (last?.time ?? .epoch) < night
     }
 
-    /// Warns once a day if the last good backup is too old.
-    func warnIfOld(_ now: WallTime) async {
-        // The backup in progress may be a good one.
-        guard let store, now >= state.withLock({ $0.warnsAt }), !mayEnd(now) else { return }
-        // If too few servers answer, the next look comes a minute later.
-        let known = await log.attempt(to: "check the age of the last backup") {
-            try await (self.plan(), site.lastBackup())
-        }
-        guard let (plan, last) = known else { return }
+    /// Nil if the last good backup is recent enough, or the site is so new that it needs none yet.
+    func missingBackup(at now: WallTime) async throws -> SiteFacts.MissingBackup? {
+        guard store != nil else { return nil }
+        let (plan, last) = try await (self.plan(), site.lastBackup())
         let age = BackupAge(last, plan, now: now)
-        // A new site needs no backup in its first week.
-        let first = index.read { $0.accounts.all.map(\.id).min() }.map(clock.time) ?? now
-        guard age.isOld, last != nil || now > first + .days(BackupAge.daysByHand) else { return }
-        state.withLock { $0.warnsAt = now + .days(1) }
-        let what = age.days.map { "the last good backup is \($0, "day") old" } ?? "there is no backup"
-        store.warn("\(what): see /admin/backups")
+        guard age.isOld else { return nil }
+        if let days = age.days { return .old(days: days) }
+        if try await site.lostBackup() != nil { return .gone }
+        let first = index.read { $0.accounts.all.lazy.map(\.id).min() }.map(clock.time) ?? now
+        let days = plan.isNightly ? BackupAge.daysIfNightly : BackupAge.daysByHand
+        return now > first + .days(days) ? .neverMade : nil
     }
 
     // MARK: - Restoring

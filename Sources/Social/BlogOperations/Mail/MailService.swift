@@ -58,7 +58,7 @@ package struct MailService: BlogService {
             failed: try await queue.read(QueuedMail.failed(), consistency).reversed().compactMap { QueuedMail($0) })
     }
 
-    private func settings(_ consistency: Consistency) async throws -> MailSettings? {
+    func settings(_ consistency: Consistency) async throws -> MailSettings? {
         guard let stored = try await queue.storedSettings(consistency) else { return nil }
         return MailSettings(stored.tuple.fields, try await database.mailSeal())
     }
@@ -170,7 +170,7 @@ package struct MailService: BlogService {
     }
 
     /// Until a restore is finished, the cluster may have addresses that were removed and mails that were sent.
-    private var isReady: Bool {
+    var isReady: Bool {
         isOn && index.read { $0.settings.origin.value?.restored ?? .epoch } >= restored ?? .epoch
     }
 

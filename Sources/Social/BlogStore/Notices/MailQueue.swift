@@ -81,8 +81,9 @@ package struct MailQueue: BlogService {
     }
 
     /// The public address that an operator configured last. Links never use a request's `Host` header, which its sender chooses.
-    package func siteAddress() async throws -> String {
-        let known = try await server.readAllPages(ServedAddress.template, from: BlogSpaces.settings)
+    package func siteAddress(_ consistency: Consistency = .linearizable) async throws -> String {
+        let known = try await server.readAllPages(
+            ServedAddress.template, from: BlogSpaces.settings, consistency: consistency)
         guard let address = known.last.flatMap({ ServedAddress($0.tuple.fields) })?.address else {
             throw BlogError(
                 .invalid, "Links in mails need this site’s address. Start the servers with --public-address first.")

@@ -50,6 +50,16 @@ package struct HTTPListener: Sendable {
         self.logger = logger
     }
 
+    /// Calls `done` once each thread that serves connections has had a turn.
+    package static func passThroughLoops(_ done: @escaping @Sendable () -> Void) {
+        @Sendable func pass(_ loops: ArraySlice<ServerLoop>) {
+            guard let first = loops.first else { return done() }
+            first.events.execute { pass(loops.dropFirst()) }
+        }
+        // Without loops, `run` fails.
+        pass(((try? ServerLoop.all.get()) ?? [])[...])
+    }
+
     /// Returns when no upload or download moves any more, or after `GatewayLimits.stopTransferSeconds`, and ends those that have stalled.
     /// The listener serves everybody meanwhile. Call this before a planned stop.
     package func finishTransfers() async {

@@ -157,7 +157,7 @@ package final class ReadThreads: Sendable {
     }
 
     /// Runs work of a request that another limit has admitted, and that must not be refused any more.
-    func runAdmitted<Answer>(for address: String, _ body: () async throws -> Answer) async rethrows -> Answer {
+    package func runAdmitted<Answer>(for address: String, _ body: () async throws -> Answer) async rethrows -> Answer {
         try await runAdmitted(for: address, isStream: false, body)
     }
 

@@ -82,8 +82,8 @@ package struct HealthCheck: Sendable, Equatable {
     package var only: Question?
 
     /// - Parameter problem: why the check fails; nil if it passes.
-    package init(_ name: String, only: Question? = nil, problem: String?) {
-        self.init(name: name, isOK: problem == nil, detail: problem ?? "")
+    package init(_ name: CheckName, only: Question? = nil, problem: String?) {
+        self.init(name: name.rawValue, isOK: problem == nil, detail: problem ?? "")
         self.only = only
     }
 

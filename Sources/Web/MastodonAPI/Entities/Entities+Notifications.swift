@@ -6,11 +6,12 @@ import TupleSpace
 
 extension Entities {
     func notification(
-        _ notice: ShownNotification, _ numbers: NotificationNumbers, _ fallback: NotificationFallback? = nil
+        _ notice: ShownNotification, _ numbers: NotificationNumbers, _ types: AppTypes.Selection = .init(),
+        _ fallback: NotificationFallback? = nil
     ) -> JSON {
         var notification: JSON = [
             "id": .string(String(numbers.number(of: notice.notification.id))),
-            "type": .string(notice.notification.kind.apiName),
+            "type": .string(types.type(of: notice.notification.kind)),
             "created_at": .string(time(notice.notification.id.tuple)),
             "group_key": .string(numbers.name(ofGroup: notice.notification.groupKey())),
             "account": account(notice.account),
@@ -19,6 +20,12 @@ extension Entities {
         let decision = sources.decisions.decision(of: notice.notification)
         notification = notification.adding(event(accountNotice, notice.notification.id)).adding(warning(decision))
             .adding(collection(of: notice.notification))
+        if types.showsAsMention(notice.notification.kind) {
+            return notification.adding([
+                "reason": .string(notice.notification.kind.rawValue),
+                "status": status(ofNotice: notice.notification, by: notice.account),
+            ])
+        }
         if let text = fallback?.text(
             of: notice.notification.kind, by: notice.account, accountNotice?.phrase ?? decision?.phrase,
             sources.notifications.groups.notice(of: notice.notification, for: reader?.name),
@@ -66,7 +73,8 @@ extension Entities {
     /// Groups of notifications, with the accounts and posts that they name. Each of these appears once.
     /// - Parameter isPartial: whether only the latest account of each group is complete.
     func notificationGroups(
-        _ groups: [ShownNotificationGroup], _ numbers: NotificationNumbers, _ fallback: NotificationFallback?,
+        _ groups: [ShownNotificationGroup], _ numbers: NotificationNumbers, _ types: AppTypes.Selection,
+        _ fallback: NotificationFallback?,
         isPartial: Bool = false
     ) -> JSON {
         var (accounts, partial, statuses): ([JSON], [JSON], [JSON]) = ([], [], [])
@@ -88,28 +96,38 @@ extension Entities {
         for status in groups.compactMap(\.status) where seen.insert(status.id).inserted {
             statuses.append(self.status(status))
         }
+        for group in groups {
+            guard let notice = group.group.members.first, types.showsAsMention(notice.kind),
+                let sender = group.accounts.first
+            else { continue }
+            statuses.append(status(ofNotice: notice, by: sender))
+        }
         let results: JSON = [
             "accounts": .array(accounts), "statuses": .array(statuses),
-            "notification_groups": .array(groups.map { notificationGroup($0, numbers, fallback) }),
+            "notification_groups": .array(groups.map { notificationGroup($0, numbers, types, fallback) }),
         ]
         return isPartial ? results.adding(["partial_accounts": .array(partial)]) : results
     }
 
     private func notificationGroup(
-        _ notice: ShownNotificationGroup, _ numbers: NotificationNumbers, _ fallback: NotificationFallback?
+        _ notice: ShownNotificationGroup, _ numbers: NotificationNumbers, _ types: AppTypes.Selection,
+        _ fallback: NotificationFallback?
     ) -> JSON {
         let members = notice.group.members
         let last = members.first?.id ?? .zero
         let (newest, oldest) = (numbers.number(of: last), numbers.number(of: members.last?.id ?? .zero))
         var group: JSON = [
             "group_key": .string(numbers.name(ofGroup: notice.group.key)), "notifications_count": .count(notice.count),
-            "type": .text(members.first?.kind.apiName),
+            "type": .text(members.first.map { types.type(of: $0.kind) }),
             // This must be a number, because several clients do not read a string here.
             "most_recent_notification_id": .int(Int64(clamping: newest)),
             "page_min_id": .string(String(oldest)), "page_max_id": .string(String(newest)),
             "latest_page_notification_at": .string(time(last.tuple)),
             "sample_account_ids": .array(notice.accounts.map { .string($0.id.description) }),
         ]
+        if let latest = members.first, types.showsAsMention(latest.kind) {
+            return group.adding(["status_id": .string(latest.id.description)])
+        }
         let accountNotice = members.first.flatMap(sources.notifications.accountNotice)
         let decision = members.first.flatMap(sources.decisions.decision)
         group = group.adding(event(accountNotice, last)).adding(warning(decision))

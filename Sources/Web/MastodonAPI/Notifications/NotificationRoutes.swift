@@ -18,7 +18,7 @@ struct NotificationRoutes: APIArea {
                 of: user, only: selection, numbers.ids(try call.parameters.page(default: 40, maximum: 80)))
             let (oldest, newest) = (found.last?.notification.id, found.first?.notification.id)
             return call.respond(
-                found.map { call.entities.notification($0, numbers, fallback(call)) },
+                found.map { call.entities.notification($0, numbers, Self.types(call), fallback(call)) },
                 oldest: oldest.map(numbers.number), newest: newest.map(numbers.number),
                 hasOlder: try await notifications.hasNotifications(before: oldest, of: user, selection))
         }
@@ -34,7 +34,7 @@ struct NotificationRoutes: APIArea {
             else {
                 throw APIError.noRecord
             }
-            return call.respond(call.entities.notification(found, numbers, fallback(call)))
+            return call.respond(call.entities.notification(found, numbers, Self.types(call), fallback(call)))
         }
         for version in ["v1", "v2"] {
             routes.on(.post, "/api/\(version)/notifications/clear", needs: "write:notifications") { call, user in
@@ -56,11 +56,15 @@ struct NotificationRoutes: APIArea {
         min(max(call.parameters.hint("limit") ?? 100, 1), 1_000)
     }
 
+    private static func types(_ call: Call) -> AppTypes.Selection {
+        .init(
+            types: call.parameters.all("types"), excluding: call.parameters.all("exclude_types"),
+            takesFallbacks: call.parameters.has("supported_types"))
+    }
+
     private func selection(_ call: Call) throws -> NotificationSelection {
-        let (wanted, unwanted) = (call.parameters.all("types"), call.parameters.all("exclude_types"))
         var selection = NotificationSelection()
-        selection.kinds = AppTypes.listed(
-            types: wanted, excluding: unwanted, takesFallbacks: call.parameters.has("supported_types"))
+        selection.kinds = Self.types(call).kinds
         // If the account does not exist, use the empty name, which nobody has.
         selection.from = try call.parameters.id("account_id").map { accounts.account($0)?.name ?? "" }
         // Apps show a request by asking for the notifications from its account.
@@ -84,7 +88,8 @@ struct NotificationRoutes: APIArea {
                 of: user, only: selection, together: Self.grouped(call),
                 numbers.ids(try call.parameters.page(default: 40, maximum: 80)))
             return call.respond(
-                call.entities.notificationGroups(found.groups, numbers, fallback(call), isPartial: accounts != "full"),
+                call.entities.notificationGroups(
+                    found.groups, numbers, Self.types(call), fallback(call), isPartial: accounts != "full"),
                 oldest: found.oldest.map(numbers.number), newest: found.newest.map(numbers.number),
                 hasOlder: try await notifications.hasNotifications(before: found.oldest, of: user, selection))
         }
@@ -99,7 +104,7 @@ struct NotificationRoutes: APIArea {
             guard let group = try await notifications.notificationGroup(key, of: user) else {
                 throw APIError.noRecord
             }
-            return call.respond(call.entities.notificationGroups([group], numbers, fallback(call)))
+            return call.respond(call.entities.notificationGroups([group], numbers, Self.types(call), fallback(call)))
         }
         routes.on(.get, "/api/v2/notifications/:key/accounts", needs: "read:notifications") { call, user in
             let accounts = notifications.accounts(ofGroup: await groupKey(call, user).key, of: user)

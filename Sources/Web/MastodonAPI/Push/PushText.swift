@@ -26,17 +26,18 @@ struct PushText {
                     after: $0.details.body(of: $0.quote == nil ? $0.details.message($0.shownText) : $0.shownText)
                         .visibleText)
         }
-        let siteMessage =
-            entities.sources.decisions.decision(of: notice.notification)?.phrase
-            ?? entities.sources.notifications.accountNotice(notice.notification)?.phrase
+        let accountNotice = entities.sources.notifications.accountNotice(notice.notification)
+        let siteMessage = entities.sources.decisions.decision(of: notice.notification)?.phrase ?? accountNotice?.phrase
         let text =
             siteMessage.map { language($0) } ?? post.flatMap { $0.details.warning.isEmpty ? words : $0.details.warning }
         let news = entities.sources.notifications.groups.notice(of: notice.notification, for: entities.reader?.name)
-        var title = language(news?.sentence ?? notice.notification.kind.title(from: name))
+        var title = language(news?.sentence ?? accountNotice?.title ?? notice.notification.kind.title(from: name))
         if let group = post?.group, group.id != .everybody, !group.title.isEmpty {
             title += " · " + Self.cut(group.title, to: 30)
         }
-        let (field, value) = token.isEmpty ? ("path", news?.path ?? Self.path(of: notice)) : ("access_token", token)
+        let (field, value) =
+            token.isEmpty
+            ? ("path", news?.path ?? accountNotice?.path ?? Self.path(of: notice)) : ("access_token", token)
         json = [
             field: .string(value), "preferred_locale": .string(language.code),
             "notification_id": .int(Int64(clamping: number)), "notification_type": .string(type),

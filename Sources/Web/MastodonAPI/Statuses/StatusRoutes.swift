@@ -20,7 +20,13 @@ struct StatusRoutes: APIArea {
             return call.respond(call.entities.scheduled(later, of: user.account))
         }
         routes.onCached("/api/v1/statuses/:id") { call in
-            call.respond(call.entities.status(try await timelines.status(try call.id(), for: call.reader)))
+            let id = try call.id()
+            do {
+                return call.respond(call.entities.status(try await timelines.status(id, for: call.reader)))
+            } catch let error as BlogError where error.kind == .notFound {
+                guard let notice = try await noticeStatus(id, call) else { throw error }
+                return call.respond(notice)
+            }
         }
         routes.on(.get, "/api/v1/statuses") { call in
             let ids = call.parameters.all("id").prefix(40).compactMap { TupleID($0) }

@@ -40,7 +40,12 @@ struct ThreadRoutes: APIArea {
 
     private func context(of id: TupleID, _ call: Call) async throws -> (ancestors: [Status], descendants: [Status]) {
         let limit = call.user == nil ? Self.longestThreadForAll : Self.longestThread
-        return try await timelines.context(of: id, for: call.reader, upTo: limit)
+        do {
+            return try await timelines.context(of: id, for: call.reader, upTo: limit)
+        } catch let error as BlogError where error.kind == .notFound {
+            guard try await noticeStatus(id, call) != nil else { throw error }
+            return ([], [])
+        }
     }
 
     /// Fetches posts of the thread that are missing here.

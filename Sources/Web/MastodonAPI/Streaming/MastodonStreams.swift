@@ -125,7 +125,6 @@ package final class MastodonStreams: ServiceUser, StreamRecipient {
     private func tell(
         _ notice: ShownNotification, to name: AccountName, _ numbers: NotificationNumbers, _ listeners: Listeners
     ) {
-        guard AppTypes.usual.contains(notice.notification.kind) else { return }
         var events: [View: StreamEvent] = [:]
         for (audience, listeners) in listeners where audience.stream.notified == name {
             for listener in listeners.values {

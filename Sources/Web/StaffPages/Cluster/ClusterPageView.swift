@@ -64,14 +64,8 @@ struct ClusterPageView: FramedView {
     var quorum: QuorumView
     /// The result of an action.
     var notice: String?
-    var missing: [MissingServerView]
-    /// Whether `starling demo` starts the servers.
-    var isDemo = false
-    var wrongClocks: [WrongClockView]
-    /// The certificates for browsers that expire soon.
-    var certificates: [ExpiringCertificateView] = []
+    var problems: [ProblemView] = []
     var pushProblems: [PushProblemView] = []
-    var pictureStore: PictureStoreView?
     var map: HTML
     var members: [Member]
     var hasJoiners: Bool
@@ -81,17 +75,25 @@ struct ClusterPageView: FramedView {
 
     /// - Parameter isAdmin: whether the viewer may change the cluster.
     /// - Parameter isOperator: whether the viewer may be the person who starts the servers.
-    init(_ status: ClusterStatus, _ frame: Frame, now: WallTime, isAdmin: Bool, isOperator: Bool, _ say: Language) {
+    init(
+        _ status: ClusterStatus, _ frame: Frame, now: WallTime, isAdmin: Bool, isOperator: Bool, isDemo: Bool,
+        _ say: Language
+    ) {
         self.frame = frame
         // Hide the frame's warning, because the page explains the problem better.
         self.frame.banner = nil
-        quorum = QuorumView(status, say)
+        let shown = status.siteProblems.filter { isOperator || $0.kind.concernsVisitors }
+        quorum = QuorumView(status, shown: shown, say)
         map = ClusterMap.svg(status, say)
-        let silent = status.members.filter { !$0.isReachable }
-        missing =
-            isOperator ? silent.map { MissingServerView($0, status, mayRemove: isAdmin, say) } : []
-        wrongClocks = isOperator ? status.wrongClocks.map { WrongClockView($0.member, $0.clock, status, say) } : []
-        pictureStore = isOperator ? status.pictureStoreProblem.map { PictureStoreView($0, say) } : nil
+        problems = (isOperator ? shown : []).map { problem in
+            var view = ProblemView(problem, isDemo: isDemo, say)
+            if isAdmin, !isDemo, status.leader != nil, problem.kind == .serverDown,
+                let member = status.members.first(where: { problem.servers.contains($0.name) })
+            {
+                view.removal = Action(say("Remove"), .remove, member)
+            }
+            return view
+        }
         members = status.members.map { member in
             var view = Self.member(member, status, say)
             view.logEnd = LogEnd(of: member, in: status, say)

@@ -31,14 +31,10 @@ struct ClusterPages: PageArea {
         let isAdmin = viewer.user?.role == .admin
         let isOperator = isAdmin || !viewer.hasAccounts
         var view = ClusterPageView(
-            await cluster.snapshot(), frame, now: clock.now, isAdmin: isAdmin,
-            isOperator: isOperator, viewer.say)
+            isOperator ? await statusWithFacts() : await cluster.snapshot(), frame, now: clock.now, isAdmin: isAdmin,
+            isOperator: isOperator,
+            isDemo: webSessions.isDemo, viewer.say)
         view.notice = notice
-        view.isDemo = webSessions.isDemo
-        if isOperator, blogView.isServing {
-            let certificates = (try? await site.expiringCertificates()) ?? []
-            view.certificates = certificates.map { ExpiringCertificateView($0, viewer.say) }
-        }
         if isAdmin {
             let problems = (try? await notifications.pushProblems()) ?? []
             view.pushProblems = problems.map { PushProblemView($0, viewer.say) }

@@ -3,81 +3,53 @@ import HTTPServer
 import Localization
 import Raft
 
-/// Whether the servers have a majority: a word for it, and sentences that say what to do.
+/// The site's state in a heading and a few sentences: its most serious problem, or how many servers can fail.
 struct QuorumView: Encodable, Sendable {
     enum State: String, Sendable { case healthy, degraded, electing, lost }
 
     let state: String
     let heading: String
     let text: String
-    /// The warnings that the heading does not show.
-    private(set) var warnings: [ClusterWarning]
 
-    init(_ status: ClusterStatus, _ say: Language) {
-        let voters = status.voters
-        let heard = voters.filter(\.isReachable).count
-        let needed = voters.count / 2 + 1
-        let missing = status.members.filter { !$0.isReachable }.map(\.name)
-        let silent = say.list(missing)
-        let state: State
-        warnings = ClusterWarning.all(status, say)
-        switch status.leader {
-        case _ where !status.members.contains { $0.name == status.server }:
+    /// - Parameter shown: those of the status's problems that the viewer may see.
+    init(_ status: ClusterStatus, shown: [SiteProblem], _ say: Language) {
+        let (state, spare): (State, Int)
+        spare = FailureTolerance.spareVoters(in: status)
+        if status.own == nil {
             state = .electing
             heading = say("Waiting to be added")
             text = say(
                 "\(status.server) is not part of the cluster yet. An admin can add it on this page of another server, or with “starling cluster add \(status.server)”."
             )
-        case .some where missing.isEmpty && !warnings.isEmpty:
-            state = .degraded
-            heading = warnings[0].heading
-            text = warnings[0].text
-            warnings.removeFirst()
-        case .some where missing.isEmpty:
+        } else if let first = shown.first {
+            state = first.kind != .noLeader ? .degraded : first.servers.isEmpty ? .electing : .lost
+            heading = say(first.title)
+            let outlook = first.kind == .serverDown ? Self.promise(more: spare, say) : nil
+            text = [say(first.consequence), outlook].compactMap { $0 }.joined(separator: " ")
+        } else {
             state = .healthy
-            heading = say("Healthy")
-            text = Self.healthy(status.members.count, spare: heard - needed, say)
-        case .some:
-            state = .degraded
-            heading = missing.count == 1 ? say("A server is missing") : say("Servers are missing")
-            text = say("Everything works, but \(silent) cannot be reached.") + " " + Self.rest(heard - needed, say)
-        case nil where heard >= needed:
-            state = .electing
-            heading = say("Choosing a leader")
-            text = say("This takes about a second. Until then nothing can be posted.")
-        case nil:
-            state = .lost
-            heading = say("Too few servers")
-            text =
-                say(
-                    "Only \(heard) of \(voters.count) servers can be reached from here, and \(needed) are needed. Nothing can be posted or changed until then."
-                )
-                + " "
-                + say(
-                    "Check whether this page opens on \(silent). If all is well there, only this server’s network is broken. If not, start the missing servers again."
-                )
+            heading = status.siteProblems.isEmpty ? say("Healthy") : say("The servers answer")
+            text = Self.allAnswer(status, spare: spare, say)
         }
         self.state = state.rawValue
     }
 
-    /// - Parameter spare: how many servers can fail.
-    private static func healthy(_ count: Int, spare: Int, _ say: Language) -> String {
-        guard count > 1 else {
+    private static func allAnswer(_ status: ClusterStatus, spare: Int, _ say: Language) -> String {
+        guard status.members.count > 1 else {
             return say("There is one server. If it fails, nobody can read or post until it is back.")
         }
-        let outlook =
+        let outlook: String? =
             switch spare {
-            case ..<1: say("If one fails, nothing can be posted until it is back.")
+            case 0: status.voters.count < 3 ? say("If one fails, nothing can be posted until it is back.") : nil
             case 1: say("One of them can fail, and everything keeps working.")
             default: say("\(spare) of them can fail, and everything keeps working.")
             }
-        return say("All \(count) servers answer.") + " " + outlook
+        return [say("All \(status.members.count) servers answer."), outlook].compactMap { $0 }.joined(separator: " ")
     }
 
-    /// - Parameter spare: how many more servers can fail.
-    private static func rest(_ spare: Int, _ say: Language) -> String {
+    private static func promise(more spare: Int, _ say: Language) -> String? {
         switch spare {
-        case ..<1: say("If another one fails, nothing can be posted until one is back.")
+        case 0: nil
         case 1: say("One more can fail, and everything keeps working.")
         default: say("\(spare) more can fail, and everything keeps working.")
         }

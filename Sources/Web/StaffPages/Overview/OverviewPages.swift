@@ -31,38 +31,49 @@ struct OverviewPages: PageArea {
     }
 
     private func overviewPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
-        let (say, now) = (viewer.say, clock.now)
-        let (status, backup) = (await cluster.snapshot(), try await backups.last())
+        let say = viewer.say
+        // Most lines need a leader. Without one, the problems matter all the more.
+        let hasLeader = await cluster.hasLeader()
+        let backup = hasLeader ? try await backups.last() : nil
+        let status = await statusWithFacts()
+        var view = OverviewView(
+            frame: await frames.frame(say("Administration"), at: "/admin", viewer),
+            tabs: adminTabs.tabs(.overview, viewer), problem: outcome.problem,
+            siteProblems: status.siteProblems.map { ProblemView($0, isDemo: false, say) })
+        guard hasLeader else { return .page(view, template: "admin", status: outcome.status) }
+        view.lines = try await lines(status, backup, for: user, say)
+        view.guide = try await guide.view(user, say)
+        if let interruption = await federation.interruption() {
+            let state = interruption == .copy ? say("Paused") : say("Interrupted")
+            view.lines.insert(.init(AdminPage.federation.rawValue, say("Federation"), state, isWarning: true), at: 0)
+            view.interruption = say(FederationAdmin.sentence(for: interruption))
+        }
+        return .page(view, template: "admin", status: outcome.status)
+    }
+
+    private func lines(_ status: ClusterStatus, _ backup: Backup?, for user: SignedInUser, _ say: Language) async throws
+        -> [OverviewView.Line]
+    {
+        let (now, found) = (clock.now, status.siteProblems)
+        func has(_ kinds: SiteProblem.Kind...) -> Bool { found.contains { kinds.contains($0.kind) } }
         let accounts = site.counts(now: now).accounts
         let age = BackupAge(backup, try await backups.plan(), now: now)
         let last = try await site.lostBackup() == nil ? age.label(say) : say("The last backup is gone")
         let undone = try await restoring.undoneActions().count
         let (reports, rule) = (moderation.openReports(for: user), try await self.accounts.signUpRule())
-        let missing = status.members.filter { !$0.isReachable }.map(\.name)
-        let warning = ClusterWarning.all(status, say).first?.heading ?? status.pictureStoreProblem?.heading(say)
+        let answering = status.members.count(where: \.isReachable)
+        let isComplete = answering == status.members.count
         let servers =
-            if !missing.isEmpty {
-                say("No answer from \(say.list(missing))")
-            } else {
-                warning ?? say("All \(status.members.count) answer")
-            }
+            isComplete ? say("All \(answering) answer") : say("\(answering) of \(status.members.count) answer")
         let storage = StorageRoom(pictures.pictureRoom, status, say)
         var lines: [OverviewView.Line] = [
             .init(AdminPage.reports.rawValue, say("Reports"), say("\(reports) open"), isWarning: reports > 0),
             .init(AdminPage.people.rawValue, say("People"), say.number(accounts)),
             .init(AdminPage.invitations.rawValue, say("Sign-ups"), rule.label(say)),
-            .init(
-                "/cluster", say("Servers"), servers,
-                isWarning: !missing.isEmpty || warning != nil),
-            .init(AdminPage.storage.rawValue, say("Storage"), storage.text, isWarning: storage.isLow),
-            .init(AdminPage.backups.rawValue, say("Last backup"), last, isWarning: age.isOld),
+            .init("/cluster", say("Servers"), servers, isWarning: !isComplete),
+            .init(AdminPage.storage.rawValue, say("Storage"), storage.text, isWarning: has(.diskSpace)),
+            .init(AdminPage.backups.rawValue, say("Last backup"), last, isWarning: has(.backupOld, .backupFailed)),
         ]
-        if try await site.backupProblem()?.concernsLog == true {
-            lines.insert(
-                .init(
-                    AdminPage.backups.rawValue, say("Backups"), say("The latest changes are not copied"),
-                    isWarning: true), at: 0)
-        }
         if let obstacle = await pictures.checkVideo() {
             lines.append(.init(AdminPage.storage.rawValue, say("Video"), say(obstacle.phrase), isWarning: true))
         }
@@ -73,17 +84,7 @@ struct OverviewPages: PageArea {
             lines.insert(.init(path, say("What the restore undid"), say.number(undone), isWarning: true), at: 0)
         }
         lines.insert(contentsOf: try await spamWarnings(say), at: 0)
-        let interruption = await federation.interruption()
-        if let interruption {
-            let state = interruption == .copy ? say("Paused") : say("Interrupted")
-            lines.insert(.init(AdminPage.federation.rawValue, say("Federation"), state, isWarning: true), at: 0)
-        }
-        let view = OverviewView(
-            frame: await frames.frame(say("Administration"), at: "/admin", viewer),
-            tabs: adminTabs.tabs(.overview, viewer), problem: outcome.problem,
-            interruption: interruption.map { say(FederationAdmin.sentence(for: $0)) },
-            guide: try await guide.view(user, say), lines: lines)
-        return .page(view, template: "admin", status: outcome.status)
+        return lines
     }
 
     /// One line for each owner, with a link to that person.
@@ -135,10 +136,11 @@ struct OverviewView: FramedView {
     var frame: Frame
     var tabs: [PageTab]
     var problem: String?
+    var siteProblems: [ProblemView]
     /// Why this server does not federate although federation is on.
     var interruption: String?
     var guide: GuideView?
-    var lines: [Line]
+    var lines: [Line] = []
 }
 
 extension SignUpRule {
@@ -149,14 +151,5 @@ extension SignUpRule {
         case .invitation: say("By invitation")
         case .closed: say("Nobody")
         }
-    }
-}
-
-extension Language {
-    /// Joins names as in `a, b and c`.
-    func list(_ names: [String]) -> String {
-        guard let last = names.last, names.count > 1 else { return names.first ?? "" }
-        let (say, others) = (self, names.dropLast().joined(separator: ", "))
-        return say("\(others) and \(last)")
     }
 }

@@ -52,6 +52,7 @@ struct NotificationSummary: Encodable, Sendable {
             ?? group.report.map { "@\($0.name) \($0.comment.prefix(200))" }
         if let notice = notifications.accountNotice(group.latest) {
             sentenceHTML = HTML(text: say(notice.phrase))
+            if let path = notice.path { (postURL, excerpt) = (path, say("Read the details")) }
             return
         }
         if let decision = decisions.decision(of: group.latest) {

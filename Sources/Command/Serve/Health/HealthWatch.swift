@@ -2,6 +2,7 @@ import Cluster
 import ClusterStatus
 import Gateways
 import HTTPServer
+import ObjectStorage
 import Timeouts
 
 /// Copies the server's failing checks and the site's conditions into the status, and logs when a condition changes.
@@ -18,12 +19,16 @@ struct HealthWatch {
         repeat {
             let problems = await gateway.failedChecks().map { "\($0.name): \($0.detail)" }
             // A server that reports no problem has reported its conditions, too. These can take a while.
-            if !problems.isEmpty { server.note(problems: problems) }
+            if !problems.isEmpty { server.note { $0.failedChecks = problems } }
             let conditions = await updateConditions()
-            server.note(problems: problems)
+            let store = (server.blobs as? ObjectStorage)?.condition.shown
+            server.note {
+                $0.failedChecks = problems
+                ($0.isLogBlocked, $0.pictureStoreProblem) = (LogWriter.standardOutput.isBlocked(), store)
+            }
             isWell = problems.isEmpty && conditions.isEmpty
         } while await Task.pause(for: isWell ? .seconds(1) : .milliseconds(200))
-        server.note(problems: ["not-stopping: this server is stopping"])
+        server.note { $0.failedChecks = [CheckName.notStopping.failure("this server is stopping")] }
     }
 
     private func updateConditions() async -> [SiteCondition] {
@@ -45,5 +50,13 @@ struct HealthWatch {
         for begun in conditions where !before.contains(begun) { log.warn(begun.text) }
         server.note(conditions: conditions)
         return conditions
+    }
+}
+
+extension ObjectStorage.Condition {
+    /// The problem that matters most; nil if all is well.
+    fileprivate var shown: PictureStoreProblem? {
+        if let problem { return .outOfOrder(problem) }
+        return otherMarks.isEmpty ? nil : .shared(marks: otherMarks)
     }
 }

@@ -10,12 +10,10 @@ import Raft
 /// A check counts for readiness only if it concerns this server alone. A fault that all servers share, such as a lost majority or an overload, must
 /// not make a load balancer drop all of them while they can still serve readers.
 enum ServerChecks {
-    /// A server counts as caught up if it trails by at most this number of entries (batches of commands).
-    static let caughtUpWithin = 1_000
+    /// A server counts as caught up unless it has lacked an entry of its leader for this long.
+    static let caughtUpWithin = Duration.seconds(10)
     /// How long a server that has just started waits to hear from every member. It then considers silent members dead.
     static let hearsAllWithin = Duration.seconds(5)
-    /// The names of the checks that `ClusterDiagnosis` looks for in other servers' reports.
-    static let (diskHasRoom, mayVote) = ("disk-has-room", "may-vote")
 
     static func all(_ status: ServerStatus, uptime: Duration) -> [HealthCheck] {
         // A member that has not reconnected to this server yet cannot lead it. If somebody stopped the next server now,
@@ -25,24 +23,26 @@ enum ServerChecks {
         let isIgnored = status.leader != nil && status.cluster.isCutOff
         return [
             HealthCheck(
-                "has-leader", only: .writes,
+                .hasLeader, only: .writes,
                 problem: status.leader == nil ? "no leader is known in term \(status.term)" : nil),
-            HealthCheck("commits-in-time", only: .writes, problem: status.commitProblem),
+            HealthCheck(.commitsInTime, only: .writes, problem: status.commitProblem),
             HealthCheck(
-                "is-heard", only: .ready,
+                .isHeard, only: .ready,
                 problem: isIgnored ? "the leader works with the others, but does not hear this server" : nil),
             HealthCheck(
-                "hears-all",
+                .hearsAll,
                 problem: hasHeardAll
                     ? nil : "not heard yet since this server's start: \(unheard.joined(separator: ", "))"),
             HealthCheck(
-                diskHasRoom, only: .writes,
+                .diskHasRoom, only: .writes,
                 problem: status.isDiskFull ? "the disk is full: writes are refused until there is room" : nil),
             HealthCheck(
-                mayVote,
+                .mayVote,
                 problem: status.mayVote ? nil : "its log lost entries that it may have acknowledged; \(repair(status))"),
-            HealthCheck("caught-up", problem: lag(status)),
-            HealthCheck("has-files", only: .ready, problem: filesProblem(status)),
+            HealthCheck(.caughtUp, problem: lag(status)),
+            HealthCheck(.hasFiles, only: .ready, problem: filesProblem(status)),
+            HealthCheck(.diskResponds, problem: status.failedProbes[.diskResponds]),
+            HealthCheck(.responds, problem: status.failedProbes[.responds]),
         ]
     }
 
@@ -55,10 +55,8 @@ enum ServerChecks {
 
     private static func lag(_ status: ServerStatus) -> String? {
         if status.lacksState { return "its snapshot or tuple file cannot be used; it waits for a peer's snapshot" }
-        let leaderCommit = status.cluster.members.first { $0.id == status.leader }?.commitIndex ?? status.commit
-        let behind = leaderCommit - status.applied
-        return behind <= caughtUpWithin
-            ? nil : "\(behind, "entry", "entries") behind the leader's commit \(leaderCommit)"
+        guard status.leader != nil, status.timeBehindLeader >= caughtUpWithin else { return nil }
+        return "\(status.timeBehindLeader.components.seconds, "second") behind the leader"
     }
 
     private static func filesProblem(_ status: ServerStatus) -> String? {

@@ -1,0 +1,91 @@
+import Localization
+
+/// Something that is wrong with the site or a server, in words for an admin. Pages, commands, the metric and mails all show these.
+package struct SiteProblem: Sendable, Equatable {
+    /// The most serious comes first. Programs read the raw values. `Tests/Problems` fails if it does not cause each kind on real servers.
+    package enum Kind: String, Sendable, CaseIterable {
+        case noLeader = "no-leader"
+        case twoSites = "two-sites"
+        case siteClosed = "site-closed"
+        case upgradeUnfinished = "upgrade-unfinished"
+        case serverDown = "server-down"
+        case serverSick = "server-sick"
+        case linkMissing = "link-missing"
+        case diskSpace = "disk-space"
+        case memory
+        case roomForPosts = "room-for-posts"
+        case certificate
+        case filesLost = "files-lost"
+        case objectStore = "object-store"
+        case clock
+        case diskSlow = "disk-slow"
+        case logBlocked = "log-blocked"
+        case backupFailed = "backup-failed"
+        case backupOld = "backup-old"
+        case filesScarce = "files-scarce"
+        case serverStarting = "server-starting"
+
+        /// Whether this is part of ordinary operation, and ends by itself.
+        package var isPassing: Bool { self == .filesScarce || self == .serverStarting }
+
+        /// Whether pages show it to people who cannot solve it.
+        package var concernsVisitors: Bool {
+            switch self {
+            case .noLeader, .twoSites, .siteClosed, .upgradeUnfinished, .serverDown, .serverSick, .linkMissing, .memory,
+                .roomForPosts, .filesLost, .diskSlow, .filesScarce, .serverStarting:
+                true
+            case .diskSpace, .certificate, .objectStore, .clock, .logBlocked, .backupFailed, .backupOld: false
+            }
+        }
+
+        /// The page where an admin learns more.
+        package var page: String { self == .backupFailed || self == .backupOld ? "/admin/backups" : "/cluster" }
+    }
+
+    package var kind: Kind
+    /// The names of the servers that it concerns.
+    package var servers: [String]
+    /// Everybody can read these three, so they contain no paths and no error messages.
+    package var title: Phrase
+    package var consequence: Phrase
+    package var remedy: Phrase
+    /// A command that belongs to the remedy.
+    package var command: String?
+    /// An error message or a path, for admins only.
+    package var detail: String?
+    /// Whether the harm is yet to come, as with a disk that is nearly full.
+    package var isWarning = false
+    /// Stays the same for as long as the problem lasts, even if its kind or its words change.
+    package var key: String
+
+    package init(_ kind: Kind, of servers: [String] = [], _ title: Phrase, consequence: Phrase, remedy: Phrase) {
+        (self.kind, self.servers, self.title, self.consequence, self.remedy) = (
+            kind, servers, title, consequence, remedy
+        )
+        key =
+            switch kind {
+            // A watchdog turns a sick server into a dead one and back.
+            case .serverDown, .serverSick: Self.key(ofServer: servers.joined())
+            case .linkMissing, .diskSpace, .clock, .logBlocked, .serverStarting:
+                ([kind.rawValue] + servers).joined(separator: " ")
+            case .noLeader, .twoSites, .siteClosed, .upgradeUnfinished, .memory, .roomForPosts, .certificate,
+                .filesLost,
+                .objectStore, .diskSlow, .backupFailed, .backupOld, .filesScarce:
+                kind.rawValue
+            }
+    }
+
+    /// The key of a dead or sick server.
+    package static func key(ofServer name: String) -> String { "server \(name)" }
+
+    func with(command: String? = nil, detail: String? = nil, isWarning: Bool = false) -> SiteProblem {
+        var problem = self
+        (problem.command, problem.detail, problem.isWarning) = (command, detail, isWarning)
+        return problem
+    }
+}
+
+extension ClusterStatus {
+    /// All problems that this status shows, the most serious first.
+    package var siteProblems: [SiteProblem] { listedProblems ?? ProblemFinder(self).problems }
+}

@@ -1,0 +1,125 @@
+import BlogModel
+import ClusterStatus
+import SampleStatus
+import Testing
+
+@testable import BlogOperations
+
+@Suite("When a problem is told")
+struct ProblemHistoryTests {
+    /// A server that looks every two seconds, and remembers what it has told at which minute.
+    private struct Watcher {
+        var history = ProblemHistory(ProblemTimes())
+        var told: [ToldProblem] = []
+        var seconds: UInt64 = 0
+        var lines: [String] = []
+
+        mutating func watch(for duration: UInt64, _ change: (inout ClusterStatus) -> Void = { _ in }) {
+            var status = ClusterStatus.sample()
+            change(&status)
+            for _ in 0..<duration / 2 {
+                history.look(at: status, time: .seconds(seconds))
+                let now = WallTime(seconds: 1_700_000_000 + seconds)
+                for news in ProblemNews.due(history, told: told, now: now) {
+                    lines.append("\((seconds + 30) / 60) \(news.logLine.prefix { $0 != "." })")
+                    news.note(in: &told, at: now)
+                }
+                seconds += 2
+            }
+        }
+    }
+
+    private static let (down, solved) = ("problem: Server c does not answer", "solved: Server c does not answer")
+
+    @Test("after five minutes, again each day, and five minutes after its end") func lasting() {
+        var watcher = Watcher()
+        watcher.watch(for: 90_000) { $0.kill("c") }
+        watcher.watch(for: 3_600)
+        #expect(watcher.lines == ["5 \(Self.down)", "1445 \(Self.down)", "1505 \(Self.solved)"])
+    }
+
+    @Test("never for restarts, for single sightings, or for an outage of four minutes") func passing() {
+        var watcher = Watcher()
+        for (down, up, times) in [(6, 60, 100), (2, 2, 1_000), (240, 900, 5)] as [(UInt64, UInt64, Int)] {
+            for _ in 0..<times {
+                watcher.watch(for: down) { $0.kill("c") }
+                watcher.watch(for: up)
+            }
+            watcher.watch(for: 600)
+        }
+        #expect(watcher.lines.isEmpty)
+    }
+
+    @Test(
+        "once, and within ten minutes, if it flaps",
+        arguments: [(20, 40), (120, 120), (30, 200), (240, 280)] as [(UInt64, UInt64)])
+    func flapping(down: UInt64, up: UInt64) throws {
+        var watcher = Watcher()
+        for _ in 0..<30 {
+            watcher.watch(for: down) { $0.kill("c") }
+            watcher.watch(for: up)
+        }
+        #expect(watcher.lines.count == 1)
+        #expect(try #require(watcher.lines.first.flatMap { Int($0.prefix { $0 != " " }) }) <= 10)
+    }
+
+    @Test("twice at most if it flaps slowly") func relapses() {
+        var watcher = Watcher()
+        for _ in 0..<10 {
+            watcher.watch(for: 400) { $0.kill("c") }
+            watcher.watch(for: 900)
+        }
+        #expect(
+            watcher.lines.map { $0.drop { $0 != " " }.dropFirst() }
+                == [Self.down, Self.solved, Self.down].map { $0[...] })
+    }
+
+    @Test("after an hour if it usually ends by itself") func starting() {
+        var watcher = Watcher()
+        watcher.watch(for: 4_000) { $0.fail(.indexBuilt, at: "c") }
+        #expect(watcher.lines == ["60 problem: Server c is starting"])
+    }
+
+    @Test("again at once if a warning comes true") func worse() {
+        var watcher = Watcher()
+        watcher.watch(for: 600) { $0.memoryShare = 0.85 }
+        watcher.watch(for: 600) { $0.conditions = [.memoryFull] }
+        watcher.watch(for: 600) { $0.memoryShare = 0.85 }
+        #expect(watcher.lines == ["5 problem: The memory is nearly full", "10 problem: The memory is full"])
+    }
+
+    @Test("and it is not solved while its server is silent, or the site cannot be read") func hidden() {
+        var watcher = Watcher()
+        watcher.watch(for: 600) {
+            $0.fail(.diskHasRoom, at: "c")
+            $0.site?.missingBackup = .gone
+        }
+        watcher.watch(for: 600) { $0.site = nil }
+        watcher.watch(for: 600) { $0.kill("c") }
+        watcher.watch(for: 600)
+        #expect(
+            watcher.lines.filter { $0.contains("solved") }.sorted() == [
+                "25 solved: The last backup is gone", "35 \(Self.solved)", "35 solved: The disk of server c is full",
+            ])
+    }
+
+    @Test("and a second fault that hides it does not make it one that has returned") func secondFault() {
+        var watcher = Watcher()
+        watcher.watch(for: 600) { $0.kill("c") }
+        watcher.watch(for: 600) { $0.kill("b", "c") }
+        watcher.watch(for: 60) { $0.kill("c") }
+        watcher.watch(for: 600)
+        #expect(watcher.lines.suffix(2) == ["25 solved: Too few servers", "26 \(Self.solved)"])
+    }
+
+    @Test("but not because all others seem silent after a pause of this process") func standstill() {
+        var watcher = Watcher()
+        watcher.watch(for: 10)
+        for _ in 0..<5 {
+            watcher.seconds += 600
+            watcher.watch(for: 2) { $0.kill("c") }
+        }
+        watcher.watch(for: 10)
+        #expect(watcher.lines.isEmpty)
+    }
+}
