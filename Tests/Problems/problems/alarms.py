@@ -12,7 +12,6 @@ from typing import Any
 from servers import Failed, wait_until
 
 from . import listener
-from .listener import Listener
 from .site import Site
 
 CHANNELS = (*listener.CHANNELS, "log")
@@ -20,6 +19,8 @@ CHANNELS = (*listener.CHANNELS, "log")
 WITHOUT_WRITES = ("mail", "log")
 # The share of a delay after which news is not early. A server may date a fault back to the last sign of life.
 EARLIEST = 0.85
+# A busy machine is really slow now and then, and the list says so at once. It must be exact again within these seconds.
+SETTLING = 15
 # Seconds between two looks. Thirty sites may share two cores.
 PAUSE = 1.0
 
@@ -94,9 +95,8 @@ class Alarms:
 
     def expect_none_listed(self) -> None:
         self.wait(lambda: not self.site.problems(), "no problem is listed", self.site.pace.slack)
-        self.wait(lambda: not any(self.site.problem_counts().values()), "the metric counts no problem", 15)
-        check = self.site.command("cluster", "status", "--check")
-        require(check.returncode == 0, f"without a problem, `cluster status --check` ends with {check.returncode}: {check.stdout}")
+        self.wait(lambda: not any(self.site.problem_counts().values()), "the metric counts no problem", SETTLING)
+        self.wait(lambda: self.site.command("cluster", "status", "--check").returncode == 0, "`cluster status --check` passes", SETTLING)
 
     def expect_listed(self, *servers: str) -> None:
         """Without servers, the problem may name any."""
@@ -113,8 +113,8 @@ class Alarms:
         alarm, delay = self.latest, self.site.pace.delay_of(self.latest.kind)
         # The title may change while the fault unfolds, as when a disk is nearly full before it is full.
         self.wait(lambda: len(self.logged("a")) > self.count("log", "a"), f"a logs {alarm.kind}", delay + self.site.pace.slack)
-        problems = self.site.problems()
-        require([problem["kind"] for problem in problems] == [alarm.kind] * count, f"instead of {count} {alarm.kind}, a lists {problems}")
+        self.wait(lambda: [each["kind"] for each in self.site.problems()] == [alarm.kind] * count, "only this fault is listed", SETTLING)
+        problems = self.listed(alarm.kind)
         self.expect_titles([problem["title"] for problem in problems], channels, logs or [server.name for server in self.site.running])
         self.expect_shown(problems)
 
@@ -129,8 +129,8 @@ class Alarms:
         self.latest.seconds["solved"] = time.monotonic() - since
 
     def expect_shown(self, problems: list[Any]) -> None:
-        counts = {name: count for name, count in self.site.problem_counts().items() if count}
-        require(counts == {self.latest.kind: len(problems)}, f"the metric counts {counts}, but the list has {problems}")
+        expected = dict.fromkeys(self.site.problem_counts(), 0) | {self.latest.kind: len(problems)}
+        self.wait(lambda: self.site.problem_counts() == expected, "the metric counts only this fault", SETTLING)
         check = self.site.command("cluster", "status", "--check")
         code = 5 if self.latest.news[0].channels == WITHOUT_WRITES else 1
         require(check.returncode == code, f"`cluster status --check` ends with {check.returncode} instead of {code}")
@@ -175,20 +175,16 @@ class Alarms:
         for channel in listener.CHANNELS:
             if channel == "app" and "closed-after-restore" in self.site.status()["conditions"]:
                 continue
+            # A problem may still be listed when writes succeed again. Then its notification may follow its mail.
+            late = [news for news in self.news if news.channels == WITHOUT_WRITES and channel != "mail"]
             for admin in self.site.admins:
-                self.compare(admin, channel, self.due(channel))
+                compare(f"{admin.name}'s {channel}", admin.heard(channel), self.due(channel), late)
             for member in self.site.members:
-                self.compare(member, channel, [])
+                compare(f"{member.name}'s {channel}", member.heard(channel), [], [])
         for server in self.site.servers:
-            lines, due = self.logged(server), self.due("log", server)
             # A server that was down or sick may have logged the same news, or may not.
-            extra = [line for line in lines if not any(news.matches(line) for news in self.news)]
-            is_right = are_alike(lines, due) if len(due) == self.count("log") else not extra and len(lines) <= self.count("log")
-            require(is_right, f"{server} has logged {lines} instead of {list(map(str, due))}")
-
-    def compare(self, person: Listener, channel: str, due: list[News]) -> None:
-        heard = person.heard(channel)
-        require(are_alike(heard, due), f"{person.name} has heard {heard} by {channel} instead of {list(map(str, due))}")
+            optional = [news for news in self.news if server not in news.logs]
+            compare(f"the log of {server}", self.logged(server), self.due("log", server), optional)
 
     def wait(self, condition: Callable[[], object], what: str, seconds: float) -> None:
         try:
@@ -198,11 +194,12 @@ class Alarms:
             raise Failed(f"{failure}; listed: {titles}; mailed: {[each.heard('mail') for each in self.site.admins]}") from None
 
 
-def are_alike(texts: list[str], due: list[News]) -> bool:
+def compare(place: str, texts: list[str], due: list[News], optional: list[News]) -> None:
     """News of the same moment come in any order."""
-    left = list(due)
+    missing, allowed, extra = list(due), list(optional), []
     for text in texts:
-        if not (news := next((each for each in left if each.matches(text)), None)):
-            return False
-        left.remove(news)
-    return not left
+        if news := next((each for each in missing + allowed if each.matches(text)), None):
+            (missing if news in missing else allowed).remove(news)
+        else:
+            extra.append(text)
+    require(not missing and not extra, f"{place} has {texts} instead of {list(map(str, due))}")

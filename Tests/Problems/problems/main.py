@@ -1,6 +1,7 @@
 """Causes each kind of problem on real servers, and checks that admins hear of it once. Ordinary events must cause no alarm."""
 
 import argparse
+import os
 import shutil
 import tempfile
 import time
@@ -99,12 +100,17 @@ def choose(options: argparse.Namespace) -> list[Scene]:
     return chosen
 
 
+def fast_disk() -> Path | None:
+    """Other programs can keep a real disk slow for so long that the servers rightly tell of it."""
+    memory = Path("/dev/shm")
+    return memory if os.access(memory, os.W_OK) and shutil.disk_usage(memory).free >= 4 << 30 else None
+
+
 def main() -> None:
     options = parse()
     chosen = choose(options)
-    with tempfile.TemporaryDirectory() as name:
-        folder = Path(name).resolve()
-        play_one = partial(play, options, folder, build_libraries(folder))
+    with tempfile.TemporaryDirectory() as libraries, tempfile.TemporaryDirectory(dir=fast_disk()) as data:
+        play_one = partial(play, options, Path(data).resolve(), build_libraries(Path(libraries)))
         with ThreadPoolExecutor(options.jobs or (len(chosen) if options.real_time else 8)) as pool:
             outcomes = list(pool.map(play_one, [scene for scene in chosen if scene.part != "alone"]))
         outcomes += [play_one(scene) for scene in chosen if scene.part == "alone"]

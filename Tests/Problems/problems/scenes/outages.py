@@ -49,9 +49,10 @@ def flapping(site: Site, alarms: Alarms) -> None:
     """No pause lasts long enough to be told by itself, and no time between two pauses is long enough to count as solved."""
     site.open()
     site.make_leader("a")
-    process, hold = site.cluster.processes["c"], site.pace.delay / 10
+    # After a pause of some seconds, c itself takes the others for silent for a moment. It must not tell anything then.
+    process, hold = site.cluster.processes["c"], max(site.pace.delay / 10, 6)
     alarms.begin("server-down")
-    while time.monotonic() < alarms.latest.began + 1.5 * site.pace.delay:
+    while time.monotonic() < alarms.latest.began + site.pace.delay + 8 * hold:
         process.send_signal(signal.SIGSTOP)
         alarms.expect_listed("c")
         time.sleep(hold)
@@ -104,6 +105,7 @@ def second_death(site: Site, alarms: Alarms) -> None:
     site.start("b")
     alarms.expect_solved(began)
     alarms.all.reverse()
+    # The restart has made b forget what it has logged.
     alarms.latest.news = [replace(news, logs="a") for news in alarms.latest.news]
     with alarms.repair():
         site.start("c")
