@@ -106,7 +106,7 @@ def second_death(site: Site, alarms: Alarms) -> None:
     alarms.expect_solved(began)
     alarms.all.reverse()
     # The restart has made b forget what it has logged.
-    alarms.latest.news = [replace(news, logs="a") for news in alarms.latest.news]
+    alarms.expect([replace(news, channels=["log"], logs="b") for news in alarms.latest.news], began, site.pace.delay)
     with alarms.repair():
         site.start("c")
 
