@@ -223,11 +223,15 @@ struct RestoredAccessTests {
             let copy = try await TestBackup(of: test.store)
             history.deletesGroups = false
             try await change(times: 50)
+            // A group without owners passes on within seconds, with or without a restore.
+            try await GroupSuccession(database: test.microblog.database).settle()
             let before = try await abilities(test.microblog, history)
             let later =
                 try await seed.isMultiple(of: 2)
                 ? latestState(of: test.microblog) : test.microblog.restoring.endState(forRestoreTo: .epoch)
             try await copy.restore(later: later) { blog in
+                try await blog.database.catchUp(.linearizable)
+                try await GroupSuccession(database: blog.database).settle()
                 let after = try await abilities(blog, history)
                 #expect(after.subtracting(before).sorted() == [])
                 #expect(after.contains("alice signs in with \(TestMicroblog.password)"))
