@@ -33,7 +33,7 @@ struct ClusterAdapter: ClusterView {
         let objectStore = (server.blobs as? ObjectStorage).map { ServerMetrics.objectStore($0.condition) }
         let dropped = MetricFamily.counter(
             "starling_dropped_log_lines_total", "Lines of the log that were dropped, because nobody read it in time.",
-            Double(LogWriter.standardOutput.droppedLines))
+            Double(LogWriter.shared.droppedLines))
         return ServerMetrics.families(server.status) + (objectStore ?? []) + [dropped]
     }
 

@@ -77,7 +77,7 @@ struct ServeCommand: AsyncParsableCommand {
         for number in [SIGINT, SIGTERM] { signal(number) { _ in _exit(0) } }
         ServerMemory.tuneAllocator()
         ServerMemory.spareAddresses()
-        defer { LogWriter.standardOutput.flush() }
+        defer { LogWriter.shared.flush() }
         let settings = try Settings(
             flags: flags.mapValues { $0.isEmpty ? nil : $0.joined(separator: ",") }, config: config)
         let listed = try await ListedStart.begin(settings)

@@ -47,7 +47,7 @@ struct ServerProcess {
 
     private static func fail(_ plan: ServePlan, because reason: String) -> Never {
         plan.log.logger.critical("server \(plan.configuration.plan.name) cannot go on: \(reason)")
-        LogWriter.standardOutput.flush()
+        LogWriter.shared.flush()
         // A clean stop could hang after a failure. Everything that matters is on the disk.
         _exit(ExitCode.failed.rawValue)
     }
@@ -187,7 +187,7 @@ struct ServerProcess {
     /// Replaces this process by a new one. systemd does that itself, once this process has ended.
     private func startAgain() throws(CLIError) {
         guard ServiceManager(ProcessInfo.processInfo.environment) == nil else { return }
-        LogWriter.standardOutput.flush()
+        LogWriter.shared.flush()
         execv("/proc/self/exe", CommandLine.unsafeArgv)
         throw CLIError(
             .failed, "the server cannot start again by itself: \(String(cString: strerror(errno))). Start it")
@@ -280,7 +280,7 @@ struct ServerProcess {
         }
         let manager = ServiceManager(ProcessInfo.processInfo.environment) ?? parent
         let list = plan.listed.map { ListWatch($0.names, server, log: log) }
-        let probe = ServerProbe(server)
+        let probe = ServerProbe(server, log: log)
         defer { probe.stop() }
         do {
             try open(&configuration, manager)

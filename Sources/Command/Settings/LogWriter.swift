@@ -15,7 +15,8 @@ final class LogWriter: Sendable {
         var onLoss: @Sendable (Int) -> Void = { _ in }
     }
 
-    static let standardOutput = LogWriter { Terminal.line($0) }
+    /// Writes to standard output.
+    static let shared = LogWriter { Terminal.line($0) }
 
     private let state = Mutex(State())
     private let available = DispatchSemaphore(value: 0)

@@ -20,14 +20,14 @@ struct ServerLog: Sendable {
 
     init(
         server: String, format: Format, level: Logger.Level,
-        write: @escaping @Sendable (String) -> Void = { LogWriter.standardOutput.add($0) }
+        write: @escaping @Sendable (String) -> Void = { LogWriter.shared.add($0) }
     ) {
         logger = Logger(level: level) { write(Self.line($0, server: server, format: format)) }
     }
 
     init(_ settings: Settings, server: String) throws(CLIError) {
         self.init(server: server, format: try Self.format(settings), level: try Self.level(settings))
-        LogWriter.standardOutput.onLoss { [logger] in
+        LogWriter.shared.onLoss { [logger] in
             logger.error("lines of this log that were dropped, because nobody read it in time: \($0)")
         }
     }

@@ -1,4 +1,5 @@
 import ClusterStatus
+import Localization
 import TupleAPI
 import Raft
 import Testing
@@ -13,8 +14,15 @@ struct ClusterJSONTests {
         var cluster = FakeCluster(hasLearner: true)
         cluster.joining = [.sample(9, "d", role: .learner, key: String(repeating: "a-key", count: 8))]
         cluster.publicAddress = "https://starling.example"
-        let status = await cluster.snapshot()
-        #expect(try JSONText.status(JSONText.text(of: status)) == status)
+        var status = await cluster.snapshot()
+        status.members[0].durableIndex = LogIndex(40)
+        var read = try JSONText.status(JSONText.text(of: status))
+        #expect(read.siteProblems.map { "\($0.title)" } == ["Server c does not answer"])
+        #expect(JSONText.text(of: read) == JSONText.text(of: status))
+        // The JSON has the problems in place of the reports.
+        read.listedProblems = nil
+        for i in status.members.indices { status.members[i].report = nil }
+        #expect(read == status)
     }
 
     @Test("may lack fields, as in earlier releases, but needs the cluster's id and the members' addresses")

@@ -225,7 +225,7 @@ struct WebTests {
             #expect(
                 reply.body.contains("a majority of the servers is missing")
                     && reply.body.contains("kept text</textarea>"))
-            #expect(try await client.get("/cluster").body.contains("Choosing a leader"))
+            #expect(try await client.get("/cluster").body.contains("No server leads"))
         }
         // The leader is lost between the look at the cluster and the read.
         store.isBroken.withLock { $0 = false }

@@ -24,7 +24,7 @@ struct HealthWatch {
             let store = (server.blobs as? ObjectStorage)?.condition.shown
             server.note {
                 $0.failedChecks = problems
-                ($0.isLogBlocked, $0.pictureStoreProblem) = (LogWriter.standardOutput.isBlocked(), store)
+                ($0.isLogBlocked, $0.pictureStoreProblem) = (LogWriter.shared.isBlocked(), store)
             }
             isWell = problems.isEmpty && conditions.isEmpty
         } while await Task.pause(for: isWell ? .seconds(1) : .milliseconds(200))

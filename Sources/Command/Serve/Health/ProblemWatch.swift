@@ -15,6 +15,7 @@ final class ProblemWatch: Sendable {
     }
 
     private static let heartbeatPause = Duration.seconds(120)
+    private static let standstill = Duration.seconds(10)
 
     private let server: Server
     private let service: ProblemService
@@ -34,18 +35,30 @@ final class ProblemWatch: Sendable {
             isProblem ? log.warn(line) : log.say(line)
         }
         let began = ContinuousClock.now
-        repeat {
-            await teller.look(at: server.status.cluster, time: .now - began)
-            server.note(site: teller.facts)
-            wellAt.withLock { [isWell = !teller.hasLastingProblems] in $0 = isWell ? .now : nil }
-        } while await Task.pause(for: .seconds(settings.lapse > 1 ? 0.5 : 2))
+        let pause = Duration.seconds(settings.lapse > 1 ? 0.5 : 2)
+        var hasOverslept = false
+        while !Task.isCancelled {
+            if hasOverslept {
+                // After a pause of this process, all other servers seem silent for a moment.
+                teller.noteStandstill(at: .now - began)
+            } else {
+                await teller.look(at: server.status.cluster, time: .now - began)
+                server.note(site: teller.facts)
+                wellAt.withLock { [isWell = !teller.hasLastingProblems] in $0 = isWell ? .now : nil }
+            }
+            let asleepAt = ContinuousClock.now
+            await Task.pause(for: pause)
+            hasOverslept = .now - asleepAt > Self.standstill
+        }
         await calling
     }
 
     private var isWell: Bool {
         let isRecent = wellAt.withLock { $0.map { .now - $0 < .seconds(10) } } ?? false
+        let status = server.status.cluster
         // An overload ends by itself.
-        return isRecent && server.status.cluster.problems.allSatisfy { CheckName(ofFailure: $0) == .commitsInTime }
+        return isRecent && !status.conditions.contains(where: \.closesSite)
+            && status.problems.allSatisfy { CheckName(ofFailure: $0) == .commitsInTime }
     }
 
     private func callWhileWell() async {

@@ -1,4 +1,5 @@
 import Cluster
+import ClusterStatus
 import Gateways
 import Glibc
 import HTTPServer
@@ -10,11 +11,12 @@ import Synchronization
 /// It has its own thread, which waits for none of those parts.
 final class ServerProbe: Sendable {
     private let server: Server
+    private let log: ServerLog
     private let book = Mutex(ProbeBook())
     private let disk = DiskProbe()
     private let isStopped = Atomic(false)
 
-    init(_ server: Server) { self.server = server }
+    init(_ server: Server, log: ServerLog) { (self.server, self.log) = (server, log) }
 
     var passes: Bool { book.withLock { $0.failures.isEmpty } }
     /// Why the server needs a restart; nil if it does not.
@@ -51,8 +53,16 @@ final class ServerProbe: Sendable {
 
     private func change<Result: Sendable>(_ body: (inout ProbeBook) -> Result) -> Result {
         book.withLock { book in
-            let (before, result) = (book.failures, body(&book))
-            if case let failures = book.failures, failures != before { server.note { $0.failedProbes = failures } }
+            let (before, neededRestart) = (book.failures, book.reasonToRestart != nil)
+            let result = body(&book)
+            if case let failures = book.failures, failures != before {
+                server.note { $0.failedProbes = failures }
+                for (check, reason) in failures where before[check] != reason {
+                    log.warn("this server is not ready: \(reason)")
+                }
+                if failures.isEmpty { log.say("all parts of this server answer again") }
+            }
+            if !neededRestart, let reason = book.reasonToRestart { log.warn("this server needs a restart: \(reason)") }
             return result
         }
     }

@@ -33,7 +33,7 @@ extension SiteProblem {
                     "The other servers do its work. If another one fails, nothing can be posted until one is back.")
                 : Phrase("The other servers do its work."),
             remedy: Phrase(
-                "Start it again, on its machine. It catches up by itself. If its machine or disk is gone for good, replace the server."
+                "Start \(server) again, on its machine. It catches up by itself. If its machine or disk is gone for good, replace the server."
             )
         ).with(command: restart(server))
     }

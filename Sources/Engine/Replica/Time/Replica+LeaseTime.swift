@@ -18,7 +18,7 @@ extension Replica {
     mutating func hear(_ time: ToldLeaseTime) {
         let known = leaseClock.told
         guard time.milliseconds > known.milliseconds || time.term > known.term && !fitsLog(known), fitsLog(time),
-            commands.postponed == nil
+            commands.postponed == nil, time.milliseconds < 1 << 62
         else { return }
         leaseClock.told = time
         leaseClock.raise(to: time.milliseconds, at: now)

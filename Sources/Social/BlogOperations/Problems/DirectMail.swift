@@ -72,10 +72,7 @@ struct DirectMail {
         return false
     }
 
-    /// The admins who have got a mail about a problem.
-    func recipients(of key: String) -> Set<AccountName> {
-        Set(mailed.filter { $0.value.contains { $0.key == key } }.keys)
-    }
+    func hasMailed(_ key: String) -> Bool { mailed.values.joined().contains { $0.key == key } }
 
     /// Call this once the cluster has taken over.
     mutating func forget() { mailed = [:] }

@@ -14,8 +14,6 @@ struct ProblemHistory {
 
     /// A problem flaps if it comes this often.
     private static let flaps = 3
-    /// After a longer pause of this process, all other servers seem silent for a moment.
-    private static let standstill = Duration.seconds(30)
 
     private let times: ProblemTimes
     private var episodes: [String: Episode] = [:]
@@ -28,11 +26,12 @@ struct ProblemHistory {
 
     init(_ times: ProblemTimes) { self.times = times }
 
+    /// Notes that this process was paused, and so has seen nothing.
+    mutating func noteStandstill(at time: Duration) { siteUnseenAt = time }
+
     /// - Parameter time: of a monotonic clock.
     mutating func look(at status: ClusterStatus, time: Duration) {
-        let hasStoodStill = siteUnseenAt != nil && time - now > Self.standstill
         now = time
-        guard !hasStoodStill else { return }
         if siteUnseenAt == nil || status.leader == nil || status.site == nil { siteUnseenAt = now }
         for member in status.members where !member.isReachable { unseenAt[member.name] = now }
         let problems = status.siteProblems

@@ -59,13 +59,12 @@ package struct ProblemService: BlogService {
     func tryWriting() async throws { _ = try await database.clusterTime() }
 
     /// Notifies and mails all admins in one transaction, unless another server was first.
-    /// - Parameter mailed: the admins who have got this mail already.
-    func tell(_ news: ProblemNews, mailed: Set<AccountName>) async throws {
+    func tell(_ news: ProblemNews) async throws {
         let queue = MailQueue(database: database)
         var steps = steps(toReplace: news.former, by: news.record(at: clock.now), key: news.key)
         for name in admins {
             steps += Self.steps(toNotify: name, of: news)
-            guard mail.isOn, !mailed.contains(name),
+            guard mail.isOn,
                 let mailbox = try await queue.mailbox(Mailbox.template(of: name), .local)
             else { continue }
             steps += try await queue.steps(toSend: news.letter(to: mailbox), to: mailbox)
@@ -73,9 +72,9 @@ package struct ProblemService: BlogService {
         try await database.commitUnlessChanged(BlogTransaction(steps))
     }
 
-    /// Stores a problem that is gone already, so that the admins hear of its end.
-    func remember(_ told: ToldProblem) async throws {
-        try await database.commitUnlessChanged(BlogTransaction(steps(toReplace: nil, by: told, key: told.key)))
+    /// Stores a problem that was mailed without the cluster, or is gone already, so that the admins hear of its end.
+    func remember(_ told: ToldProblem, replacing former: ToldProblem?) async throws {
+        try await database.commitUnlessChanged(BlogTransaction(steps(toReplace: former, by: told, key: told.key)))
     }
 
     private func steps(toReplace former: ToldProblem?, by new: ToldProblem?, key: String) -> [Transaction.Step] {
@@ -88,7 +87,7 @@ package struct ProblemService: BlogService {
 
     /// Each problem has at most one notice, and one of its end.
     private static func steps(toNotify name: AccountName, of news: ProblemNews) -> [Transaction.Step] {
-        let key = TupleID(news.key.utf8.reduce(0) { ($0 &* 1_099_511_628_211) ^ UInt64($1) } >> 1)
+        let key = TupleID(news.key.utf8.reduce(0) { ($0 &* 1_099_511_628_211) ^ UInt64($1) } & UInt64(Int64.max))
         switch news {
         case .problem(let problem, _):
             let text = Phrase("Problem: \(problem.title). \(problem.consequence) \(problem.remedy)")

@@ -33,6 +33,9 @@ package struct ProblemTeller {
 
     package var hasLastingProblems: Bool { !history.lasting.isEmpty }
 
+    /// See `ProblemHistory.noteStandstill`.
+    package mutating func noteStandstill(at time: Duration) { history.noteStandstill(at: time) }
+
     /// Call this every second or two.
     /// - Parameter time: of a monotonic clock.
     package mutating func look(at status: ClusterStatus, time: Duration) async {
@@ -67,20 +70,20 @@ package struct ProblemTeller {
     }
 
     private mutating func store(_ status: ClusterStatus, at time: Duration) async {
-        let isTeller = Self.teller(in: status) == status.server
-        guard !unstored.isEmpty || isTeller && !ProblemNews.due(history, told: told, now: service.clock.now).isEmpty
-        else { return failingSince = nil }
+        guard !unstored.isEmpty || !ownNews(status).isEmpty else { return failingSince = nil }
         do {
             // If a mail's transaction timed out, it could still be committed after this server has sent that mail by itself.
             try await service.tryWriting()
             told = try await service.told()
-            let news = ProblemNews.due(history, told: told, now: service.clock.now)
-            for one in news { try await service.tell(one, mailed: direct.recipients(of: one.key)) }
             // If the others have missed this server, then it was the one that was cut off.
             let wasMissed = told.contains { $0.key == SiteProblem.key(ofServer: status.server) }
-            for problem in unstored where !wasMissed || !direct.recipients(of: problem.key).isEmpty {
-                try await service.remember(problem)
+            let lasting = history.lasting.map(\.key)
+            for problem in unstored where direct.hasMailed(problem.key) || !wasMissed && !lasting.contains(problem.key)
+            {
+                try await service.remember(problem, replacing: told.first { $0.key == problem.key })
             }
+            told = try await service.told()
+            for news in ownNews(status) { try await service.tell(news) }
             (unstored, failingSince) = ([], nil)
             direct.forget()
             told = try await service.told()
@@ -88,6 +91,19 @@ package struct ProblemTeller {
             service.log.record(error, failingTo: "tell the admins of a problem")
             failingSince = failingSince ?? time
             next.write = time + times.short / 6
+        }
+    }
+
+    /// The news that this server must tell.
+    private func ownNews(_ status: ClusterStatus) -> [ProblemNews] {
+        ProblemNews.due(history, told: told, now: service.clock.now).filter { news in
+            guard case .solved = news, status.members.count > 1,
+                let subject = status.members.first(where: { SiteProblem.key(ofServer: $0.name) == news.key })
+            else { return Self.teller(in: status) == status.server }
+            // A server cannot see that it keeps failing.
+            var others = status
+            others.members.removeAll { $0.id == subject.id }
+            return subject.name != status.server && Self.teller(in: others) == status.server
         }
     }
 

@@ -87,10 +87,13 @@ struct ClusterPageView: FramedView {
         map = ClusterMap.svg(status, say)
         problems = (isOperator ? shown : []).map { problem in
             var view = ProblemView(problem, isDemo: isDemo, say)
+            // The summary has the first problem's title and consequence.
+            if problem == shown.first { (view.title, view.consequence) = (say("What to do"), nil) }
             if isAdmin, !isDemo, status.leader != nil, problem.kind == .serverDown,
                 let member = status.members.first(where: { problem.servers.contains($0.name) })
             {
                 view.removal = Action(say("Remove"), .remove, member)
+                view.removal?.text += " " + member.name
             }
             return view
         }

@@ -9,7 +9,8 @@ import WebPages
 /// A `SiteProblem` for somebody who can solve it.
 struct ProblemView: Encodable, Sendable {
     var title: String
-    var consequence: String
+    /// Nil if the page has it above.
+    var consequence: String?
     var remedy: String
     var command: String?
     var detail: String?

@@ -112,14 +112,12 @@ struct ProblemHistoryTests {
         #expect(watcher.lines.suffix(2) == ["25 solved: Too few servers", "26 \(Self.solved)"])
     }
 
-    @Test("but not because all others seem silent after a pause of this process") func standstill() {
+    @Test("and a pause of this process does not count as a time without it") func standstill() {
         var watcher = Watcher()
-        watcher.watch(for: 10)
-        for _ in 0..<5 {
-            watcher.seconds += 600
-            watcher.watch(for: 2) { $0.kill("c") }
-        }
-        watcher.watch(for: 10)
-        #expect(watcher.lines.isEmpty)
+        watcher.watch(for: 600) { $0.site?.missingBackup = .gone }
+        watcher.seconds += 600
+        watcher.history.noteStandstill(at: .seconds(watcher.seconds))
+        watcher.watch(for: 600)
+        #expect(watcher.lines.last == "25 solved: The last backup is gone")
     }
 }

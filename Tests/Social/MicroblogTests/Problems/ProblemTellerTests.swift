@@ -155,7 +155,22 @@ struct ProblemTellerTests {
             await b.watch(minutes: 2, as: "b") { $0.fail(.diskHasRoom, at: "c") }
             let title = "The disk of server c is full"
             #expect(try await site.mails(test).sorted() == [Site.mail("No server leads"), Site.mail(title)])
-            #expect(try await notices(of: "alice", test) == ["Problem: \(title)"])
+        }
+    }
+
+    @Test("of each of two servers, and never by a server that its own failures are over") func ownFailure() async throws
+    {
+        try await Site.use { (site, test) async throws in
+            var (a, c) = (Server(test.microblog), Server(test.microblog))
+            await a.watch(minutes: 6) { for name in ["b", "c"] { $0.fail(.mayVote, at: name) } }
+            #expect(try await notices(of: "alice", test).count == 2)
+            await c.watch(minutes: 6, as: "c") { $0.fail(.mayVote, at: "b") }
+            #expect(try await site.mails(test).count == 2)
+            await a.watch(minutes: 6) {
+                $0.fail(.mayVote, at: "b")
+                $0.leader = "c"
+            }
+            #expect(try await site.mails(test).dropFirst(2) == [Site.mail("Solved: The data of server c is damaged")])
         }
     }
 

@@ -11,7 +11,8 @@ extension FuzzTarget {
             decoders: [
                 "Replica.PeerMessage.init(decoding:)", "Replica.PeerMessage.commands(ofForward:_:)",
                 "Replica.PeerStatus.init(from:)", "Replica.PeerClock.init(from:)", "Replica.SnapshotChunk.init(from:)",
-                "Replica.PeerStrain.init(from:)", "Replica.LinkTestMessage.init(from:)",
+                "Replica.PeerStrain.init(from:)", "Replica.PeerStanding.init(from:)",
+                "Replica.LinkTestMessage.init(from:)",
                 "Replica.ClusterQuestion.init(from:)", "Raft.ClusterRequest.init(from:)",
                 "Raft.ClusterOutcome.init(from:)", "Raft.MemberChange.init(from:)",
             ],
@@ -57,6 +58,13 @@ extension FuzzTarget {
                 PeerStatus(
                     role: .leader, term: Term(4), commit: LogIndex(8), applied: LogIndex(8), last: LogIndex(9),
                     checkpoint: LogIndex(8), digest: 1 << 60, sentAt: 5, echo: 6, echoHeld: 7, version: "0.1.0")),
+            .status(
+                PeerStatus(
+                    role: .follower, term: Term(4), commit: LogIndex(8), applied: LogIndex(8), last: LogIndex(9),
+                    checkpoint: .zero, digest: 0, sentAt: 5, echo: 6, echoHeld: 7, version: "0.6.0",
+                    standing: PeerStanding(
+                        place: LeaderPlace(voters: 3, roundTrip: 200_000),
+                        leaseTime: ToldLeaseTime(term: Term(4), milliseconds: 9_000), report: [0, 0, 1]))),
             .snapshotPiece(
                 SnapshotChunk(index: LogIndex(9), term: Term(3), offset: 0, total: 3, bytes: [1, 2, 3])),
             .snapshotProgress(index: LogIndex(9), nextOffset: 7, complete: false),
