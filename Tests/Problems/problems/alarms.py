@@ -137,9 +137,7 @@ class Alarms:
         for problem in problems:
             require(problem["consequence"] and problem["remedy"], f"a problem lacks a consequence or a remedy: {problem}")
             require(problem["title"] in check.stdout, f"`cluster status` does not print {problem['title']!r}: {check.stdout}")
-            # The overview needs a leader.
-            paths = ["/cluster"] if problem["kind"] == "no-leader" else ["/cluster", "/admin"]
-            for admin, path in itertools.product(self.site.admins, paths):
+            for admin, path in itertools.product(self.site.admins, ["/cluster", "/admin"]):
                 admin.open(path)
                 admin.expect(problem["title"])
 

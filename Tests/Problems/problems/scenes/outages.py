@@ -56,7 +56,9 @@ def flapping(site: Site, alarms: Alarms) -> None:
         process.send_signal(signal.SIGSTOP)
         alarms.expect_listed("c")
         time.sleep(hold)
-        title = alarms.listed("server-down")[0]["title"]
+        problems = site.problems()
+        require([each["kind"] for each in problems] == ["server-down"], f"while c is paused, the list is {problems}")
+        title = problems[0]["title"]
         began = time.monotonic()
         process.send_signal(signal.SIGCONT)
         wait_until(lambda: not alarms.listed("server-down"), "c is back", pause=0.5)
