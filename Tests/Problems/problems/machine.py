@@ -1,8 +1,10 @@
-"""The disk, the clock and the links of one server. Preloaded libraries fake their faults, so no scene needs root."""
+"""The disk, the clock, the links and the resolver of one server. Preloaded libraries fake their faults, so no scene needs root."""
 
 import ctypes
 import mmap
 import subprocess
+from collections.abc import Collection
+from ipaddress import IPv4Address
 from pathlib import Path
 
 from disk import Disk, build_library
@@ -11,6 +13,9 @@ from servers import Server
 SUPPORT = Path(__file__).resolve().parents[2] / "Support"
 SOURCES = (SUPPORT / "SlowDisk/slow_disk.c", SUPPORT / "WrongClock/wrong_clock.c", Path(__file__).with_name("machine_faults.c"))
 CUT, REAL_SPACE = -1, -1
+SITE_NAME = "social.club.example"
+# The library knows the addresses from 127.0.0.0 on, by their last number.
+HOSTS = 32
 
 
 def build_libraries(folder: Path) -> list[Path]:
@@ -20,6 +25,12 @@ def build_libraries(folder: Path) -> list[Path]:
         libraries.append(folder / f"{source.stem}.so")
         subprocess.run(["clang", "-shared", "-fPIC", "-O1", "-Wall", "-o", libraries[-1], source], check=True)
     return libraries
+
+
+def host_number(address: str) -> int:
+    number = int(IPv4Address(address)) - int(IPv4Address("127.0.0.0"))
+    assert number in range(HOSTS), f"the library cannot fake {address}"
+    return number
 
 
 class Dial:
@@ -36,7 +47,12 @@ class Dial:
 
 
 class Faults(ctypes.Structure):
-    _fields_ = (("free_mebibytes", ctypes.c_int), ("links", ctypes.c_int * (1 << 16)))
+    _fields_ = (
+        ("free_mebibytes", ctypes.c_int),
+        ("links", ctypes.c_int * (1 << 16)),
+        ("named_hosts", ctypes.c_uint32),
+        ("closed_ports", ctypes.c_int * HOSTS),
+    )
 
 
 class Machine:
@@ -54,7 +70,7 @@ class Machine:
     @property
     def environment(self) -> dict[str, str]:
         files = {"SYNC_MILLISECONDS": self.sync_milliseconds.file, "CLOCK_AHEAD": self.seconds_ahead.file, "MACHINE_FAULTS": self.control}
-        preloaded = {"LD_PRELOAD": " ".join(map(str, self.libraries))}
+        preloaded = {"LD_PRELOAD": " ".join(map(str, self.libraries)), "SITE_NAME": SITE_NAME}
         return self.files.environment | {name: str(path) for name, path in files.items()} | preloaded
 
     def leave_free(self, mebibytes: int) -> None:
@@ -63,3 +79,11 @@ class Machine:
     def set_link(self, to: Server, milliseconds: int) -> None:
         """Delays this server's messages to another one, or drops them with `CUT`."""
         self.faults.links[to.peer_port] = milliseconds
+
+    def set_web_port(self, of: Server, is_open: bool) -> None:
+        """Lets this server connect to the pages of another one, or refuses that, as the other machine's firewall would."""
+        self.faults.closed_ports[host_number(of.host)] = 0 if is_open else of.web_port
+
+    def resolve_name(self, addresses: Collection[str]) -> None:
+        assert addresses, "a server whose name has no address would ask real name servers"
+        self.faults.named_hosts = sum({1 << host_number(address) for address in addresses})

@@ -1,21 +1,26 @@
-// Preloaded into a server: limits its free disk space, and cuts or slows its links. machine.py changes the shared file MACHINE_FAULTS while
-// the server runs. Links are known by the port to which the server has connected, so a fault concerns one direction.
+// Preloaded into a server: limits its free disk space, cuts or slows its links, closes a port to it, and resolves the site's name.
+// machine.py changes the shared file MACHINE_FAULTS while the server runs. Links are known by the port to which the server has connected, so
+// a fault concerns one direction.
 
 #define _GNU_SOURCE
+#include <arpa/inet.h>
 #include <dlfcn.h>
 #include <err.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <netdb.h>
 #include <netinet/in.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
-enum { CUT = -1, PORTS = 1 << 16 };
+enum { CUT = -1, PORTS = 1 << 16, HOSTS = 32, LOOPBACK_NETWORK = 127 << 24 };
 
 // machine.py has the same layout.
 static const volatile struct {
@@ -23,6 +28,10 @@ static const volatile struct {
     int free_mebibytes;
     // By port: the milliseconds that each send takes, or CUT.
     int links[PORTS];
+    // Bit N is set if the site's name has the address 127.0.0.N. One number changes at once, so no answer is half old and half new.
+    uint32_t named_hosts;
+    // By N: the port of 127.0.0.N that refuses this server's connections, or 0.
+    int closed_ports[HOSTS];
 } *faults;
 
 __attribute__((constructor)) static void attach(void) {
@@ -55,9 +64,16 @@ static int link_to(const struct sockaddr *address) {
     return faults && is_internet ? faults->links[ntohs(((const struct sockaddr_in *)address)->sin_port)] : 0;
 }
 
+static bool is_closed(const struct sockaddr_in *address) {
+    if (!faults || address->sin_family != AF_INET) return false;
+    uint32_t host = ntohl(address->sin_addr.s_addr) - LOOPBACK_NETWORK;
+    return host < HOSTS && address->sin_port && faults->closed_ports[host] == ntohs(address->sin_port);
+}
+
 int connect(int socket, __CONST_SOCKADDR_ARG address, socklen_t length) {
-    if (link_to(address.__sockaddr__) != CUT) return syscall(SYS_connect, socket, address.__sockaddr__, length);
-    errno = EHOSTUNREACH;
+    bool is_cut = link_to(address.__sockaddr__) == CUT;
+    if (!is_cut && !is_closed(address.__sockaddr_in__)) return syscall(SYS_connect, socket, address.__sockaddr__, length);
+    errno = is_cut ? EHOSTUNREACH : ECONNREFUSED;
     return -1;
 }
 
@@ -68,4 +84,20 @@ ssize_t send(int socket, const void *bytes, size_t count, int flags) {
     if (link == CUT) shutdown(socket, SHUT_RDWR);
     if (link > 0) usleep(1000 * link);
     return sendto(socket, bytes, count, flags | MSG_NOSIGNAL, NULL, 0);
+}
+
+// Joins the real results for each numeric address. That works because glibc frees the entries of a list one by one.
+int getaddrinfo(const char *restrict name, const char *restrict service, const struct addrinfo *restrict hints, struct addrinfo **restrict found) {
+    __typeof__(&getaddrinfo) real = dlsym(RTLD_NEXT, "getaddrinfo");
+    if (!faults || !name || strcmp(name, getenv("SITE_NAME")) != 0) return real(name, service, hints, found);
+    uint32_t hosts = faults->named_hosts;
+    struct addrinfo **end = found;
+    *found = NULL;
+    for (int host = 0; host < HOSTS; host++) {
+        char text[INET_ADDRSTRLEN];
+        inet_ntop(AF_INET, &(struct in_addr){htonl(LOOPBACK_NETWORK + host)}, text, sizeof text);
+        if (!(hosts >> host & 1) || real(text, service, hints, end) != 0) continue;
+        while (*end) end = &(*end)->ai_next;
+    }
+    return *found ? 0 : EAI_FAIL;
 }

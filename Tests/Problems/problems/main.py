@@ -34,12 +34,12 @@ class Outcome:
 
 def require_all_kinds(site: Site) -> None:
     """The metric has a series for each kind, so a new kind fails every run until it has a scene."""
-    kinds, played = set(site.problem_counts()), {scene.kind for scene in SCENES.values() if scene.kind}
+    kinds, played = set(site.problem_counts()), {kind for scene in SCENES.values() for kind in scene.kinds}
     require(kinds == played, f"kinds without a scene: {sorted(kinds - played)}; without a series: {sorted(played - kinds)}")
 
 
 def play(options: argparse.Namespace, folder: Path, libraries: list[Path], scene: Scene) -> Outcome:
-    pace = Pace(1 if options.real_time and scene.kind not in PASSING_KINDS else scene.lapse)
+    pace = Pace(1 if options.real_time and scene.kinds.isdisjoint(PASSING_KINDS) else scene.lapse)
     home, began, complaint = folder / scene.name, time.monotonic(), ""
     with Site(Program(options.program, home), libraries, pace, options.old_program) as site:
         alarms = Alarms(site)
@@ -47,7 +47,8 @@ def play(options: argparse.Namespace, folder: Path, libraries: list[Path], scene
             scene.play(site, alarms)
             alarms.expect_no_more()
             require_all_kinds(site)
-            require(scene.kind in ("", *(alarm.kind for alarm in alarms.all)), f"the scene has caused no {scene.kind}")
+            uncaused = scene.kinds - {alarm.kind for alarm in alarms.all}
+            require(not uncaused, f"the scene has not caused {sorted(uncaused)}")
             for process in site.cluster.processes.values():
                 process.require_alive()
         except (Failed, TimeoutExpired, *BROKEN) as error:

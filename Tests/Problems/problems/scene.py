@@ -16,8 +16,8 @@ Part = Literal["quick", "slow", "alone"]
 class Scene:
     name: str
     play: Play
-    # The kind of problem that it causes; empty if the site must tell nothing.
-    kind: str
+    # The kinds of problems that it causes; empty if the site must tell nothing.
+    kinds: frozenset[str]
     # A higher one saves time, but leaves a busy machine less time for a restart that must cause no alarm.
     lapse: int
     part: Part
@@ -26,10 +26,10 @@ class Scene:
 SCENES: dict[str, Scene] = {}
 
 
-def scene(kind: str = "", *, lapse: int = 20, part: Part = "slow") -> Callable[[Play], Play]:
+def scene(*kinds: str, lapse: int = 20, part: Part = "slow") -> Callable[[Play], Play]:
     def add(play: Play) -> Play:
         name = play.__name__.replace("_", "-")
-        SCENES[name] = Scene(name, play, kind, lapse, part)
+        SCENES[name] = Scene(name, play, frozenset(kinds), lapse, part)
         return play
 
     return add

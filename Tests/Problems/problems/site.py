@@ -12,6 +12,7 @@ from typing import Any
 from servers import NAMES, Cluster, Failed, Program, Server, mail_server, wait_until
 from servers.mail_server import MailServer
 from servers.person import PASSWORD
+from servers.ports import Ports
 from servers.push_service import PushService
 
 from .listener import Listener
@@ -35,12 +36,15 @@ class Site(ExitStack):
         # For all servers, and for single ones.
         self.options: list[str | Path] = []
         self.own_options: dict[str, list[str | Path]] = {}
-        self.scheme = "http"
+        # Of the public address.
+        self.scheme, self.host = "http", "127.0.0.1"
         self.plan("site", NAMES)
 
-    def plan(self, folder: str, names: Sequence[str]) -> None:
-        """Replaces the servers with those of a new cluster."""
-        self.cluster = self.enter_context(Cluster(self.program, self.folder / folder, names))
+    def plan(self, folder: str, names: Sequence[str], hosts: Sequence[str] = ()) -> None:
+        """Replaces the servers with those of a new cluster. Servers with `hosts` of their own all have the same ports."""
+        port = self.enter_context(Ports()).first if hosts else 0
+        addresses = {name: (host, port) for name, host in zip(names, hosts, strict=bool(hosts))}
+        self.cluster = self.enter_context(Cluster(self.program, self.folder / folder, names, addresses=addresses))
         self.servers = self.cluster.servers
         self.machines = {name: Machine(server, self.libraries) for name, server in self.servers.items()}
         for person in self.admins + self.members:
@@ -73,7 +77,7 @@ class Site(ExitStack):
 
     def start(self, *names: str, **how: Any) -> None:
         """Does not wait. `how` has options of `Popen`."""
-        address = f"{self.scheme}://127.0.0.1:{self.servers['a'].web_port}"
+        address = f"{self.scheme}://{self.host}:{self.servers['a'].web_port}"
         usual = ["--no-request-limits", "--password-rounds", "10", "--segment-mebibytes", "1", "--public-address", address]
         for name in names:
             server = self.servers[name]
@@ -128,4 +132,5 @@ class Site(ExitStack):
     def command(self, *arguments: str, at: str = "a") -> subprocess.CompletedProcess[str]:
         """Runs an operator's command, which may fail."""
         files = {"STARLING_CLIENT_FILE": str(self.cluster.client_file), "STARLING_OPERATOR_FILE": str(self.cluster.operator_file)}
-        return self.program.run(*arguments, "--servers", f"127.0.0.1:{self.servers[at].client_port}", more=files)
+        server = self.servers[at]
+        return self.program.run(*arguments, "--servers", f"{server.host}:{server.client_port}", more=files)

@@ -3,6 +3,7 @@
 from servers.instances import openssl
 
 from ..alarms import Alarms
+from ..machine import SITE_NAME
 from ..readiness import staying_ready
 from ..scene import scene
 from ..site import Site
@@ -14,7 +15,7 @@ def make_web_certificate(site: Site, name: str, days: int) -> None:
     key, certificate = site.folder / "web.key", site.folder / f"{name}.pem"
     if not key.exists():
         openssl("genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256", "-out", key)
-    names = ["-subj", "/CN=site", "-addext", "subjectAltName=IP:127.0.0.1"]
+    names = ["-subj", "/CN=site", "-addext", f"subjectAltName=IP:127.0.0.1,DNS:{SITE_NAME}"]
     openssl("req", "-x509", "-key", key, *names, "-days", str(days), "-out", certificate.with_suffix(".new"))
     certificate.with_suffix(".new").replace(certificate)
     site.own_options[name] = ["--web-certificate", certificate, "--web-certificate-key", key]
