@@ -1,23 +1,23 @@
-"""The world around the servers of check_failover.py: the zone above the site's name, a resolver, and a visitor."""
+"""The world around the servers of machines.py: the zone above the site's name, a resolver, and a visitor."""
 
+import re
 import sys
 import time
 from dataclasses import dataclass
 
 from authority import NAME
 from isolation import run
-from machines import NETWORK, Machine
+from machines import Machine
 
-REGISTRY = f"{NETWORK}.8"
-PARENT_ZONE = f"$TTL 1\n@ SOA registry hostmaster 1 7200 1800 259200 1\n@ NS registry\nregistry A {REGISTRY}\n"
+PARENT_ZONE = "$TTL 1\n@ SOA registry hostmaster 1 7200 1800 259200 1\n@ NS registry\nregistry A {registry}\n"
 RESOLVER = """server:
   interface: {address}
   access-control: {address}/24 allow
   module-config: iterator
   local-zone: . refuse
-  local-zone: example. transparent
+  local-zone: {zone}. transparent
 stub-zone:
-  name: example.
+  name: {zone}.
   stub-addr: {registry}
 """
 
@@ -51,27 +51,37 @@ class Call:
 class Internet:
     """One machine plays all parts."""
 
-    def __init__(self, machine: Machine, servers: list[Machine]) -> None:
+    def __init__(self, machine: Machine, servers: list[Machine], zone: str = "example") -> None:
+        """`zone` is the zone above the site's name."""
         self.machine = machine
-        machine.run(f"ip address add {REGISTRY}/24 dev eth0 && mkdir -p /etc/gdnsd/zones /etc/unbound")
-        write(machine, "/etc/gdnsd/config", f"options => {{ listen => {REGISTRY} }}\n")
-        write(machine, "/etc/gdnsd/zones/example", PARENT_ZONE)
+        self.zone = zone
+        self.registry = machine.address.rpartition(".")[0] + ".8"
+        machine.run(f"ip address add {self.registry}/24 dev eth0 && mkdir -p /etc/gdnsd/zones /etc/unbound")
+        write(machine, "/etc/gdnsd/config", f"options => {{ listen => {self.registry} }}\n")
+        self.write_zone([])
         # Debian's configuration needs the root's keys. Without them, unbound fails until systemd refuses to start it.
-        write(machine, "/etc/unbound/unbound.conf", RESOLVER.format(address=machine.address, registry=REGISTRY))
+        write(machine, "/etc/unbound/unbound.conf", RESOLVER.format(address=machine.address, registry=self.registry, zone=zone))
         machine.run("apt-get install -y -o Dpkg::Options::=--force-confold gdnsd unbound bind9-dnsutils")
         machine.run("systemctl start gdnsd unbound")
         for each in (machine, *servers):
             write(each, "/etc/resolv.conf", f"nameserver {machine.address}\n")
         # Behind a router, a dead machine causes no errors. Here a failed ARP request would end connections early.
         for server in servers:
-            hardware = server.run("cat /sys/class/net/eth0/address").strip()
-            machine.run(f"ip neighbor replace {server.address} lladdr {hardware} dev eth0 nud permanent")
+            machine.run(f"{permanent_neighbor(server)} dev eth0")
+
+    def write_zone(self, records: list[str]) -> None:
+        text = PARENT_ZONE.format(registry=self.registry) + "$TTL 3600\n" + "".join(f"{each}\n" for each in records)
+        write(self.machine, f"/etc/gdnsd/zones/{self.zone}", text)
 
     def enter(self, records: list[str]) -> None:
         """Replaces the site's records in the zone above it, and skips the time that resolvers would need to notice."""
-        write(self.machine, "/etc/gdnsd/zones/example", PARENT_ZONE + "$TTL 3600\n" + "".join(f"{each}\n" for each in records))
+        self.write_zone(records)
+        self.machine.run("gdnsdctl reload-zones")
+        self.restart_resolver()
+
+    def restart_resolver(self) -> None:
         # Emptying the cache is not enough: queries in flight would put the old records back.
-        self.machine.run("gdnsdctl reload-zones && systemctl reset-failed unbound && systemctl restart unbound")
+        self.machine.run("systemctl reset-failed unbound && systemctl restart unbound")
 
     def ask(self, question: str) -> set[str]:
         return set(self.machine.attempt(f"dig +short +time=2 +tries=1 {question}").stdout.splitlines())
@@ -93,6 +103,16 @@ class Internet:
         calls = [Call(float(began) - silent, status, float(seconds)) for began, status, seconds in map(str.split, lines)]
         # The lines come in the order in which the calls ended.
         return sorted(calls, key=lambda call: call.began)
+
+
+def records(said: str) -> list[str]:
+    """The DNS records that a command asks for."""
+    return re.findall(r"^  (\S+\. (?:NS|A|AAAA) \S+)$", said, re.MULTILINE)
+
+
+def permanent_neighbor(machine: Machine) -> str:
+    """The command that saves others from asking for the machine's hardware address. It still needs their device."""
+    return f"ip neighbor replace {machine.address} lladdr {machine.run('cat /sys/class/net/eth0/address').strip()} nud permanent"
 
 
 def write(machine: Machine, path: str, text: str) -> None:

@@ -12,9 +12,12 @@ from debian_package import FAILOVER
 from isolation import SCRATCH, is_isolated, isolate, machine_namespaces, run
 
 NETWORK = "10.0.0"
+# Starling takes these addresses for public ones. They are reserved for documentation.
+PUBLIC_NETWORK = "192.0.2"
 
 # Earlier releases need libxml2. The machines have no network, so `apt-get install` must find the failovers' packages in its cache.
-PREPARATION = f"apt-get install -y -q pebble libxml2; apt-get install -y -q --download-only unbound {FAILOVER.replace(',', '')}"
+CACHED = f"unbound bind9-dnsutils {FAILOVER.replace(',', '')}"
+PREPARATION = f"apt-get install -y -q pebble libxml2; apt-get install -y -q --download-only {CACHED}"
 
 BOOT = """
 set -e
@@ -35,7 +38,7 @@ exec env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin container=starling /lib/systemd/s
 """
 
 
-def start_machines(package: Path, **numbers: int) -> list["Machine"]:
+def start_machines(package: Path, network: str = NETWORK, **numbers: int) -> list["Machine"]:
     """Starts machines with the package in /root. Their names are given with the last numbers of their addresses.
 
     The program begins again in its own namespaces, where it reaches this function a second time. The machines end with it.
@@ -46,8 +49,8 @@ def start_machines(package: Path, **numbers: int) -> list["Machine"]:
     own = SCRATCH / "package"
     install(package, own / "root/starling_check.deb")
     (own / "root").chmod(0o700)
-    make_bridge()
-    return [Machine(name, number, (own, *layers)) for name, number in numbers.items()]
+    make_bridge(network)
+    return [Machine(name, network, number, (own, *layers)) for name, number in numbers.items()]
 
 
 def require(holds: bool, problem: str) -> None:
@@ -55,20 +58,18 @@ def require(holds: bool, problem: str) -> None:
         sys.exit(problem)
 
 
-def make_bridge() -> None:
+def make_bridge(network: str = NETWORK) -> None:
     run("mount", "--make-rprivate", "/")
     run("ip", "link", "set", "lo", "up")
     run("ip", "link", "add", "bridge", "type", "bridge")
-    run("ip", "address", "add", f"{NETWORK}.254/24", "dev", "bridge")
+    run("ip", "address", "add", f"{network}.254/24", "dev", "bridge")
     run("ip", "link", "set", "bridge", "up")
 
 
 class Machine:
-    """A simulated machine. The first has the address 10.0.0.1."""
-
-    def __init__(self, name: str, number: int, layers: Layers) -> None:
+    def __init__(self, name: str, network: str, number: int, layers: Layers) -> None:
         self.name = name
-        self.address = f"{NETWORK}.{number}"
+        self.address = f"{network}.{number}"
         own = SCRATCH / name
         boot = ("bash", "-c", BOOT, "boot", overlay_options(layers, own), own)
         (own / "upper/etc").mkdir()
@@ -79,7 +80,7 @@ class Machine:
         self.root = Path(f"/proc/{self.pid}/root")
         run("ip", "link", "add", f"to-{name}", "type", "veth", "peer", "name", "eth0", "netns", str(self.pid))
         run("ip", "link", "set", f"to-{name}", "master", "bridge", "up")
-        self.run(f"ip address add {self.address}/24 dev eth0 && ip link set eth0 up && ip route add default via {NETWORK}.254")
+        self.run(f"ip address add {self.address}/24 dev eth0 && ip link set eth0 up && ip route add default via {network}.254")
 
     def first_process(self) -> int:
         """Waits until systemd answers, and returns its process id in this namespace."""
@@ -100,6 +101,10 @@ class Machine:
 
     def start(self, command: str) -> subprocess.Popen[str]:
         return subprocess.Popen(self.inside(command, {}), text=True, stdout=subprocess.PIPE)
+
+    def kill(self) -> None:
+        self.process.kill()
+        self.process.wait()
 
     def attempt(self, command: str, **variables: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(self.inside(command, variables), check=False, text=True, capture_output=True)

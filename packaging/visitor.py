@@ -25,8 +25,8 @@ def picture() -> bytes:
 
 
 class Visitor:
-    def __init__(self, host: str) -> None:
-        self.origin = f"http://{host}"
+    def __init__(self, host: str, scheme: str = "http") -> None:
+        self.origin = f"{scheme}://{host}"
         self.browser = Browser(partial(request, self.origin, timeout=30), {"Origin": self.origin})
 
     def request(self, path: str, body: bytes | None = None, headers: dict[str, str] | None = None) -> tuple[int, str]:

@@ -130,6 +130,12 @@ def package_jobs() -> list[Job]:
         replace(check("upgrade", f"check_upgrade.py {DEB}", *machines), requires=(ROOT, released_program("8c4b1786"))),
         replace(check("failover/upgrade", f"check_failover.py {DEB} upgrade", *machines), requires=(ROOT, released_program("13764c83"))),
     ]
+    three = f"check_three_machines.py {DEB}"
+    jobs += [
+        check("three-machines/page", f"{three} page", *machines, kind=Kind.REAL, is_timed=True),
+        check("three-machines/renewal", f"{three} renewal", *machines, is_timed=True),
+        replace(check("three-machines/upgrade", f"{three} upgrade", *machines), requires=(ROOT, released_program("d852b4b5"))),
+    ]
     for commit in ("13764c83", "54ea7d5a"):
         job = check(f"one-by-one/{commit}", f"check_one_by_one.py {DEB} {commit}", *machines)
         jobs.append(replace(job, requires=(ROOT, released_program(commit))))
