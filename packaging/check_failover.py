@@ -15,7 +15,7 @@ from pathlib import Path
 
 from authority import NAME, common_serial, start_authority, wait_for_renewal
 from earlier_releases import earlier_program
-from internet import Call, Internet, reconnect, silence, write
+from internet import Call, Internet, reconnect, records, silence, write
 from machines import NETWORK, Machine, expect, join_lines, start_machines
 
 # New connections must be normal this many seconds after a machine has fallen silent.
@@ -24,10 +24,6 @@ FLOATING = f"{NETWORK}.100"
 SITE = f"starling setup --yes --machines 3 --public-address https://{NAME} --acme --acme-server https://authority:14000/dir"
 ZONE = f"/etc/starling/failover/zones/{NAME}"
 WORKS = "Checked: the failover works."
-
-
-def records(said: str) -> list[str]:
-    return re.findall(r"^  (\S+\. (?:NS|A|AAAA) \S+)$", said, re.MULTILINE)
 
 
 def enter_records(internet: Internet, machine: Machine) -> None:
@@ -91,10 +87,14 @@ def check_taken_port(machine: Machine) -> None:
 def set_up_dns(internet: Internet, a: Machine, b: Machine, c: Machine) -> None:
     internet.enter([])
     check_taken_port(b)
-    # The operator learns the records from the first run, so that one cannot get a certificate.
-    internet.enter(records(expect(a, f"umask 077; {SITE} --dns-failover", "has no certificate", code=1)))
-    to_b, to_c = join_lines(expect(a, "starling setup --yes --machines 3", WORKS))
-    expect(b, to_b, f"glue record for b.ns.{NAME} ({b.address}) is missing")
+    # The operator learns the records only now, so the certificate comes later.
+    said = expect(a, f"umask 077; {SITE} --dns-failover", "The certificate comes by itself")
+    internet.enter(records(said))
+    internet.machine.wait(f"curl -sf -m 5 --cacert /roots.pem https://{NAME}/livez")
+    expect(a, "starling failover check", WORKS)
+    to_b, to_c = join_lines(said)
+    # A name of two labels is a registered domain, so its name servers need glue records.
+    expect(b, to_b, f"  b.ns.{NAME}. A {b.address}")
     expect(c, to_c, "Server c runs")
     enter_records(internet, a)
     for machine in (a, b, c):
@@ -109,7 +109,7 @@ def check_members(internet: Internet, a: Machine, b: Machine, c: Machine, d: Mac
     d.run(join_lines(a.run("starling cluster invite d"))[0] + " --yes")
     for machine in (a, b, c, d):
         internet.expect(f"@{machine.address} {NAME} NS", {f"{name}.ns.{NAME}." for name in "abd"})
-    expect(a, "starling failover check", f"an NS record leads to {c.address}, which is not a member", code=1)
+    expect(a, "starling failover check", f"remove this record: {NAME}. NS c.ns.{NAME}.", code=1)
     moved = f"{NETWORK}.5"
     a.run(f"starling cluster move d={moved}:7440")
     d.run(f"ip address add {moved}/24 dev eth0 && starling setup --yes --address {moved}")

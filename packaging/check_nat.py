@@ -86,8 +86,7 @@ def check_move(b: Machine, c: Machine) -> None:
 
 
 def check_replacement(a: Machine, b: Machine, spare: Machine) -> None:
-    a.process.kill()
-    a.process.wait()
+    a.kill()
     expect(b, "starling cluster remove a", "a is no longer a member")
     (line,) = join_lines(b.run("starling cluster invite a --address 203.0.113.4"))
     expect(spare, f"{line} --yes", "a is a voter")

@@ -55,11 +55,11 @@ def check_restore(b: Machine, spare: Machine) -> None:
 
 def check_replacement(a: Machine, b: Machine, spare: Machine) -> None:
     """The first machine is lost, and with it the operator file."""
-    a.process.kill()
-    a.process.wait()
-    expect(b, "starling cluster remove a", "a is no longer a member")
-    said = expect(b, "starling cluster invite a", "sudo starling setup --join a@")
-    expect(spare, f"{join_lines(said)[0]} --yes", "Server a runs")
+    a.kill()
+    b.wait("starling cluster status | grep -q unreachable")
+    (line,) = join_lines(expect(b, "starling cluster replace a", "sudo starling setup --join a@"))
+    expect(spare, line, "Server a runs")
+    b.wait(f"grep -qF {spare.address}: /etc/starling/client.json && ! grep -qF {a.address}: /etc/starling/client.json")
     expect(spare, "starling tuple read notes '[null]'", "kept")
     print("another machine took the place of the first one")
 

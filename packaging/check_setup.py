@@ -77,13 +77,17 @@ def set_up(authority: Machine, machines: list[Machine]) -> None:
         f"starling setup --yes --machines {len(machines)} --public-address https://{NAME} --acme "
         "--acme-server https://authority:14000/dir 2>&1"
     )
-    watch.note("the first server, with a certificate")
+    watch.note("the first server")
     lines = re.findall(r"sudo (starling setup --join .*)", first)
     if len(lines) != len(machines) - 1:
         sys.exit(f"it printed {len(lines)} lines for further machines:\n{first}")
     with ThreadPoolExecutor() as pool:
         list(pool.map(lambda machine, line: machine.run(f"{line} 2>&1"), machines[1:], lines))
     watch.note("the other two servers")
+    # The name has all three addresses, so the servers order their certificate only now.
+    for machine in machines:
+        authority.wait(f"curl -sf --cacert /roots.pem --resolve {NAME}:443:{machine.address} https://{NAME}/livez")
+    watch.note("the certificate")
     link = re.search(rf"https://{NAME}/setup\?secret=(\S+)", first)
     if not link:
         sys.exit(f"it printed no way to the first account:\n{first}")

@@ -14,7 +14,7 @@ from contents import Program, fill, install, output
 # The dependencies that are not libraries.
 DEPENDS = ("passwd", "ca-certificates", "tzdata")
 # `starling setup` installs these for a failover.
-FAILOVER = "gdnsd, bind9-dnsutils, keepalived, iputils-arping, curl"
+FAILOVER = "gdnsd, keepalived, iputils-arping, curl"
 # fortunes is for large demos.
 SUGGESTS = f"{FAILOVER}, fortunes"
 DESCRIPTION = """microblog and tuplespace that no single machine can take down
