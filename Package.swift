@@ -277,7 +277,8 @@ let verificationTests = folder(
 
 let commandTests = [
     tests(
-        "CommandTests", on: "Repository", "starling", "TestPlan", "TestReceiver", "Waiting", path: "Tests/CommandTests",
+        "CommandTests", on: "Repository", "SampleStatus", "starling", "TestPlan", "TestReceiver", "Waiting",
+        path: "Tests/CommandTests",
         exclude: "Admin/mail_server.py", "Adaptor/conversation.py", "Adaptor/first_design.py",
         "Adaptor/last_version.py", "Microblog/conversation.py", "Microblog/mastodon_arrangements.py",
         "Microblog/mastodon_daily.py", "Microblog/mastodon_functions.py", "Microblog/mastodon_py.py",

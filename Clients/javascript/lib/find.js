@@ -156,7 +156,9 @@ async function readClientFile(settings, place) {
     }
     /** @type {{ client: string, http?: string }[]} */
     const servers = file.servers;
-    const wanted = place === setting ? servers.map(({ client }) => client) : place.text.split(",").map((name) => name.trim().replace("localhost", "127.0.0.1"));
+    // The client file of this machine's server follows the members, and the list that was saved with it does not.
+    const isOutdated = place.rank === SAVED && setting.text === OF_MACHINE;
+    const wanted = place === setting || isOutdated ? servers.map(({ client }) => client) : place.text.split(",").map((name) => name.trim().replace("localhost", "127.0.0.1"));
     const pages = wanted.map((client) => servers.find((server) => server.client.replace("localhost", "127.0.0.1") === client.replace("localhost", "127.0.0.1"))?.http);
     const tlsName = typeof file.tlsName === "string" ? file.tlsName : undefined;
     const addresses = pages.flatMap((page) => (page ? [base(tlsName === undefined ? page : `https://${page}`)] : []));

@@ -54,6 +54,12 @@ public struct IPAddress: Hashable, Sendable, CustomStringConvertible {
     /// Whether the address belongs to this machine alone: 127.0.0.0/8 or ::1.
     public var isLoopback: Bool { bits == 1 || bits >> 24 == 0xffff7f }
 
+    /// Whether the address is for private networks (RFC 1918, 4193), or behind a carrier's NAT (RFC 6598).
+    public var isPrivate: Bool { Self.privateRanges.contains { $0.contains(self) } }
+
+    private static let privateRanges = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7"]
+        .compactMap { AddressRange($0) }
+
     /// 4 or 16 bytes in network order.
     public var bytes: [UInt8] { withUnsafeBytes(of: bits.bigEndian) { Array($0[(isVersion4 ? 12 : 0)...]) } }
 

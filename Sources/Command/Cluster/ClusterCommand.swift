@@ -7,6 +7,7 @@ struct ClusterCommand: ParsableCommand {
             Commands that change the cluster need the operator file: --operator-file, or STARLING_OPERATOR_FILE. You can \
             send them to any server. They first print what will happen, and end when it is done.
             """,
+        subcommands: [InstallClientFileCommand.self],
         groupedSubcommands: [
             CommandGroup(name: "Begin", subcommands: [ClusterPlanCommand.self]),
             CommandGroup(
@@ -19,7 +20,7 @@ struct ClusterCommand: ParsableCommand {
                 name: "Change",
                 subcommands: [
                     ClusterInviteCommand.self, ClusterAddCommand.self, ClusterPromoteCommand.self,
-                    ClusterRemoveCommand.self,
+                    ClusterRemoveCommand.self, ClusterReplaceCommand.self,
                     ClusterTransferCommand.self, ClusterMoveCommand.self, ClusterRotateKeyCommand.self,
                 ]),
         ])

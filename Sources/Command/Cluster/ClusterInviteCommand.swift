@@ -1,6 +1,7 @@
 import CommandArguments
 import Cluster
 import ClusterStatus
+import HTTPServer
 import PluralNouns
 import Raft
 import StarlingClient
@@ -15,7 +16,8 @@ struct ClusterInviteCommand: AsyncParsableCommand {
 
             Paste the line on the new machine, where the package is installed. It lets in one server, which has this name, and \
             is valid for an hour (--hours). Until then keep it secret: anyone who has it, and reaches the server that it \
-            names, gets a copy of everything. It holds no key of the operator or of a server.
+            names, gets a copy of everything. It holds no key of the operator or of a server. The DNS records that the \
+            new machine needs follow on standard error.
             """)
 
     @Argument(help: "The new server's name: 1 to 63 of a-z, 0-9 and -.")
@@ -37,18 +39,53 @@ struct ClusterInviteCommand: AsyncParsableCommand {
     func run() async throws {
         let address = try ClusterAddress(try connection.settings(), as: .operator)
         let status = try await address.withClient { try await $0.clusterStatus() }
-        let invitation = try Self.text(for: name, hours: hours, status, address.keys)
+        let records = await Self.records(forNew: name, status)
+        try Self.show(name, hours: hours, at: self.address, status, address.keys, records: records)
+    }
+
+    /// Prints the line alone to standard output, and the instructions to standard error.
+    /// - Parameter host: the new machine's public address, if it is behind NAT.
+    static func show(
+        _ name: String, hours: Int, at host: String?, _ status: ClusterStatus, _ keys: CurveKeyPair?, records: [String]
+    ) throws(CLIError) {
+        let invitation = try text(for: name, hours: hours, status, keys)
         FileReaders.takeFromOthers()
-        let place = self.address.map { " --address \($0.shellWord) --listen '*'" } ?? ""
-        let plan = Self.localPlan(status.id)
-        Terminal.line("sudo starling setup --join \(invitation.shellWord)\(plan?.flags ?? "")\(place)")
+        let place = host.map { " --address \($0.shellWord) --listen '*'" } ?? ""
+        let plan = localPlan(status.id)
+        let time = hours == 1 ? "an hour" : "\(hours, "hour")"
+        Terminal.progress(
+            "Paste this on the new machine within \(time), after you have installed the package there:\n\n")
+        Terminal.line(line(invitation, plan) + place)
         if let member = Invitation.read(invitation)?.address, member.isLoopback {
             Terminal.complain(
                 "other machines cannot use this line, because the server announces \(member.host): give it its address with `sudo starling setup --address HOST`, or with the setting announce"
             )
         }
-        Terminal.progress("Paste this on the new machine within \(hours == 1 ? "an hour" : "\(hours, "hour")").\n")
-        if let preparation = plan?.preparation { Terminal.say(preparation) }
+        Terminal.progress("\n")
+        for step in plan?.preparation ?? [] { Terminal.say(step) }
+        guard !records.isEmpty else { return }
+        let removal = records.contains { $0.hasPrefix("-") } ? ", and remove those with -" : ""
+        Terminal.say(
+            "In the DNS, add the records with +\(removal). \(NameRecords.newAddress) is the new machine's address:")
+        for record in records { Terminal.say("  \(record)") }
+    }
+
+    static func line(_ invitation: String, _ plan: SetupPlan?) -> String {
+        "sudo starling setup --join \(invitation.shellWord)\(plan?.flags ?? "")"
+    }
+
+    /// The changes of DNS records that a new machine needs.
+    static func records(forNew name: String, _ status: ClusterStatus) async -> [String] {
+        guard !status.members.allSatisfy({ Endpoint($0.peerAddress)?.isLoopback == true }) else { return [] }
+        var survey = localPlan(status.id)?.nameSurvey
+        // On an operator's computer, only the DNS shows whether the machines are its name servers.
+        if survey == nil, let address = status.publicAddress.flatMap({ PublicAddress($0) }) {
+            survey = NameSurvey(server: "", address, isForwarded: !status.hasSecurePages, ordersCertificate: false)
+            if let check = await survey?.with(.dns).check(hosts: status.hosts, nil), check.isDelegated {
+                return NameRecords(check).changes(forNew: name)
+            }
+        }
+        return await survey?.check(hosts: status.hosts, status).map { NameRecords($0).changes(forNew: name) } ?? []
     }
 
     /// The setup of this machine's server, which the new machine repeats. Nil on other machines.

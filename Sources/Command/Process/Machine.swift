@@ -67,12 +67,17 @@ enum Machine {
         return nil
     }
 
-    static func lookUp(_ name: String) -> [IPAddress] {
+    static func lookUp(_ name: String) -> [IPAddress] { resolve(name) ?? [] }
+
+    /// - Returns: no addresses if the name has none, and nil if that is unknown because no resolver answers.
+    static func resolve(_ name: String) -> [IPAddress]? {
         if let address = IPAddress(name) { return [address] }
         var hints = addrinfo()
         hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
         var first: UnsafeMutablePointer<addrinfo>?
-        guard getaddrinfo(name, nil, &hints, &first) == 0 else { return [] }
+        // Swift's Glibc lacks EAI_NODATA.
+        let (code, noData) = (getaddrinfo(name, nil, &hints, &first), Int32(-5))
+        guard code == 0 else { return code == EAI_NONAME || code == noData ? [] : nil }
         defer { freeaddrinfo(first) }
         return sequence(first: first, next: { $0?.pointee.ai_next }).compactMap { entry in
             entry?.pointee.ai_addr.flatMap { IPAddress(socketAddress: $0) }
@@ -101,7 +106,7 @@ enum Machine {
         guard getaddrinfo(address.description, String(port), nil, &found) == 0 else { return nil }
         defer { freeaddrinfo(found) }
         guard let entry = found?.pointee, let place = entry.ai_addr else { return nil }
-        let descriptor = socket(entry.ai_family, Int32(type.rawValue), 0)
+        let descriptor = socket(entry.ai_family, Int32(type.rawValue | SOCK_CLOEXEC.rawValue), 0)
         guard descriptor >= 0 else { return nil }
         defer { close(descriptor) }
         return body(descriptor, place, entry.ai_addrlen)

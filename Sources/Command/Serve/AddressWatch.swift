@@ -83,7 +83,7 @@ struct AddressWatch: Sendable {
         let problem = await request(addresses)
         plan.log.warn(
             problem.map { "this server cannot move to \(addresses.host): \($0)" }
-                ?? "this server is at \(addresses.host) now. Programs need a new client file: `sudo starling setup --yes` or `starling cluster members --save-client-file FILE` writes it"
+                ?? "this server is at \(addresses.host) now. Programs on other machines need a new client file: `starling cluster members --save-client-file FILE` writes it"
         )
     }
 }

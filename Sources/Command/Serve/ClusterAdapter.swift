@@ -16,8 +16,11 @@ struct ClusterAdapter: ClusterView {
     private let probe: ServerProbe
     private let recentVerdict = RecentVerdict()
     private let inquiry: StopInquiry
+    /// The part of this server's setup that further machines repeat. Nil if they do not join by invitations.
+    private let setup: SetupPlan?
 
-    init(server: Server, list: ListWatch?, probe: ServerProbe, isEncrypted: Bool) {
+    init(server: Server, list: ListWatch?, probe: ServerProbe, isEncrypted: Bool, setup: SetupPlan?) {
+        self.setup = isEncrypted ? setup : nil
         inquiry = StopInquiry(isEncrypted: isEncrypted) { server.status.cluster }
         self.server = server
         self.list = list
@@ -57,6 +60,19 @@ struct ClusterAdapter: ClusterView {
     }
 
     // MARK: - What admins do
+
+    var invitesMachines: Bool { setup != nil }
+
+    func invitation(for name: String) async throws -> MachineInvitation? {
+        guard var setup else { return nil }
+        setup.failover = try FailoverFolder(setup.paths).failover(of: server.name)
+        var status = server.status.cluster
+        status.members.removeAll { $0.name == name }
+        let text = try ClusterInviteCommand.text(for: name, hours: 1, status, server.plan.keys)
+        return MachineInvitation(
+            line: ClusterInviteCommand.line(text, setup), files: setup.sharedFiles,
+            needsObjectStore: setup.sharesObjectStore)
+    }
 
     func perform(_ action: ClusterAction) async -> ClusterActionOutcome {
         let id = NodeID(action.server)

@@ -4,6 +4,7 @@ import Gateways
 import HTTPServer
 import InputFiles
 import Microblog
+import WebBasics
 import ZeroMQ
 
 /// The settings of the pages.
@@ -79,6 +80,24 @@ extension ServePlan {
                 "\(name) redirects to the public address, which has to begin with https://: set public-address, too")
         }
         return try ListenAddress(text, name, isOpen: settings.flag(.open))
+    }
+
+    /// - Returns: nil if the server has no name, or cannot check it: an outgoing proxy hides the DNS, and loopback has no visitors.
+    func nameSurvey(_ settings: Settings) throws(CLIError) -> NameSurvey? {
+        let own = configuration.plan.own
+        guard settings[.outgoingProxy] == nil, let host = Endpoint(own.peerAddress)?.host, host != "localhost",
+            IPAddress(host).map(NameSurvey.isOwnName) != true
+        else { return nil }
+        let port = announced.flatMap { Endpoint($0.http) }?.port ?? http.port
+        // Containers are reached through the ports or the service that somebody publishes for them.
+        let isForwarded =
+            try settings.flag(.forwarded) || settings[.trustedProxies] != nil || settings[.clusterServers] != nil
+            || gateway.certificate == nil || Int(port) != gateway.publicAddress?.port
+        var survey = NameSurvey(
+            server: own.name, gateway.publicAddress, isForwarded: isForwarded, ordersCertificate: gateway.renewal != nil
+        )
+        survey?.listensEverywhere = http.endpoint.isWildcard
+        return survey
     }
 
     /// The address of this server's own pages, which people can open.

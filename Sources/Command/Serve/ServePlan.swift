@@ -24,6 +24,10 @@ struct ServePlan {
     var backups: BackupSetting
     var log: ServerLog
     var watch = ProblemWatch.Settings()
+    /// Nil if the server does not check the site's name.
+    var survey: NameSurvey?
+    /// The part of the setup that further machines repeat. Nil if they do not join by invitations.
+    var sharedSetup: SetupPlan?
     /// How to join the cluster, if it still has to add this server.
     var joining: (how: JoinRequest, status: ClusterStatus)?
     /// True if the server was told to join but no server answered. It can then start only if it is already a member.
@@ -73,6 +77,10 @@ struct ServePlan {
         if let certificate = gateway.certificate { try Self.check(certificate, settings) }
         try Self.orderCertificate(for: &gateway, settings, data, plan.keys)
         httpRedirect = try Self.redirect(settings)
+        survey = try nameSurvey(settings)
+        let checksName = survey != nil
+        gateway.renewal?.checksName = checksName
+        if settings[.clusterServers] == nil { sharedSetup = SetupPlan(sharing: settings, of: name) }
         watch.heartbeat = try Self.heartbeatAddress(settings)
         if let problem = Self.sharedPorts(ports).first { throw problem }
         configuration.blobs = try Self.objectStorage(settings, data, of: plan.cluster)

@@ -287,7 +287,8 @@ struct ServerProcess {
             gateway = try GatewayServer(
                 store: server.store,
                 cluster: ClusterAdapter(
-                    server: server, list: list, probe: probe, isEncrypted: plan.configuration.isEncrypted),
+                    server: server, list: list, probe: probe, isEncrypted: plan.configuration.isEncrypted,
+                    setup: plan.gateway.isDemo ? nil : plan.sharedSetup),
                 configuration: configuration, logger: log.logger)
             try probe.start(gateway, directory: plan.configuration.dataDirectory)
         } catch {
@@ -317,6 +318,8 @@ struct ServerProcess {
                 for await _ in openings {}
                 guard !Task.isCancelled else { return .asked }
                 async let telling: Void = tell(manager, of: server, probe)
+                async let _ = plan.survey.map { NameWatch(survey: $0, server: server) }?.run()
+                async let _ = ClientFileHandover.ofService?.offerChanges(of: server, log: log)
                 if await !gateway.hasAccounts(), let secret = plan.gateway.setupSecret {
                     await gateway.shareSetupSecret(of: server.name)
                     // After `starling serve > file`, everybody could read the secret in the file.

@@ -17,7 +17,7 @@ struct SettingsCheck {
 
     private static func check(_ setting: Setting, _ settings: Settings) throws(CLIError) {
         switch setting {
-        case .curve, .open, .needsAdmin, .leaseReads, .requestLimits: _ = try settings.flag(setting)
+        case .curve, .open, .needsAdmin, .forwarded, .leaseReads, .requestLimits: _ = try settings.flag(setting)
         case .memoryMebibytes, .diskMebibytes, .snapshotEntries, .trailingEntries, .trailingMebibytes:
             _ = try settings.count(setting)
         case .segmentMebibytes: _ = try settings.count(setting, atMost: 1_024)

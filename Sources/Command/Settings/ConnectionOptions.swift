@@ -75,8 +75,10 @@ struct ClusterAddress {
         cluster = file?.cluster ?? 0
         let settings = Self.withServerKey(Self.withoutUselessOperator(settings, cluster, role), cluster)
         let servers = settings.values[place]
-        if let file, settings.rank(of: .clientFile) < settings.rank(of: place) {
-            // A client file with a higher precedence than the list of servers brings its own servers.
+        var isSavedBySetup = false
+        if case .context? = servers?.source { isSavedBySetup = settings[.clientFile] == ServicePaths().clientFile }
+        if let file, settings.rank(of: .clientFile) < settings.rank(of: place) || isSavedBySetup {
+            // A client file with a higher precedence than the list of servers brings its own servers. So does this machine's, which follows the members.
             endpoints = file.endpoints
         } else if let servers {
             // Use the spelling in the client file: the server may listen only at that address.

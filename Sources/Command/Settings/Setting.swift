@@ -40,6 +40,7 @@ enum Setting: String, CaseIterable {
     case acmeEmail = "acme-email"
     case publicAddress = "public-address"
     case trustedProxies = "trusted-proxies"
+    case forwarded
     case requestLimits = "request-limits"
     case outgoingHost = "outgoing-host"
     case outgoingProxy = "outgoing-proxy"
@@ -254,6 +255,13 @@ enum Setting: String, CaseIterable {
             Record(
                 "Addresses and networks of proxies to trust about the client's address and scheme, such as "
                     + "127.0.0.1,10.0.0.0/8.", "address,…", isList: true)
+        case .forwarded:
+            Record(
+                "Whether the public name leads to a router or load balancer, and not to the machines: yes or no.",
+                "yes|no",
+                standard: "no",
+                flag: .yes(
+                    "The public name leads to a router or load balancer: expect no DNS records for the machines."))
         case .requestLimits:
             Record(
                 "Whether there are limits on how often a client may send HTTP requests: yes or no.", "yes|no",

@@ -138,7 +138,7 @@ extension ClusterStatus {
             """
             the cluster has another server \(name) already, at \(member.peerAddress). On one of its machines, get a line \
             for another name: sudo starling cluster invite NAME
-            If \(name) is lost, replace it: sudo starling cluster remove \(name) && sudo starling cluster invite \(name)
+            If \(name) is lost, replace it: sudo starling cluster replace \(name)
             """)
     }
 }

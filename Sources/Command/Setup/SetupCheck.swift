@@ -10,7 +10,7 @@ import ZeroMQ
 /// Finds problems that would keep the server from working, before `setup` writes anything.
 struct SetupCheck {
     let plan: SetupPlan
-    /// Whether the public name has to lead to a machine of the cluster already.
+    /// Whether the public name must not lead to a machine outside the cluster.
     let checksName: Bool
     /// The addresses at which the server listened after an earlier setup.
     let formerPorts: [Endpoint]
@@ -98,17 +98,15 @@ struct SetupCheck {
     private func checkPublicName() throws(CLIError) {
         guard let name = plan.publicAddress?.name, checksName else { return }
         let found = Machine.lookUp(name)
-        guard !found.isEmpty else {
-            throw CLIError(
-                .failed,
-                "\(name) does not resolve yet: enter this machine's address for it in the DNS, and wait some minutes")
-        }
+        // `setup` ends with the records to enter.
+        guard !found.isEmpty else { return }
         let known = Machine.addresses() + Machine.lookUp(plan.address) + otherHosts.compactMap { IPAddress($0) }
         guard found.contains(where: { known.contains($0) || $0.isLoopback }) else {
             throw CLIError(
                 .failed,
                 "\(name) resolves to \(found[0]), and neither to this machine (\(Machine.addresses().map(\.description).joined(separator: ", "))) nor to another server of its cluster: "
-                    + "correct the DNS, or give --forwarded if a router or load balancer passes connections on")
+                    + "give it the address \(plan.address) in the DNS, or give --forwarded if a router or load balancer passes connections on"
+            )
         }
     }
 

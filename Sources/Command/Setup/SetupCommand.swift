@@ -16,7 +16,8 @@ struct SetupCommand: AsyncParsableCommand {
 
               sudo starling setup --yes --machines 3 --public-address https://starling.example --acme
 
-            With --dns-failover or --floating-address, visitors get to another machine within seconds when one fails.
+            With --dns-failover or --floating-address, visitors get to another machine within seconds when one fails. \
+            Without them, the name needs an address record for each machine. `setup` prints the records to enter.
 
             The server's settings are in /etc/starling/NAME.yaml, its data is in /var/lib/starling/NAME, its backups are \
             in /var/backups/starling, and its service is starling@NAME. You may repeat the command; flags then change what \
@@ -38,7 +39,7 @@ struct SetupCommand: AsyncParsableCommand {
     var listen: String?
     @Option(
         help: ArgumentHelp(
-            "How many machines the cluster will have. A line for each further one is printed. Default: 1.",
+            "How many machines the cluster will have. A line for each further one is printed. Default: 1, or 3 if you are asked for a public name and give one.",
             valueName: "count"))
     var machines: Int?
     @Option(
@@ -144,8 +145,7 @@ struct SetupCommand: AsyncParsableCommand {
 
     /// The flags that the commands for further machines repeat.
     func sharedFlags(_ plan: SetupPlan) -> String {
-        // A failover's own flags say whether connections are forwarded.
-        (yes ? " --yes" : "") + (forwarded && plan.failover == nil ? " --forwarded" : "") + plan.flags
+        (yes ? " --yes" : "") + plan.flags
     }
 
     func run() async throws {
@@ -155,7 +155,7 @@ struct SetupCommand: AsyncParsableCommand {
         if let join { joining = try await JoinTarget.find(join) }
         var draft = try SetupDraft(self, joining)
         if address == nil { await draft.replaceLostAddress() }
-        let questions = SetupQuestions(isAsking: !yes && !dryRun)
+        let questions = SetupQuestions(isAsking: !yes && !dryRun, joining: joining)
         let (plan, machines) = try questions.complete(draft, self)
         let known = try joining?.status.clientPlan() ?? (try? ClientPlan.read(from: plan.paths.clientFile))
         let members = known?.servers.filter { $0.name != plan.name }.map(\.clientAddress)
@@ -164,7 +164,8 @@ struct SetupCommand: AsyncParsableCommand {
         // The cluster's own name may lead to a load balancer, which an invitation does not say.
         let isNewName = plan.publicAddress?.description != joining?.status.publicAddress
         try SetupCheck(
-            plan, checksName: isNewName && !forwarded && !hasFailover, former: draft.former, members: members ?? []
+            plan, checksName: isNewName && !plan.isForwarded && !hasFailover, former: draft.former,
+            members: members ?? []
         ).run(
             machines: machines)
         var status = joining?.status
@@ -176,7 +177,7 @@ struct SetupCommand: AsyncParsableCommand {
         files.show()
         failover.show()
         if dryRun {
-            return try FailoverReport(plan, hosts: failover.hosts).instructions().forEach { Terminal.line($0) }
+            return await NameAdvice(plan, hosts: failover.hosts, nil).instructions().forEach { Terminal.line($0) }
         }
         try questions.confirm()
         let certificate = plan.pages == .acme ? NewCertificate(plan: plan) : nil

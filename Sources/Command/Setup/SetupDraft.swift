@@ -26,6 +26,10 @@ struct SetupDraft {
         plan.paths = paths
         if let address = command.address { plan.address = address }
         if plan.address.isEmpty, let own = kept.flatMap({ Endpoint($0.own.peerAddress) }) { plan.address = own.host }
+        // The member's network is the one by which the servers reach each other.
+        if plan.address.isEmpty, let neighbour = joining.flatMap({ Machine.neighbour(of: $0.address.host) }) {
+            plan.address = neighbour
+        }
         if plan.address.isEmpty { plan.address = Machine.addresses().first?.description ?? "127.0.0.1" }
         if let listen = command.listen {
             plan.listen = listen == plan.address ? nil : listen
@@ -43,6 +47,7 @@ struct SetupDraft {
         plan.acmeServer = command.acmeServer ?? plan.acmeServer
         plan.acmeEmail = command.email ?? plan.acmeEmail
         plan.failover = try command.failover(after: formerFailover)
+        plan.isForwarded = command.forwarded || plan.isForwarded && !command.dnsFailover
         self.plan = plan
     }
 

@@ -41,6 +41,10 @@ struct SetupPlan: Equatable {
     var acmeEmail: String?
     /// Nil if the name leads to fixed addresses.
     var failover: Failover?
+    /// Whether the name leads to a router or load balancer, which passes connections on.
+    var isForwarded = false
+    /// Whether the settings name a bucket, which `setup` does not pass on to other machines.
+    var sharesObjectStore = false
     var start = Start.plan
     var paths = ServicePaths()
 
@@ -66,13 +70,23 @@ struct SetupPlan: Equatable {
     }
 
     /// The flags with which `setup` does the same on another machine.
-    var flags: String { pageFlags + (failover?.flags ?? "") }
+    var flags: String {
+        // A failover's own flags say whether connections are forwarded.
+        pageFlags + (failover?.flags ?? (isForwarded ? " --forwarded" : ""))
+    }
 
-    /// What the operator must do on another machine before `flags` work there.
-    var preparation: String? {
-        guard case .certificate(let file, let key) = pages else { return nil }
-        let files = file == key ? file : "\(file) and \(key)"
-        return "First copy \(files) to the same place there, readable for the user \(Machine.user)."
+    /// The files that the operator must copy to another machine before `flags` work there.
+    var sharedFiles: [String] {
+        guard case .certificate(let file, let key) = pages else { return [] }
+        return file == key ? [file] : [file, key]
+    }
+
+    /// The steps that the operator must take on another machine, besides `setup`.
+    var preparation: [String] {
+        let copy =
+            "First copy \(sharedFiles.joined(separator: " and ")) to the same place there, readable for the user \(Machine.user)."
+        let store = "Afterwards, give the new server the same settings for the object store, and restart it."
+        return (sharedFiles.isEmpty ? [] : [copy]) + (sharesObjectStore ? [store] : [])
     }
 
     private var pageFlags: String {
@@ -85,6 +99,13 @@ struct SetupPlan: Equatable {
             " --acme" + (acmeEmail.map { " --email \($0.shellWord)" } ?? "")
                 + (acmeServer == ServiceDefaults.letsEncrypt ? "" : " --acme-server \(acmeServer.shellWord)")
         }
+    }
+
+    /// Nil if the site has no name.
+    var nameSurvey: NameSurvey? {
+        let isDirect = !isForwarded && isEncrypted && publicAddress?.port == Int(httpAddress.port)
+        return NameSurvey(server: name, publicAddress, isForwarded: !isDirect, ordersCertificate: pages == .acme)?.with(
+            failover)
     }
 
     /// The address of the page for people.
@@ -115,6 +136,7 @@ struct SetupPlan: Equatable {
         values[.publicAddress] = publicAddress?.description
         // Naming the folder turns nightly backups on.
         if values[.backupStore] == nil { values[.backups] = values[.backups] ?? paths.backups }
+        values[.forwarded] = isForwarded ? "yes" : nil
         values[.trustedProxies] = nil
         values[.webCertificate] = nil
         values[.webCertificateKey] = nil
@@ -142,6 +164,24 @@ extension SetupPlan {
             return nil
         }
         self.init(name: name, address: announced ?? peer.host, listen: announced.map { _ in peer.host }, paths: paths)
+        readPages(from: settings)
+        start = settings[.join].map { .joining($0) } ?? (settings[.plan] == nil ? .member : .plan)
+    }
+
+    /// The part of a running server's settings that further machines repeat, however the server was started.
+    init(sharing settings: Settings, of name: String) {
+        self.init(name: name, address: "")
+        var values = settings.values.mapValues(\.text)
+        for file in [Setting.webCertificate, .webCertificateKey] {
+            values[file] = values[file].map { URL(fileURLWithPath: UserDirectories.expanded($0)).path }
+        }
+        readPages(from: values)
+    }
+
+    private mutating func readPages(from settings: [Setting: String]) {
+        isForwarded =
+            (try? Settings(flags: [.forwarded: settings[.forwarded] ?? "no"], config: nil).flag(.forwarded)) == true
+        sharesObjectStore = settings[.objectStore] != nil || settings[.backupStore] != nil
         publicAddress = settings[.publicAddress].flatMap { PublicAddress($0) }
         if let authority = settings[.acmeServer] {
             pages = .acme
@@ -153,7 +193,6 @@ extension SetupPlan {
         } else if let proxies = settings[.trustedProxies] {
             pages = .proxy(proxies)
         }
-        start = settings[.join].map { .joining($0) } ?? (settings[.plan] == nil ? .member : .plan)
     }
 }
 

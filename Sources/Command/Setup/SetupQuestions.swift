@@ -8,6 +8,8 @@ import ZeroMQ
 struct SetupQuestions {
     /// Whether to ask. Otherwise, missing values come from the earlier setup, or are the defaults.
     let isAsking: Bool
+    /// The cluster that the machine joins. Its invitation has the answers, so they need no terminal and no confirmation.
+    let joining: JoinTarget?
 
     /// - Returns: the plan, and the number of machines that the cluster will have.
     func complete(_ draft: SetupDraft, _ command: SetupCommand) throws(CLIError) -> (SetupPlan, machines: Int) {
@@ -15,52 +17,73 @@ struct SetupQuestions {
         var machines = command.machines ?? 1
         guard isAsking else { return (plan, machines) }
         guard isatty(STDIN_FILENO) == 1 else {
+            if joining != nil { return (plan, machines) }
             throw CLIError(
                 .wrongUsage, "there is no terminal to ask questions at: use --yes, and flags to change the defaults")
         }
-        if command.address == nil {
+        try askForAddress(&plan, isGiven: command.address != nil)
+        guard joining == nil else {
+            // The line of an operator on another computer does not say how the pages are encrypted.
+            if plan.pages == .plain { plan.pages = try askForPages(plan) }
+            return (plan, machines)
+        }
+        if command.publicAddress == nil {
+            plan.publicAddress = try ask(
+                "Public name of the site, such as social.example.org, or none",
+                plan.publicAddress?.description ?? "none"
+            ) { text throws(CLIError) in text == "none" ? nil : try SetupDraft.publicAddress(text) }
+        }
+        if command.pages == nil { plan.pages = try askForPages(plan) }
+        if command.machines == nil, draft.former.isEmpty {
+            machines = plan.publicAddress == nil ? try askForMachines() : Machine.meansLoopback(plan.address) ? 1 : 3
+        }
+        if !command.choosesFailover, plan.publicAddress != nil || machines > 1 || !draft.former.isEmpty {
+            plan.failover = try askForFailover(plan, isNew: draft.former.isEmpty)
+        }
+        return (plan, machines)
+    }
+
+    /// A public address is right for all other machines. A private one is right for a member in the same network.
+    private func askForAddress(_ plan: inout SetupPlan, isGiven: Bool) throws(CLIError) {
+        let isPublic = IPAddress(plan.address).map { !$0.isPrivate && !$0.isLoopback && Machine.has("\($0)") } ?? false
+        let isNeighbour = joining.flatMap { Machine.neighbour(of: $0.address.host) } == plan.address
+        if !isGiven, !isPublic, !isNeighbour {
             plan.address = try ask("Address of this machine, for the other servers", plan.address) { $0 }
         }
         if plan.listen == nil, !Machine.lookUp(plan.address).isEmpty, !Machine.has(plan.address) {
             let question = "This machine does not have \(plan.address). Does a router forward it here (NAT)"
             if try ask(question, "no", { ["y", "yes"].contains($0.lowercased()) }) { plan.listen = "*" }
         }
-        if command.machines == nil, command.join == nil, draft.former.isEmpty {
-            machines = try ask("How many machines will the cluster have", "1") { text throws(CLIError) in
-                guard let count = Int(text), (1...9).contains(count) else {
-                    throw CLIError(.wrongUsage, "a number from 1 to 9; three survive the failure of one")
-                }
-                return count
-            }
-        }
-        if command.publicAddress == nil {
-            plan.publicAddress = try ask(
-                "Public name of the pages, such as starling.example, or none", plan.publicAddress?.description ?? "none"
-            ) { text throws(CLIError) in text == "none" ? nil : try SetupDraft.publicAddress(text) }
-        }
-        if command.pages == nil { plan.pages = try askForPages(plan) }
-        if !command.choosesFailover, command.join == nil, machines > 1 || !draft.former.isEmpty {
-            plan.failover = try askForFailover(plan, isForwarded: command.forwarded)
-        }
-        return (plan, machines)
     }
 
-    private func askForFailover(_ plan: SetupPlan, isForwarded: Bool) throws(CLIError) -> Failover? {
+    private func askForMachines() throws(CLIError) -> Int {
+        try ask("How many machines will the cluster have", "1") { text throws(CLIError) in
+            guard let count = Int(text), (1...9).contains(count) else {
+                throw CLIError(.wrongUsage, "a number from 1 to 9; three survive the failure of one")
+            }
+            return count
+        }
+    }
+
+    private func askForFailover(_ plan: SetupPlan, isNew: Bool) throws(CLIError) -> Failover? {
+        let doubt = plan.failover == nil ? FailoverSetup(plan, former: nil, nil).doubtAboutNameServer : nil
         Terminal.say(
             """
-            When a machine fails, visitors get to another one by:
-              1  DNS with health checks on these machines; they may be at different providers
-              2  a floating address; the machines are in one network
-              3  neither: I have a load balancer, or I change the DNS myself
+            Once the site has several machines, how do visitors get past one that fails?
+              1  DNS failover: the machines answer for the name, and leave out any that fails
+              2  a floating address, for machines in one network of your own
+              3  an address record for each machine, or a load balancer
             """)
-        switch try askOneOfThree(plan.failover.map { $0 == .dns ? "1" : "2" } ?? "3") {
+        if let doubt { Terminal.say("1 is not suggested, because \(doubt).") }
+        let suggestion = isNew && doubt == nil ? "1" : "3"
+        switch try askOneOfThree(plan.failover.map { $0 == .dns ? "1" : "2" } ?? suggestion) {
         case "1": return .dns
         case "2":
             let former = plan.failover?.floatingAddress
             let address = try ask("An unused address of that network", former?.description ?? "") {
                 text throws(CLIError) in try Failover.floatingAddress(text)
             }
-            return address == former ? plan.failover : .floating(address, isForwarded: isForwarded)
+            return address == former ? plan.failover : .floating(address, isForwarded: plan.isForwarded)
         default: return nil
         }
     }
@@ -124,7 +147,7 @@ struct SetupQuestions {
     }
 
     func confirm() throws(CLIError) {
-        guard isAsking else { return }
+        guard isAsking, joining == nil else { return }
         Terminal.progress("Do this? [yes]: ")
         guard let answer = readLine(), ["", "y", "yes"].contains(answer.lowercased()) else {
             throw CLIError(.failed, "nothing was changed")

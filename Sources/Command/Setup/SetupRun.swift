@@ -47,12 +47,23 @@ struct SetupRun {
         }
         let current = FailoverSetup(plan, former: failover.former, status)
         try await current.apply()
-        var problem: CLIError?
-        do throws(CLIError) { try await certificate?.wait() } catch { problem = error }
+        let outcome = await certificate?.wait()
+        let steps = await NameAdvice(plan, hosts: current.hosts, status).steps(
+            faults: try FailoverFaults(plan: plan).all())
+        Terminal.line()
+        Terminal.line("Server \(plan.name) runs: \(plan.page)")
+        Terminal.line("Its log: sudo journalctl -u starling@\(plan.name)")
+        for condition in status.conditions { Terminal.line("But \(condition.text).") }
+        current.sayWhatIsNext(isJoining: joining != nil)
+        if !steps.isEmpty { Terminal.line() }
+        for step in steps { Terminal.line(step) }
+        if case .awaitsName? = outcome {
+            Terminal.line("The certificate comes by itself, when each address of the name leads to a running server.")
+            Terminal.line("Until then, browsers refuse the site and its links.")
+        }
         // Say this even without a certificate: the authority may ask the other machines, which must run for that.
         try await sayWhatIsNext(machines, flags, connection, status)
-        try current.sayWhatIsNext(isJoining: joining != nil)
-        if let problem { throw problem }
+        if case .failed(let error)? = outcome { throw error }
     }
 
     private func waitUntilMayStop() async throws {
@@ -187,28 +198,40 @@ struct SetupRun {
     private func sayWhatIsNext(
         _ machines: Int, _ flags: String, _ connection: ConnectionOptions, _ status: ClusterStatus
     ) async throws {
-        Terminal.line()
-        Terminal.line("Server \(plan.name) runs: \(plan.page)")
-        Terminal.line("Its log: sudo journalctl -u starling@\(plan.name)")
-        for condition in status.conditions { Terminal.line("But \(condition.text).") }
         if hasOperatorFile,
             try await OperatorStore.use(connection, duringUpgrade: true, { try await $0.accounts.confirmNoAccounts() })
         {
             try await sayHowToBegin()
         }
-        let names = Self.names(machines - status.members.count, besides: status.members.map(\.name))
-        guard !names.isEmpty else { return }
+        let names = status.unusedNames(machines - status.members.count)
+        guard !names.isEmpty else { return sayHowToGrow(status) }
         let keys = try ClusterAddress(try connection.settings(), as: .operator).keys
         Terminal.line()
+        if status.members.count < 3 { Terminal.line(Self.whyThree) }
         Terminal.line("Install the package on the other machines, and paste one of these on each, within an hour:")
         for name in names {
             let invitation = try ClusterInviteCommand.text(for: name, hours: 1, status, keys)
             Terminal.line("  sudo starling setup --join \(invitation.shellWord)\(flags)")
         }
-        if let preparation = plan.preparation { Terminal.line(preparation) }
+        for step in plan.preparation { Terminal.line(step) }
+        Terminal.line(
+            "Keep these lines secret. Open ports \(ServiceDefaults.peerPort) and \(ServiceDefaults.clientPort) between the machines."
+        )
+        Terminal.line("For a new line, press Add a machine at \(plan.page)cluster")
         if plan.listen != nil {
             Terminal.line("On a machine behind NAT, add its public address: --address PUBLIC --listen '*'")
         }
+    }
+
+    private static let whyThree = "With three machines, the site survives the failure of any one."
+
+    private func sayHowToGrow(_ status: ClusterStatus) {
+        guard status.members.count < 3, plan.publicAddress != nil, let next = status.unusedNames(1).first else {
+            return
+        }
+        Terminal.line()
+        Terminal.line(Self.whyThree)
+        Terminal.line("If you need a line for the next machine: sudo starling cluster invite \(next)")
     }
 
     private func sayHowToBegin() async throws {
@@ -229,11 +252,5 @@ struct SetupRun {
         }
         let link = secret.map { "\(plan.page)setup?secret=\($0)" }
         Terminal.line("  \(link ?? "sudo starling admin user create NAME --role admin")")
-    }
-
-    /// The next unused letters, which are the server names in the manual.
-    static func names(_ count: Int, besides taken: [String]) -> [String] {
-        let letters = (UInt8(ascii: "a")...UInt8(ascii: "z")).map { String(Unicode.Scalar($0)) }
-        return Array(letters.filter { !taken.contains($0) }.prefix(max(0, count)))
     }
 }

@@ -70,6 +70,12 @@ package struct ClusterStatus: Sendable, Equatable {
     package var own: MemberStatus? { members.first { $0.name == server } }
     package var voters: [MemberStatus] { members.filter(\.isVoter) }
 
+    /// The next unused letters, which are the server names in the manual.
+    package func unusedNames(_ count: Int) -> [String] {
+        let letters = (UInt8(ascii: "a")...UInt8(ascii: "z")).map { String(Unicode.Scalar($0)) }
+        return Array(letters.filter { name in !members.contains { $0.name == name } }.prefix(max(0, count)))
+    }
+
     /// The members that still have to get picture or video files.
     package var lackingPictures: [MemberStatus] { members.filter { $0.missingPictures ?? 0 > 0 } }
     /// At least this many files have too few copies. There may be more if several members lack different files.

@@ -1,6 +1,6 @@
 import Raft
 
-/// Counts how many voters may fail now, whichever they are, by what the servers have reported.
+/// Counts how many voters may fail now, whichever they are, by what the servers have reported. Visitors must still find one.
 package enum FailureTolerance {
     /// - Returns: 0 also if that is unknown, because a voter runs a release without reports.
     package static func spareVoters(in status: ClusterStatus) -> Int {
@@ -13,7 +13,7 @@ package enum FailureTolerance {
         let needed = status.voters.count / 2 + 1
         var spare = 0
         while spare < sound.count - needed, survives(sound, losing: spare + 1, needed: needed) { spare += 1 }
-        return spare
+        return min(spare, NameCheck(status)?.spareMachines ?? spare)
     }
 
     /// Whether, after the loss of any so many servers, one of the others has links to a majority.

@@ -1,12 +1,12 @@
 import ByteCoding
 import Raft
 
-/// What only a server itself knows of its health. It sends this to the others with each status, so each of them finds the same problems.
+/// The facts that only a server itself has about its health. It sends them to the others with each status, so each of them finds the same problems.
 ///
 /// It does not pass through the log, so it arrives even if nothing can be written.
 package struct ServerReport: Sendable, Equatable {
     /// These limits keep a report within the size that a status allows.
-    private static let (mostFailures, mostMembers, textBytes) = (8, 128, 300)
+    private static let (mostFailures, mostMembers, textBytes, mostBytes) = (8, 128, 300, 4_096)
 
     /// The members that the server hears.
     package var heard: [NodeID] = []
@@ -19,6 +19,8 @@ package struct ServerReport: Sendable, Equatable {
     package var peerCertificateExpires: UInt64?
     package var isLogBlocked = false
     package var pictureStoreProblem: PictureStoreProblem?
+    /// Nil if the server does not check the site's name, or has not done so yet.
+    package var name: NameReport?
 
     package init() {}
 
@@ -45,7 +47,11 @@ package struct ServerReport: Sendable, Equatable {
             writer.write(UInt8(2))
             write(marks.joined(separator: "\n"))
         }
-        return writer.take()
+        let withoutName = writer.take()
+        guard let name else { return withoutName }
+        name.write(to: &writer)
+        let all = withoutName + writer.take()
+        return all.count <= Self.mostBytes ? all : withoutName
     }
 
     /// Nil if the bytes are malformed. Later releases may add fields at the end.
@@ -69,5 +75,6 @@ package struct ServerReport: Sendable, Equatable {
         case 2: pictureStoreProblem = .shared(marks: try reader.readString().split(separator: "\n").map(String.init))
         default: pictureStoreProblem = .outOfOrder(try reader.readString())
         }
+        if !reader.isAtEnd { name = try NameReport(reading: &reader) }
     }
 }

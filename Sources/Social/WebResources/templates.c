@@ -217,6 +217,12 @@ static const unsigned char file_listfields_mustache[] = {
 static const unsigned char file_lists_mustache[] = {
 #embed "Templates/lists.mustache"
 };
+static const unsigned char file_logends_mustache[] = {
+#embed "Templates/logends.mustache"
+};
+static const unsigned char file_machineline_mustache[] = {
+#embed "Templates/machineline.mustache"
+};
 static const unsigned char file_mailbox_mustache[] = {
 #embed "Templates/mailbox.mustache"
 };
@@ -423,6 +429,8 @@ const struct web_resource web_templates[] = {
     {"list.mustache", file_list_mustache, sizeof file_list_mustache},
     {"listfields.mustache", file_listfields_mustache, sizeof file_listfields_mustache},
     {"lists.mustache", file_lists_mustache, sizeof file_lists_mustache},
+    {"logends.mustache", file_logends_mustache, sizeof file_logends_mustache},
+    {"machineline.mustache", file_machineline_mustache, sizeof file_machineline_mustache},
     {"mailbox.mustache", file_mailbox_mustache, sizeof file_mailbox_mustache},
     {"mailedanswer.mustache", file_mailedanswer_mustache, sizeof file_mailedanswer_mustache},
     {"mailserver.mustache", file_mailserver_mustache, sizeof file_mailserver_mustache},

@@ -13,6 +13,7 @@ import MastodonAPI
 import Microblog
 import OutgoingHTTP
 import StaffPages
+import Timeouts
 import TupleAPI
 import TupleSpace
 import WebPages
@@ -168,9 +169,13 @@ package struct GatewayServer: Sendable {
             routes.add(table)
         }
         federation.addDocuments(to: &routes)
+        let challenge = { @Sendable [microblog] (token: String) async throws -> String? in
+            token == PlainPort.probeToken
+                ? await cluster.clusterID() : try await microblog.site.answer(toChallenge: token)
+        }
         // Challenges of certificate authorities arrive at this port if there is a proxy.
-        routes.on(.get, "\(PlainPort.challengePath):token", .discovery, by: .shared) { [microblog] context in
-            guard let answer = try await microblog.site.answer(toChallenge: context.parameter("token")) else {
+        routes.on(.get, "\(PlainPort.challengePath):token", .discovery, by: .shared) { context in
+            guard let answer = try await challenge(context.parameter("token")) else {
                 throw APIError(.notFound, "not-found", "there is no such challenge")
             }
             return .text(answer)
@@ -204,9 +209,6 @@ package struct GatewayServer: Sendable {
         let connections = OpenConnections(
             limit: configuration.connections, proxies: configuration.trustedProxies,
             bufferBytes: configuration.memory.bufferBytes)
-        let challenge = { @Sendable [microblog] (token: String) in
-            try await microblog.site.answer(toChallenge: token)
-        }
         listener = HTTPListener(
             host: configuration.host, port: configuration.port, socket: configuration.socket,
             connections: connections, stopTimeout: configuration.stopTimeout,
@@ -301,7 +303,6 @@ package struct GatewayServer: Sendable {
         let deriving = Task { [microblog, streams, pageStreams, previews] in
             async let looking: Void = lookWhetherCutOff()
             async let remembering: Void = rememberAddress()
-            async let renewing: Void = keepCertificate()
             async let telling: Void = streams.run()
             async let beating: Void = pageStreams.sendHeartbeats()
             async let previewing: Void = microblog.view.awaitUpgrade() ? previews.run() : ()
@@ -311,7 +312,6 @@ package struct GatewayServer: Sendable {
             await previewing
             await looking
             await remembering
-            await renewing
         }
         let pushing = Task { [microblog, push, federation] in
             guard await microblog.view.awaitUpgrade() else { return }
@@ -319,7 +319,9 @@ package struct GatewayServer: Sendable {
             await push.run()
             await delivering
         }
+        let renewing = Task { await keepCertificate() }
         defer {
+            renewing.cancel()
             pushing.cancel()
             deriving.cancel()
         }
@@ -327,7 +329,10 @@ package struct GatewayServer: Sendable {
         try await listen(onReady)
         // The other servers must learn of notifications and activities that were sent just now, or they would send them again.
         pushing.cancel()
+        renewing.cancel()
         await pushing.value
+        // This task is cancelled, and so could not wait for a time by itself.
+        _ = await Task { await renewing.result(within: CertificateRenewal.releaseTime) }.value
         await microblog.saveBeforeStop()
     }
 
@@ -354,7 +359,9 @@ package struct GatewayServer: Sendable {
     /// Warns before the certificate for browsers expires, and renews it if no operator does.
     private func keepCertificate() async {
         guard let certificate else { return }
-        let watch = CertificateWatch(certificate: certificate, microblog: microblog, cluster: cluster)
+        let watch = CertificateWatch(
+            certificate: certificate, microblog: microblog, cluster: cluster,
+            directory: configuration.renewal?.directory)
         async let watching: Void = watch.run(every: configuration.heartbeat)
         if let settings = configuration.renewal {
             var renewal = CertificateRenewal(settings, microblog, cluster, logger: logger)

@@ -32,12 +32,13 @@ struct OperationsRoutes: Sendable {
             return Self.response([check], isVerbose: true)
         }
         routes.on(.get, "/health", by: .shared) { _ in
-            let failed = (await checks(for: .writes) + [stopping]).first { !$0.isOK }
+            let status = await cluster.snapshot()
+            let failed = (await checks(for: .writes) + [stopping, Self.publicPort(status)]).first { !$0.isOK }
             var members: [JSON.Member] = [
                 .init("health", .string(failed == nil ? "true" : "false")),
                 .init("reason", .string(failed.map { "\($0.name): \($0.detail)" } ?? "")),
             ]
-            let conditions = await cluster.snapshot().conditions
+            let conditions = status.conditions
             if !conditions.isEmpty {
                 members.append(.init("conditions", .array(conditions.map { .string($0.rawValue) })))
             }
@@ -107,6 +108,13 @@ struct OperationsRoutes: Sendable {
             if !isStopping, openRequests.isStopAnnounced { isStopping = await hasOtherServers() }
             return HealthCheck(.notStopping, problem: isStopping ? "this server is stopping" : nil)
         }
+    }
+
+    /// A failover asks `/health` from the server's own machine, too, where no firewall is in the way.
+    private static func publicPort(_ status: ClusterStatus) -> HealthCheck {
+        let isClosed = NameCheck(status)?.mustWithdraw(status.server) ?? false
+        return HealthCheck(
+            name: "public-port", isOK: !isClosed, detail: "the other servers cannot reach this one's pages")
     }
 
     /// The only server of a site stays ready as long as it can serve, because a load balancer has no better one.

@@ -46,7 +46,7 @@ package enum StaffPages {
             SpacePages(parts: parts),
             // Cluster
             ClusterPages(parts: parts),
-            ClusterActionPages(parts: parts),
+            ClusterActionPages(parts: parts), MachinePages(parts: parts),
         ])
     }
 }

@@ -1,3 +1,4 @@
+import ClusterStatus
 import CommandArguments
 import Foundation
 import HTTPServer
@@ -83,11 +84,6 @@ import ZeroMQ
     @Test("Each member is a name server, and the name falls back from ready servers to living ones")
     func nameServers() throws {
         let servers = try NameServers(plan, hosts: hosts)
-        #expect(
-            servers.delegation == [
-                "starling.example. NS a.ns.starling.example.", "starling.example. NS b.ns.starling.example.",
-                "a.ns.starling.example. A 192.0.2.1", "b.ns.starling.example. A 192.0.2.2",
-            ])
         #expect(servers.records.contains("@ NS b.ns\nb.ns A 192.0.2.2\n"))
         for part in [
             #"listen => ["192.0.2.1"]"#, "datacenters => [ready, alive]", #"addrs_v4 => ["192.0.2.1", "192.0.2.2"]"#,
@@ -138,22 +134,46 @@ import ZeroMQ
         }
     }
 
-    @Test("The check names missing and outdated records")
+    @Test("The check prints all records, and names those that are missing or outdated")
     func delegation() throws {
-        let servers = try NameServers(plan, hosts: hosts)
+        var plan = plan
+        plan.failover = .dns
         let (a, b, old) = (try ip("192.0.2.1"), try ip("192.0.2.2"), try ip("192.0.2.9"))
-        #expect(FailoverReport.problems(inDelegation: [a, b], servers).isEmpty)
+        func advice(_ delegates: [NameReport.Delegate]?) -> NameAdvice {
+            var report = NameReport(name: "starling.example", route: .nameServers, port: 443)
+            report.delegates = delegates
+            let machines = [NameCheck.Machine("a", at: [a], isUp: true), .init("b", at: [b], isUp: true)]
+            return NameAdvice(plan, NameCheck(machines, reports: ["a": report], seenBy: "a"))
+        }
+        let first = NameReport.Delegate("a.ns.starling.example", at: [a])
         #expect(
-            FailoverReport.problems(inDelegation: [a, old], servers) == [
-                "the NS record or the glue record for b.ns.starling.example (192.0.2.2) is missing",
-                "an NS record leads to 192.0.2.9, which is not a member: remove it",
+            advice([]).instructions().filter { $0.hasPrefix("  ") } == [
+                "  starling.example. NS a.ns.starling.example.", "  a.ns.starling.example. A 192.0.2.1",
+                "  starling.example. NS b.ns.starling.example.", "  b.ns.starling.example. A 192.0.2.2",
             ])
-        #expect(FailoverReport.problem(of: "x.example", [a], among: [a, b]) == nil)
-        #expect(FailoverReport.problem(of: "x.example", [a, old], among: [a]) == "x.example still leads to 192.0.2.9")
+        #expect(advice([first, .init("b.ns.starling.example", at: [b])]).problems.isEmpty)
+        #expect(advice([first]).problems == ["starling.example does not lead to b"])
         #expect(
-            Dig.records(in: ";; error to 192.0.2.9 IN time out\nX.example.\t300\tIN\tNS\tA.ns.x.example.\n") == [
-                Dig.Record(name: "x.example", type: "NS", value: "a.ns.x.example")
-            ])
+            advice([first, .init("b.ns.starling.example", at: [old])]).problems.last
+                == "remove this record: b.ns.starling.example. A 192.0.2.9")
+        #expect(
+            advice([first]).steps(faults: []).filter { $0.hasPrefix("  ") } == [
+                "  starling.example. NS b.ns.starling.example.", "  b.ns.starling.example. A 192.0.2.2",
+            ], "`setup` names only the records that are missing")
+        #expect(advice(nil).problems.first?.contains("cannot be checked") == true)
+    }
+
+    @Test("DNS failover is not suggested where it cannot work")
+    func doubts() {
+        func doubt(_ change: (inout SetupPlan) -> Void) -> String {
+            var plan = plan
+            change(&plan)
+            return FailoverSetup(plan, former: nil, nil).doubtAboutNameServer ?? ""
+        }
+        #expect(doubt { $0.publicAddress = nil }.contains("needs a domain name"))
+        #expect(doubt { $0.pages = .proxy("127.0.0.1") }.contains("past your proxy"))
+        #expect(doubt { $0.isForwarded = true }.contains("past your proxy"))
+        #expect(doubt { $0.address = "10.0.0.1" }.contains("no public address"))
     }
 
     // MARK: - A floating address

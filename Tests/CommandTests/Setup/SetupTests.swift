@@ -1,7 +1,9 @@
+import ClusterStatus
 import CommandArguments
 import Certificates
 import Foundation
 import HTTPServer
+import SampleStatus
 import Testing
 
 @testable import starling
@@ -44,10 +46,9 @@ import Testing
     @Test("The command for further machines repeats the flags that apply to them, too")
     func sharedFlags() throws {
         var plan = SetupPlan(name: "a", address: "10.0.0.1")
-        plan.pages = .proxy("10.0.0.9")
-        let command = try SetupCommand.parse(["--yes", "--forwarded"])
-        #expect(command.sharedFlags(plan) == " --yes --forwarded --proxy 10.0.0.9")
-        plan.pages = .acme
+        (plan.pages, plan.isForwarded) = (.proxy("10.0.0.9"), true)
+        #expect(try SetupCommand.parse(["--yes"]).sharedFlags(plan) == " --yes --proxy 10.0.0.9 --forwarded")
+        (plan.pages, plan.isForwarded) = (.acme, false)
         #expect(try SetupCommand.parse([]).sharedFlags(plan) == " --acme")
         // An earlier setup may have named the authority.
         (plan.acmeServer, plan.acmeEmail) = ("https://ca.example/dir", "a@b.example")
@@ -143,9 +144,22 @@ import Testing
 
     @Test("Further servers are called by the next letters")
     func names() {
-        #expect(SetupRun.names(2, besides: ["a"]) == ["b", "c"])
-        #expect(SetupRun.names(1, besides: ["a", "c"]) == ["b"])
-        #expect(SetupRun.names(-1, besides: ["a"]).isEmpty)
+        var status = ClusterStatus.sample()
+        #expect(status.unusedNames(2) == ["d", "e"] && status.unusedNames(-1).isEmpty)
+        status.members.remove(at: 1)
+        #expect(status.unusedNames(1) == ["b"])
+    }
+
+    @Test("A site behind a load balancer remembers that, and passes it on to further machines")
+    func forwarded() throws {
+        var plan = SetupPlan(name: "a", address: "192.0.2.1")
+        (plan.publicAddress, plan.pages, plan.isForwarded) = (PublicAddress("https://x.example"), .acme, true)
+        let read = try #require(SetupPlan(name: "a", settings: plan.settings()))
+        #expect(read.flags == " --acme --forwarded" && read.nameSurvey?.route == .forwarded)
+        plan.isForwarded = false
+        #expect(
+            SetupPlan(name: "a", settings: plan.settings(former: read.settings()))?.nameSurvey?.route == .addressRecords
+        )
     }
 
     @Test(

@@ -27,6 +27,12 @@ struct ProblemFinderTests {
         case .serverDown: status.kill("c")
         case .serverSick: status.fail(.diskResponds, at: "c")
         case .linkMissing: status.deafen("b", to: "c")
+        case .portClosed:
+            status.giveName()
+            status.probe("192.0.2.3", 443, .closed)
+        case .dnsRecords:
+            status.giveName()
+            status.pointName(to: "192.0.2.1")
         case .diskSpace: status.fail(.diskHasRoom, at: "c")
         case .memory: (status.conditions, status.memoryShare) = ([.memoryFull], 0.96)
         case .roomForPosts: status.postShare = 0.81
@@ -124,6 +130,22 @@ struct ProblemFinderTests {
         #expect(titles { $0.site?.certificates = [.init(server: "x", expires: 1, file: nil, renewalError: "")] } == [])
     }
 
+    @Test("A renewal that fails is listed weeks before the certificate's end, with the time of the next try")
+    func renewal() throws {
+        var status = ClusterStatus.sample()
+        status.site?.certificates = [
+            .init(server: "a", expires: 1_702_500_000, file: nil, renewalError: "refused", nextTry: 1_700_003_600)
+        ]
+        let problem = try #require(status.siteProblems.first)
+        #expect("\(problem.title)" == "The certificate cannot be renewed")
+        #expect("\(problem.remedy)".contains("again at 2023-11-14 23:13:20 UTC"))
+        status.giveName()
+        status.kill("c")
+        #expect(status.siteProblems.last.map { "\($0.remedy)".hasPrefix("Each address of the site’s name") } == true)
+        status.site?.certificates[0].expires = 0
+        #expect(status.siteProblems.last.map { "\($0.title)" } == "There is no certificate yet")
+    }
+
     @Test("Servers can fail only if that is true of each of them") func tolerance() {
         #expect((1...7).map { spare(voters: $0) { _ in } } == [0, 0, 1, 1, 2, 2, 3])
         for kind in [.serverDown, .serverSick, .linkMissing, .diskSpace, .certificate, .filesScarce, .serverStarting]
@@ -141,9 +163,14 @@ struct ProblemFinderTests {
         (report.failedChecks, report.peerCertificateExpires, report.isLogBlocked) = (["responds: no"], 7, true)
         for problem in [nil, .outOfOrder("no"), .shared(marks: ["x", "y"])] as [PictureStoreProblem?] {
             report.pictureStoreProblem = problem
-            #expect(ServerReport(bytes: report.bytes + [9]) == report)
+            #expect(ServerReport(bytes: report.bytes) == report)
             #expect(report.bytes.indices.allSatisfy { ServerReport(bytes: Array(report.bytes[..<$0])) == nil })
         }
+        var named = ClusterStatus.sample()
+        named.giveName(.nameServers)
+        report.name = named["a"].report?.name
+        #expect(report.name != nil && ServerReport(bytes: report.bytes + [9]) == report)
+        report.name?.serving = Array(repeating: "server", count: 300)
         let long = String(repeating: "€", count: 5_000)
         (report.failedChecks, report.pictureStoreProblem) = (Array(repeating: "x" + long, count: 50), .outOfOrder(long))
         report.heard = (1...500).map { NodeID($0) }

@@ -40,6 +40,7 @@ struct FakeCluster: ClusterView {
     /// How many of a, b and c are members.
     var count = 3
     var change: @Sendable (inout ClusterStatus) -> Void = { _ in }
+    var invitesMachines = false
     let actions = FakeActions()
 
     func snapshot() async -> ClusterStatus {
@@ -76,6 +77,9 @@ struct FakeCluster: ClusterView {
     func metrics() async -> [MetricFamily] { [.gauge("starling_tuples", "Tuples kept.", 7)] }
     func waiting(in space: String, limit: Int) async -> [WaitingCommand]? { waiting[space] ?? [] }
     func perform(_ action: ClusterAction) async -> ClusterActionOutcome { await actions.perform(action) }
+    func invitation(for name: String) async throws -> MachineInvitation? {
+        MachineInvitation(line: "sudo starling setup --join \(name)@secret", files: [], needsObjectStore: false)
+    }
 }
 
 extension MemberStatus {

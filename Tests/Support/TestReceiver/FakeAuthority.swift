@@ -60,6 +60,9 @@ public final class FakeAuthority: Sendable {
     public var orders: [[String]] { state.withLock { $0.orders } }
     public var issued: Int { state.withLock { $0.issued.count } }
 
+    /// Lets the results of all challenges expire, as real authorities do within a month.
+    public func forgetChallenges() { state.withLock { ($0.proven, $0.refused) = ([], []) } }
+
     public typealias Reply = (status: Int, headers: [(name: String, value: String)], body: [UInt8])
 
     @Sendable public func send(_ method: String, _ url: String, _ body: [UInt8]) async throws -> Reply {

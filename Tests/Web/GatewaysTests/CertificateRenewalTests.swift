@@ -9,6 +9,7 @@ import Synchronization
 import TestReceiver
 import Testing
 import TupleSpace
+import WebBasics
 import ZeroMQ
 
 @testable import Gateways
@@ -38,6 +39,8 @@ struct CertificateRenewalTests {
         let members: Mutex<[Int]>
         /// How often all servers together have looked at the certificate.
         let looks = Mutex(0)
+        /// The addresses of the name; nil if the servers do not check it. Server 0 has 192.0.2.1.
+        let resolved = Mutex<[String]?>(nil)
 
         init(_ members: Int...) throws {
             keys = try (0..<4).map { _ in try CurveKeyPair.generate() }
@@ -99,6 +102,15 @@ struct CertificateRenewalTests {
             status.members = site.members.withLock { $0 }.map {
                 MemberStatus.sample($0 + 1, String($0), key: site.keys[$0].publicKey.z85)
             }
+            guard let resolved = site.resolved.withLock({ $0 }) else { return status }
+            var (report, name) = (
+                ServerReport(), NameReport(name: CertificateRenewalTests.name, route: .addressRecords, port: 443)
+            )
+            (name.ownAddresses, name.resolved) = (
+                ["192.0.2.1"].compactMap { IPAddress($0) }, resolved.compactMap { IPAddress($0) }
+            )
+            report.name = name
+            (status.members[0].isReachable, status.members[0].report) = (true, report)
             return status
         }
         func readiness() async -> [HealthCheck] { await others.readiness() }
@@ -158,16 +170,73 @@ struct CertificateRenewalTests {
         let site = try Site(0, 1, 2, 3)
         let authority = FakeAuthority { _, _ in nil }
         try await site.run([0, 1, 2, 3], at: authority) {
-            let problem = CertificateRenewal.problemFile(in: site.place(0))
-            try await eventually("setup finds the reason") {
-                let text = FileManager.default.contents(atPath: problem).map { String(decoding: $0, as: UTF8.self) }
-                return authority.orders.count == OrderAttempts.perHour && text?.contains("leads here") == true
+            try await eventually("setup finds the reason, and the end of the hour") {
+                let delay = CertificateDelay.read(in: site.place(0))
+                let wait = Double(delay?.nextTry ?? 0) / 1_000 - site.time.now.timeIntervalSince1970
+                return authority.orders.count == OrderAttempts.perHour && delay?.reason.contains("leads here") == true
+                    && wait > 3_000
             }
             // Later, one server tries again.
             site.time.pass(days: 1)
             try await eventually("one more") { authority.orders.count > OrderAttempts.perHour }
         }
         #expect(authority.orders.count == OrderAttempts.perHour + 1 && authority.issued == 0)
+    }
+
+    @Test(
+        "Nothing is ordered while the name leads elsewhere, however often the server starts, and then at once",
+        arguments: [[], ["192.0.2.9"], ["192.0.2.1", "192.0.2.9"]])
+    func awaitsName(_ wrong: [String]) async throws {
+        let site = try Site(0)
+        let authority = FakeAuthority(fetch: site.fetch)
+        site.resolved.withLock { $0 = wrong }
+        for start in 0..<5 {
+            CertificateDelay.remove(in: site.place(0))
+            try await site.run([0], at: authority) {
+                try await eventually("it says why") { CertificateDelay.read(in: site.place(0))?.awaitsName == true }
+                #expect(authority.orders.isEmpty)
+                guard start == 4 else { return }
+                site.resolved.withLock { $0 = ["192.0.2.1"] }
+                try await eventually("it is there") { site.certificate(0) != nil }
+            }
+        }
+        #expect(authority.orders.count == 1)
+    }
+
+    @Test("A server that stops during an order does not keep the next start from ordering")
+    func interrupted() async throws {
+        let site = try Site(0)
+        let silent = FakeAuthority { _, _ in
+            try await Task.sleep(for: .seconds(600))
+            return nil
+        }
+        try await site.run([0], at: silent) { try await eventually("it orders") { !silent.orders.isEmpty } }
+        try await site.run([0], at: FakeAuthority(fetch: site.fetch)) {
+            try await eventually("it is there") { site.certificate(0) != nil }
+        }
+    }
+
+    @Test("A renewal that has failed for a dead record is repeated as soon as the record is gone")
+    func deadRecord() async throws {
+        let site = try Site(0)
+        let authority = FakeAuthority(now: site.time.read) { name, token in
+            site.resolved.withLock { $0?.count } == 2 ? nil : try await site.fetch(name, token)
+        }
+        site.resolved.withLock { $0 = ["192.0.2.1"] }
+        try await site.run([0], at: authority) {
+            try await eventually("the first is there") { site.certificate(0) != nil }
+            site.resolved.withLock { $0 = ["192.0.2.1", "192.0.2.9"] }
+            authority.forgetChallenges()
+            site.time.pass(days: 61)
+            try await eventually("it says when it tries again") {
+                CertificateDelay.read(in: site.place(0))?.nextTry != nil
+            }
+            authority.forgetChallenges()
+            site.resolved.withLock { $0 = ["192.0.2.1"] }
+            try await eventually("the second is there") {
+                authority.issued == 2 && CertificateDelay.read(in: site.place(0)) == nil
+            }
+        }
     }
 
     @Test("A server that was removed does not get the next one")

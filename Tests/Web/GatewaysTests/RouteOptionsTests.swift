@@ -95,7 +95,10 @@ struct RouteOptionsTests {
     @Test("lets only moderators and admins into their pages, and takes only their forms")
     func roles() async throws {
         let own = routes.all.filter { route in
-            ["/admin", "/moderation", "/spaces", "/cluster/lead", "/cluster/remove"].contains {
+            [
+                "/admin", "/moderation", "/spaces", "/cluster/lead", "/cluster/remove", "/cluster/invite",
+                "/cluster/replace",
+            ].contains {
                 route.pattern == $0 || route.pattern.hasPrefix($0 + "/")
             }
         }

@@ -1,4 +1,5 @@
 import ClusterStatus
+import Gateways
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -44,9 +45,18 @@ struct ClusterPageTests {
             let alice = TestBrowser(client, "alice")
             try await alice.setUp()
             let page = try await alice.get("/cluster").body
-            #expect(try #require(page.split(separator: restart).first).contains("log-ends"), "advice follows the logs")
             #expect(page.contains(restart) && page.contains("href=\"/cluster/remove/3\""))
             #expect(try await !client.get("/cluster").body.contains(restart))
+        }
+    }
+
+    @Test("leaves terms and log indexes to Figures, except in the demo", arguments: [false, true])
+    func logs(isDemo: Bool) async throws {
+        var cluster = FakeCluster()
+        cluster.change = { $0.members[0].lastIndex = $0.members[0].commitIndex }
+        try await withServer(cluster: cluster, configured: { $0.isDemo = isDemo }) { client in
+            let (page, figures) = (try await client.get("/cluster").body, try await client.get("/cluster/figures").body)
+            #expect(page.contains("Last index 41") == isDemo && figures.contains("Last index 41"))
         }
     }
 

@@ -14,8 +14,8 @@ struct FailoverCommand: ParsableCommand {
             """,
         subcommands: [FailoverCheckCommand.self, FailoverUpdateCommand.self])
 
-    /// The plan of this machine's server that has a failover, and the host of each member.
-    static func current(_ paths: ServicePaths = .init()) async throws -> (SetupPlan, hosts: [String: String]) {
+    /// The plan of this machine's server that has a failover, and the cluster's status. That is nil only for a floating address.
+    static func current(_ paths: ServicePaths = .init()) async throws -> (SetupPlan, ClusterStatus?) {
         guard let (name, failover) = try FailoverFolder(paths).read() else {
             throw CLIError(
                 .notFound,
@@ -30,11 +30,11 @@ struct FailoverCommand: ParsableCommand {
             throw CLIError(.failed, "the failover needs this machine's address as `peer` in \(path)")
         }
         plan.failover = failover
-        guard failover == .dns else { return (plan, [:]) }
-        guard let status = try await plan.currentStatus() else {
+        let status = try await plan.currentStatus()
+        guard status != nil || failover != .dns else {
             throw CLIError(.unavailable, "no server says who the members are, so the name server keeps those it has")
         }
-        return (plan, status.hosts)
+        return (plan, status)
     }
 }
 
@@ -44,12 +44,14 @@ struct FailoverCheckCommand: AsyncParsableCommand {
         discussion: """
               sudo starling failover check
 
-            Run it after you have entered the records, and after the members have changed. It ends with 1 if it finds a problem.
+            It ends with 1 if it finds a problem. The servers check the records and ports by themselves, too: see \
+            `starling cluster status`. This command also checks the files and the service of this machine's failover.
             """)
 
     func run() async throws {
-        let (plan, hosts) = try await FailoverCommand.current()
-        guard try FailoverReport(plan, hosts: hosts).show() else { throw CLIError(.failed, "") }
+        let (plan, status) = try await FailoverCommand.current()
+        let advice = await NameAdvice(plan, hosts: status?.hosts ?? [plan.name: plan.address], status)
+        guard try advice.showVerdict() else { throw CLIError(.failed, "") }
     }
 }
 
@@ -63,8 +65,8 @@ struct FailoverUpdateCommand: AsyncParsableCommand {
             """)
 
     func run() async throws {
-        let (plan, hosts) = try await FailoverCommand.current()
-        guard plan.failover == .dns else { return }
+        let (plan, status) = try await FailoverCommand.current()
+        guard plan.failover == .dns, let hosts = status?.hosts else { return }
         let (folder, servers) = (FailoverFolder(plan.paths), try NameServers(plan, hosts: hosts))
         try servers.write(to: folder)
         guard try FailoverService.nameServer.reload(folder) else { return }

@@ -30,8 +30,8 @@ enum FailoverService {
     var missingPackages: [String] {
         let programs =
             self == .nameServer
-            ? ["gdnsd": "/usr/sbin/gdnsd", "bind9-dnsutils": Dig.program]
-            : ["keepalived": "/usr/sbin/keepalived", "iputils-arping": FailoverReport.arping]
+            ? ["gdnsd": "/usr/sbin/gdnsd"]
+            : ["keepalived": "/usr/sbin/keepalived", "iputils-arping": FailoverFaults.arping]
         return programs.merging(["curl": HealthProbe.program]) { $1 }.filter { access($0.value, X_OK) != 0 }.keys
             .sorted()
     }

@@ -40,6 +40,23 @@ struct FailoverSetup {
         }
     }
 
+    /// The reason why DNS failover may not work for this site, or would do harm. Nil if none is known.
+    var doubtAboutNameServer: String? {
+        guard let name = plan.publicAddress?.name, let own = try? NameServers(plan, hosts: hosts).own else {
+            return "it needs a domain name, and an address that visitors can reach"
+        }
+        if !plan.isEncrypted || plan.isForwarded { return "visitors would go past your proxy or load balancer" }
+        if own.isPrivate || !Machine.has(plan.address) { return "this machine has no public address of its own" }
+        if Machine.isTaken(own, port: 53) { return "another program uses port 53" }
+        let parent = ParentZone(of: name)
+        let delegates = parent?.delegates ?? []
+        if delegates.contains(where: { $0.addresses.contains(own) }) { return nil }
+        guard name.split(separator: ".").count > 2, delegates.isEmpty, parent?.hasMailRecords != true else {
+            return "it would replace all other DNS records of \(name), such as those for mail"
+        }
+        return nil
+    }
+
     private func checkNameServer(isForwarded: Bool) throws(CLIError) {
         guard !isForwarded else {
             throw CLIError(
@@ -142,18 +159,14 @@ struct FailoverSetup {
         }
     }
 
-    /// Prints the records to enter, and whether they are there. Missing records are no error: the operator learns them only now.
-    func sayWhatIsNext(isJoining: Bool) throws(CLIError) {
+    /// Says how the other machines get the same failover.
+    func sayWhatIsNext(isJoining: Bool) {
         let others = hosts.keys.filter { $0 != plan.name }.sorted()
         if plan.failover != former, !others.isEmpty, !isJoining {
             Terminal.line()
             Terminal.line("Do the same on the machines of \(QuorumForesight.list(others)), unless you have:")
             Terminal.line("  sudo starling setup --yes\(plan.failover?.flags ?? " --no-failover")")
         }
-        guard plan.failover != nil else { return }
-        Terminal.line()
-        guard try !FailoverReport(plan, hosts: hosts).show() else { return }
-        Terminal.line("To check again: sudo starling failover check")
     }
 }
 

@@ -80,12 +80,6 @@ struct NameServers {
     private var isVersion6: Bool { own.bytes.count == 16 }
     private var recordType: String { isVersion6 ? "AAAA" : "A" }
 
-    /// The records that the parent zone needs.
-    var delegation: [String] {
-        servers.map { "\(zone). NS \($0.label).\(zone)." }
-            + servers.map { "\($0.label).\(zone). \(recordType) \($0.address)" }
-    }
-
     // MARK: - Files
 
     /// gdnsd answers with the servers that can write. If none can, as under overload or without a majority, it answers with those that are

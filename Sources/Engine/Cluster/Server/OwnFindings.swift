@@ -1,7 +1,7 @@
 import ClusterStatus
 import Raft
 
-/// What the layers above have found out about this server's health.
+/// The findings of the layers above about this server's health.
 package struct OwnFindings: Sendable {
     /// See `CheckName.failure`.
     package var failedChecks: [String] = []
@@ -10,6 +10,7 @@ package struct OwnFindings: Sendable {
     package var disk: (freeBytes: UInt64, bytes: UInt64) = (0, 0)
     package var isLogBlocked = false
     package var pictureStoreProblem: PictureStoreProblem?
+    package var name: NameReport?
 
     /// Puts the findings, and the report that follows from them, into a status.
     @discardableResult
@@ -24,6 +25,7 @@ package struct OwnFindings: Sendable {
         (report.freeDiskBytes, report.diskBytes) = disk
         report.peerCertificateExpires = status.certificateExpires
         (report.isLogBlocked, report.pictureStoreProblem) = (isLogBlocked, pictureStoreProblem)
+        report.name = name
         if let own = status.cluster.members.firstIndex(where: { $0.id == status.node }) {
             status.cluster.members[own].report = report
         }

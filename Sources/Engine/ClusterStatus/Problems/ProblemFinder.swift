@@ -14,9 +14,11 @@ struct ProblemFinder {
     private let status: ClusterStatus
     /// The reachable members that have sent a report.
     private let reporting: [(member: MemberStatus, report: ServerReport)]
+    private let name: NameCheck?
 
     init(_ status: ClusterStatus) {
         self.status = status
+        name = NameCheck(status)
         reporting = status.members.compactMap { member in
             member.isReachable ? member.report.map { (member, $0) } : nil
         }
@@ -27,6 +29,7 @@ struct ProblemFinder {
         guard status.own != nil else { return [] }
         let found =
             silentServers + sickServers + missingLinks + conditions + space + files + certificates + machines + backups
+            + (name.map { NameProblems($0).all } ?? [])
         guard found.count > 1 else { return found }
         return SiteProblem.Kind.allCases.flatMap { kind in found.filter { $0.kind == kind } }
     }
@@ -54,7 +57,12 @@ struct ProblemFinder {
         }
         // A server of another cluster runs, so starting it would not help.
         let stopped = dead.filter { !status.foreignServers.contains($0.name) }
-        return (hasLeader ? [] : [.choosingLeader]) + stopped.map { .down($0.name, isLastSpare: alive <= needed) }
+        return (hasLeader ? [] : [.choosingLeader])
+            + stopped.map { member in
+                .down(
+                    member.name, isLastSpare: alive <= needed,
+                    records: name.map { NameRecords($0).records(leadingTo: .init(member)) } ?? [])
+            }
     }
 
     private var missingLinks: [SiteProblem] {
@@ -152,7 +160,11 @@ struct ProblemFinder {
         // The warning of a removed server stays for a day.
         let web = (status.site?.certificates ?? []).filter { one in status.members.contains { $0.name == one.server } }
         if let first = web.min(by: { $0.expires < $1.expires }) {
-            found.append(.webCertificate(first, of: web.map(\.server), hasExpired: first.expires <= now))
+            found.append(
+                .webCertificate(
+                    first, of: web.map(\.server), now: now,
+                    isUrgent: first.expires < now + Self.certificateWarningSeconds,
+                    prospect: name?.orderProspect ?? .good))
         }
         let peers = reporting.filter { $0.report.peerCertificateExpires ?? .max < now + Self.certificateWarningSeconds }
         if let expires = peers.compactMap(\.report.peerCertificateExpires).min() {

@@ -25,16 +25,21 @@ extension SiteProblem {
             remedy: Phrase("If it takes longer, solve the other problems first, and read the servers’ logs."))
     }
 
-    static func down(_ server: String, isLastSpare: Bool) -> Self {
-        Self(
+    /// - Parameter records: the DNS records that still lead visitors to the server.
+    static func down(_ server: String, isLastSpare: Bool, records: [String]) -> Self {
+        let repair = Phrase(
+            "Start \(server) again, on its machine. It catches up by itself. If its machine or disk is gone for good, replace the server."
+        )
+        let detour = Phrase(
+            "Meanwhile its address in the DNS makes some visitors wait, and can keep the certificate from being renewed. Remove this record until then: \(records.joined(separator: ", "))"
+        )
+        return Self(
             .serverDown, of: [server], Phrase("Server \(server) does not answer"),
             consequence: isLastSpare
                 ? Phrase(
                     "The other servers do its work. If another one fails, nothing can be posted until one is back.")
                 : Phrase("The other servers do its work."),
-            remedy: Phrase(
-                "Start \(server) again, on its machine. It catches up by itself. If its machine or disk is gone for good, replace the server."
-            )
+            remedy: records.isEmpty ? repair : Phrase("\(repair) \(detour)")
         ).with(command: restart(server))
     }
 
@@ -211,18 +216,42 @@ extension SiteProblem {
 
     // MARK: - Certificates
 
-    static func webCertificate(_ first: SiteFacts.Certificate, of servers: [String], hasExpired: Bool) -> Self {
-        let remedy =
-            first.file != nil
-            ? Phrase("Replace the certificate’s file and its key. The server uses them at once.")
-            : Phrase("The servers are trying to get a new one. Port 80 of the public name must lead to them.")
+    /// - Parameters:
+    ///   - now: seconds since 1970.
+    ///   - isUrgent: whether the certificate expires soon. Otherwise it is listed because its renewal has failed.
+    static func webCertificate(
+        _ first: SiteFacts.Certificate, of servers: [String], now: UInt64, isUrgent: Bool,
+        prospect: NameCheck.OrderProspect
+    ) -> Self {
+        let hasExpired = first.expires <= now
+        let title =
+            first.expires == 0
+            ? Phrase("There is no certificate yet")
+            : isUrgent ? certificateTitle(servers, hasExpired) : Phrase("The certificate cannot be renewed")
         let consequence =
             hasExpired
             ? Phrase("Browsers and apps refuse to open the site there.")
             : Phrase("After \(date(first.expires)), browsers and apps will refuse to open the site there.")
-        return Self(
-            .certificate, of: servers, certificateTitle(servers, hasExpired), consequence: consequence, remedy: remedy
-        ).with(detail: first.file ?? (first.renewalError.isEmpty ? nil : first.renewalError), isWarning: !hasExpired)
+        return Self(.certificate, of: servers, title, consequence: consequence, remedy: renewal(first, now, prospect))
+            .with(detail: first.file ?? (first.renewalError.isEmpty ? nil : first.renewalError), isWarning: !hasExpired)
+    }
+
+    private static func renewal(_ one: SiteFacts.Certificate, _ now: UInt64, _ prospect: NameCheck.OrderProspect)
+        -> Phrase
+    {
+        if one.file != nil {
+            return Phrase("Replace the certificate’s file and its key. The server uses them at once.")
+        }
+        guard prospect == .good else {
+            return Phrase(
+                "Each address of the site’s name must lead to port 80 of a running server. Solve the other problems, and the servers get a certificate by themselves."
+            )
+        }
+        guard let next = one.nextTry, next > now else {
+            return Phrase("The servers are trying to get a new one. Port 80 of the public name must lead to them.")
+        }
+        let time = Timestamp.readable(milliseconds: min(next, 1 << 37) * 1_000)
+        return Phrase("Port 80 of the public name must lead to the servers. They try again at \(time).")
     }
 
     static func peerCertificate(of servers: [String], expires: UInt64, hasExpired: Bool) -> Self {
@@ -282,7 +311,7 @@ extension SiteProblem {
     }
 
     /// Joins names as in `a, b and c`.
-    private static func list(_ names: [String]) -> Phrase {
+    static func list(_ names: [String]) -> Phrase {
         guard let last = names.last, names.count > 1 else { return Phrase(verbatim: names.first ?? "") }
         return Phrase("\(names.dropLast().joined(separator: ", ")) and \(last)")
     }

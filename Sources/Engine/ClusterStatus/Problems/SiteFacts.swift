@@ -1,4 +1,4 @@
-/// What the site's stored data says of its health.
+/// The facts about the site's health that are in its stored data.
 package struct SiteFacts: Sendable, Equatable {
     package enum MissingBackup: Sendable, Equatable {
         case neverMade
@@ -6,17 +6,20 @@ package struct SiteFacts: Sendable, Equatable {
         case old(days: Int)
     }
 
-    /// A certificate for browsers that has expired, or soon will.
+    /// A certificate for browsers that has expired, soon will, or cannot be renewed.
     package struct Certificate: Sendable, Equatable {
         package var server: String
-        /// Seconds since 1970.
+        /// Seconds since 1970; 0 if the server still waits for its first certificate.
         package var expires: UInt64
         /// The file that somebody has to replace; nil if the servers renew the certificate themselves.
         package var file: String?
         /// Why the servers could not renew it; empty if they have not tried.
         package var renewalError: String
+        /// When the servers may order one again, in seconds since 1970. Nil if no limit holds.
+        package var nextTry: UInt64?
 
-        package init(server: String, expires: UInt64, file: String?, renewalError: String) {
+        package init(server: String, expires: UInt64, file: String?, renewalError: String, nextTry: UInt64? = nil) {
+            self.nextTry = nextTry
             (self.server, self.expires, self.file, self.renewalError) = (server, expires, file, renewalError)
         }
     }

@@ -11,6 +11,8 @@ package struct SiteProblem: Sendable, Equatable {
         case serverDown = "server-down"
         case serverSick = "server-sick"
         case linkMissing = "link-missing"
+        case portClosed = "port-closed"
+        case dnsRecords = "dns-records"
         case diskSpace = "disk-space"
         case memory
         case roomForPosts = "room-for-posts"
@@ -34,7 +36,9 @@ package struct SiteProblem: Sendable, Equatable {
             case .noLeader, .twoSites, .siteClosed, .upgradeUnfinished, .serverDown, .serverSick, .linkMissing, .memory,
                 .roomForPosts, .filesLost, .diskSlow, .filesScarce, .serverStarting:
                 true
-            case .diskSpace, .certificate, .objectStore, .clock, .logBlocked, .backupFailed, .backupOld: false
+            case .portClosed, .dnsRecords, .diskSpace, .certificate, .objectStore, .clock, .logBlocked, .backupFailed,
+                .backupOld:
+                false
             }
         }
 
@@ -49,7 +53,7 @@ package struct SiteProblem: Sendable, Equatable {
     package var title: Phrase
     package var consequence: Phrase
     package var remedy: Phrase
-    /// A command that belongs to the remedy.
+    /// A command that belongs to the remedy, or changes of DNS records.
     package var command: String?
     /// An error message or a path, for admins only.
     package var detail: String?
@@ -66,11 +70,10 @@ package struct SiteProblem: Sendable, Equatable {
             switch kind {
             // A watchdog turns a sick server into a dead one and back.
             case .serverDown, .serverSick: Self.key(ofServer: servers.joined())
-            case .linkMissing, .diskSpace, .clock, .logBlocked, .serverStarting:
+            case .linkMissing, .portClosed, .diskSpace, .clock, .logBlocked, .serverStarting:
                 ([kind.rawValue] + servers).joined(separator: " ")
             case .noLeader, .twoSites, .siteClosed, .upgradeUnfinished, .memory, .roomForPosts, .certificate,
-                .filesLost,
-                .objectStore, .diskSlow, .backupFailed, .backupOld, .filesScarce:
+                .dnsRecords, .filesLost, .objectStore, .diskSlow, .backupFailed, .backupOld, .filesScarce:
                 kind.rawValue
             }
     }
@@ -88,4 +91,9 @@ package struct SiteProblem: Sendable, Equatable {
 extension ClusterStatus {
     /// All problems that this status shows, the most serious first.
     package var siteProblems: [SiteProblem] { listedProblems ?? ProblemFinder(self).problems }
+
+    /// Whether the member is dead or sick, so that an admin may want a new machine in its place.
+    package func needsReplacing(_ member: MemberStatus) -> Bool {
+        !member.isReachable || siteProblems.contains { $0.kind == .serverSick && $0.servers == [member.name] }
+    }
 }

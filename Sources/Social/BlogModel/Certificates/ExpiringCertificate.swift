@@ -1,15 +1,18 @@
 import RecordCoding
 import TupleSpace
 
-/// A server whose certificate for browsers expires soon. Kept as `("certificate expires", server, map)` in the settings, so that every server can
+/// A server whose certificate for browsers expires soon, or cannot be renewed. Kept as `("certificate expires", server, map)` in the settings, so that every server can
 /// warn of it.
 package struct ExpiringCertificate: Equatable, Sendable {
     package var server: String
+    /// The epoch if the server has no certificate yet.
     package var time: WallTime
     /// The file that somebody has to replace; nil if the servers renew the certificate themselves.
     package var file: String?
     /// Why the servers could not renew the certificate; empty if they have not tried.
     package var problem = ""
+    /// When the servers may order one again; nil if no limit holds.
+    package var nextTry: WallTime?
 
     enum Column: Int, CaseIterable { case server, map }
     static let layout = RecordLayout<Column>(
@@ -30,6 +33,7 @@ package struct ExpiringCertificate: Equatable, Sendable {
         self.time = time
         file = entries["file"]?.text
         problem = entries["problem"]?.text ?? ""
+        nextTry = entries["nextTry"]?.time
     }
 
     package static func template(of server: String) -> Template {
@@ -42,7 +46,8 @@ package struct ExpiringCertificate: Equatable, Sendable {
             case .server: .string(server)
             case .map:
                 .map([
-                    "file": file.map { .string($0) }, "problem": problem.isEmpty ? nil : .string(problem),
+                    "file": file.map { .string($0) }, "nextTry": nextTry.map { .time($0) },
+                    "problem": problem.isEmpty ? nil : .string(problem),
                     "time": .time(time),
                 ])
             }

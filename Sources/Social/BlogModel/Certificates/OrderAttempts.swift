@@ -48,14 +48,20 @@ package struct OrderAttempts: Equatable, Sendable {
     }
 
     /// - Parameter isPrompted: whether there is a reason to hope for another result. A server that has just started may answer the authority.
-    package func mayTry(at now: WallTime, isPrompted: Bool) -> Bool {
+    /// - Returns: the earliest time of the next attempt; nil if it may be now.
+    package func nextTry(at now: WallTime, isPrompted: Bool) -> WallTime? {
         // A wrong clock may have been set back.
-        let (past, isPaused) = (times.filter { $0 <= now }, notBefore > now && notBefore <= now + Self.week)
-        guard !isPaused, past.count(where: { $0 + .hours(1) > now }) < Self.perHour else { return false }
-        guard !isPrompted, let last = past.last else { return true }
-        let pause = TimeSpan(milliseconds: Self.firstPause.milliseconds << UInt64(2 * (past.count - 1)))
-        return now >= last + min(pause, Self.longestPause)
+        let past = times.filter { $0 <= now }
+        var limits = notBefore <= now + Self.week ? [notBefore] : []
+        if let oldest = past.dropLast(Self.perHour - 1).last { limits.append(oldest + .hours(1)) }
+        if !isPrompted, let last = past.last {
+            let pause = TimeSpan(milliseconds: Self.firstPause.milliseconds << UInt64(2 * (past.count - 1)))
+            limits.append(last + min(pause, Self.longestPause))
+        }
+        return limits.filter { $0 > now }.max()
     }
+
+    package func mayTry(at now: WallTime, isPrompted: Bool) -> Bool { nextTry(at: now, isPrompted: isPrompted) == nil }
 
     // MARK: - The tuple
 

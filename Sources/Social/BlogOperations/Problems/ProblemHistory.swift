@@ -53,14 +53,14 @@ struct ProblemHistory {
         let calm = endedAt[problem.key] == nil ? times.lasting : times.long
         var episode = episodes[problem.key] ?? Episode(problem: problem, spans: [], isPresent: false, calm: calm)
         let start = episode.isPresent ? episode.spans.popLast()?.start ?? now : now
-        let patience = problem.kind.isPassing ? times.long : times.lasting
-        episode.spans = episode.spans.filter { now - $0.end < patience * 2 } + [(start, now)]
+        let delay = problem.kind.isPassing ? times.long : times.lasting
+        episode.spans = episode.spans.filter { now - $0.end < delay * 2 } + [(start, now)]
         (episode.problem, episode.isPresent) = (problem, true)
         let present = episode.spans.reduce(Duration.zero) { $0 + ($1.end - $1.start) }
         let flaps =
             !problem.kind.isPassing && episode.spans.count >= Self.flaps && present >= times.short
-            && now - episode.spans[0].start >= patience
-        if present >= patience || flaps { episode.isLasting = true }
+            && now - episode.spans[0].start >= delay
+        if present >= delay || flaps { episode.isLasting = true }
         episodes[problem.key] = episode
     }
 

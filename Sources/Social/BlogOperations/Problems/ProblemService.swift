@@ -34,7 +34,9 @@ package struct ProblemService: BlogService {
         return await log.attempt(to: "check the backups and certificates") {
             var facts = SiteFacts()
             facts.certificates = try await site.expiringCertificates().map {
-                .init(server: $0.server, expires: $0.time.seconds, file: $0.file, renewalError: $0.problem)
+                .init(
+                    server: $0.server, expires: $0.time.seconds, file: $0.file, renewalError: $0.problem,
+                    nextTry: $0.nextTry?.seconds)
             }
             if let problem = try await site.backupProblem() {
                 if problem.concernsLog { facts.logCopyError = problem.text } else { facts.backupError = problem.text }

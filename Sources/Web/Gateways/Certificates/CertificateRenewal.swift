@@ -22,6 +22,8 @@ package struct CertificateRenewal {
         package var authority: String
         package var email: String?
         package var keys: SharedCertificate.Keys
+        /// Whether the server checks the name. It then orders nothing before the first result.
+        package var checksName = false
         /// The time between two looks at the shared certificate.
         package var pause = Duration.seconds(2)
         /// Sends requests to the authority. Tests replace it.
@@ -43,15 +45,12 @@ package struct CertificateRenewal {
 
     /// The file with the certificate and its key.
     package static func certificateFile(in directory: String) -> String { "\(directory)/web-certificate.pem" }
-    /// The file with the reason why there is no new certificate, for `starling setup`.
-    package static func problemFile(in directory: String) -> String { "\(directory)/web-certificate.problem" }
 
     let settings: Settings
     let microblog: Microblog
-    private let cluster: any ClusterView
+    let cluster: any ClusterView
     let logger: Logger
-    /// Whether this server has not ordered a certificate since its start.
-    var isNew = true
+    var gate = OrderGate()
     /// When this server first saw a shared certificate without a copy for itself.
     private var excludedSince: ContinuousClock.Instant?
     /// The last problem in the log.
@@ -109,7 +108,9 @@ package struct CertificateRenewal {
         }
         let isExposed = shared?.isExposed(beyond: members) ?? false
         if own.map({ $0.isDue(at: now) || isExposed && $0.isOlder(than: Self.exposedAge, at: now) }) ?? true {
-            try await order(insteadOf: shared)
+            try await order(insteadOf: shared, isFirst: own == nil)
+        } else {
+            CertificateDelay.remove(in: settings.directory)
         }
     }
 
@@ -123,7 +124,7 @@ package struct CertificateRenewal {
     func write(_ certificate: PageCertificate) throws(InputError) {
         let file = Self.certificateFile(in: settings.directory)
         try NewFile.replace(file, Array(certificate.text.utf8), mode: 0o600, forSameReaders: false)
-        unlink(Self.problemFile(in: settings.directory))
+        CertificateDelay.remove(in: settings.directory)
     }
 
     /// Passes a certificate on to all members.

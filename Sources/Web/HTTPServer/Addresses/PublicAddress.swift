@@ -7,8 +7,8 @@ package struct PublicAddress: Equatable, Sendable, CustomStringConvertible {
     package let name: String
     package let description: String
     /// Whether the host is neither an IP address nor `localhost`.
-    let isDomain: Bool
-    private let port: Int
+    package let isDomain: Bool
+    package let port: Int
 
     /// Nil unless the text is a scheme, a host and an optional port.
     package init?(_ text: String) {

@@ -72,6 +72,9 @@ package final class WebCertificate: Sendable {
     /// When the certificate expires, in seconds since 1970.
     package var expires: UInt64 { inForce.withLock { $0.loaded.notValidAfter } }
 
+    /// Whether the server still waits for its first certificate.
+    package var isPlaceholder: Bool { inForce.withLock { $0.loaded.isPlaceholder } }
+
     /// Reads changed files. Once a day, it changes the key of session tickets, and warns if browsers refuse the certificate, or will soon.
     /// Call this regularly.
     /// - Parameter now: seconds since 1970.

@@ -20,6 +20,8 @@ package struct PlainPort: Sendable {
 
     /// The path of challenges (RFC 8555, section 8.3).
     package static let challengePath = "/.well-known/acme-challenge/"
+    /// Servers ask each other for this challenge, to learn whether an address leads to their site. The response is the cluster's id.
+    package static let probeToken = "starling-site"
 
     package func respond(to request: Request, on connection: Connection) async throws -> Response {
         let path = request.uri.path

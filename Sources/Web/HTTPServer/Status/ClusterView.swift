@@ -18,9 +18,17 @@ package protocol ClusterView: Sendable {
     func waiting(in space: String, limit: Int) async -> [WaitingCommand]?
     /// Performs the action, or says why not, within a few seconds. The caller must check the user's rights.
     func perform(_ action: ClusterAction) async -> ClusterActionOutcome
+    /// Whether further machines join by a pasted line. Servers of the demo and of containers do not.
+    var invitesMachines: Bool { get }
+    /// Lets one new server with this name join within an hour, once no member has it. The caller must check the user's rights.
+    /// - Returns: nil unless `invitesMachines`.
+    func invitation(for name: String) async throws -> MachineInvitation?
 }
 
 extension ClusterView {
+    package var invitesMachines: Bool { false }
+    package func invitation(for name: String) async throws -> MachineInvitation? { nil }
+
     package func clusterID() async -> String { "\(await snapshot().id)" }
     package func hasLeader() async -> Bool { await snapshot().leader != nil }
 

@@ -87,6 +87,8 @@ enum ActivityText {
         case "cluster-lead": return say("\(who) made \(about) the leader")
         case "cluster-add": return say("\(who) added the server \(about)")
         case "cluster-promote": return say("\(who) gave the server \(about) a vote")
+        case "cluster-invite": return say("\(who) invited a machine for the server \(about)")
+        case "cluster-replace": return say("\(who) replaced the server \(about)")
         case "cluster-remove": return say("\(who) removed the server \(about)")
         default: return aboutSpam(record.what, who, about, say)
         }

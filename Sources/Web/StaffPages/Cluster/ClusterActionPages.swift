@@ -87,25 +87,14 @@ struct ClusterActionPages: PageArea {
                 + Self.outlook(QuorumForesight(status, adding: [name]), say)
         case .remove:
             (heading, button) = (say("Remove \(name)?"), say("Remove \(name)"))
-            let foresight = QuorumForesight(status, removing: [name])
             paragraphs =
                 [
                     say(
                         "If it is running, it will stop for good. It can only come back as a new server, with an empty disk."
                     )
                 ]
-                + Self.outlook(foresight, say)
-            problem =
-                name == status.server
-                ? say("You are on this server. Open this page on another one to remove it.")
-                : foresight.objection(removing: [name]).map { _ in
-                    say(
-                        "Too few of the other servers answer to work without it. Bring them back first, or remove those that are gone."
-                    )
-                }
-            if problem == nil, case .incomplete = PictureForesight(status, removing: [name]) {
-                problem = say("The other servers do not have all pictures yet. Try again in a few minutes.")
-            }
+                + Self.outlook(QuorumForesight(status, removing: [name]), say)
+            problem = Self.objection(toRemoving: name, status, say)
         }
         var form = await frames.form(
             heading, viewer, action: "/cluster/\(kind.rawValue)/\(id)", button: button,
@@ -125,6 +114,19 @@ struct ClusterActionPages: PageArea {
         }
         form.links = [.init(text: say("Cancel"), url: "/cluster")]
         return (form, target)
+    }
+
+    static func objection(toRemoving name: String, _ status: ClusterStatus, _ say: Language) -> String? {
+        guard name != status.server else {
+            return say("You are on this server. Open this page on another one to remove it.")
+        }
+        guard QuorumForesight(status, removing: [name]).objection(removing: [name]) == nil else {
+            return say(
+                "Too few of the other servers answer to work without it. Bring them back first, or remove those that are gone."
+            )
+        }
+        guard case .incomplete = PictureForesight(status, removing: [name]) else { return nil }
+        return say("The other servers do not have all pictures yet. Try again in a few minutes.")
     }
 
     /// Says how many servers can fail now, and how many after the action.

@@ -17,9 +17,12 @@ struct ClusterFiguresView: FramedView {
         var match: String
         var trailsBy: String
         var roundTrip: String
+        var isReachable: Bool
+        var logEnd: LogEnd?
 
-        init(_ member: MemberStatus, _ say: Language) {
-            name = member.name
+        init(_ member: MemberStatus, _ status: ClusterStatus, _ say: Language) {
+            (name, isReachable) = (member.name, member.isReachable)
+            logEnd = LogEnd(of: member, in: status, say)
             role = member.roleText(say)
             term = Figures.count(member.term?.rawValue)
             last = Figures.count(member.lastIndex?.rawValue)
@@ -43,7 +46,7 @@ struct ClusterFiguresView: FramedView {
 
     init(_ status: ClusterStatus, _ frame: Frame, now: WallTime, _ say: Language) {
         self.frame = frame
-        members = status.members.map { Member($0, say) }
+        members = status.members.map { Member($0, status, say) }
         trends = Self.trends(status, say)
         charts = Self.charts(status, say)
         tuples = Figures.count(UInt64(status.tuples))

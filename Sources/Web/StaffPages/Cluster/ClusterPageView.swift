@@ -7,6 +7,8 @@ import Raft
 import WebBasics
 import WebPages
 
+import struct ZeroMQ.Endpoint
+
 /// The cluster's state for people: whether all is well, what to do if not, and recent events.
 struct ClusterPageView: FramedView {
     struct Member: Encodable, Sendable {
@@ -18,6 +20,8 @@ struct ClusterPageView: FramedView {
         var trails: String?
         var httpAddress: String
         var url: String?
+        /// Tells admins which machine this is, if it has no page of its own.
+        var host: String?
         /// The actions that an admin can take.
         var actions: [Action] = []
         var logEnd: LogEnd?
@@ -34,6 +38,11 @@ struct ClusterPageView: FramedView {
             label = "\(text): \(member.name)"
             let key = kind == .add ? "?key=\(PercentCoding.encode(member.publicKey))" : ""
             url = "/cluster/\(kind.rawValue)/\(member.id.rawValue)\(key)"
+        }
+
+        init(replacing member: MemberStatus, _ say: Language) {
+            text = say("Replace \(member.name)")
+            (label, url) = (text, "/cluster/replace/\(member.id.rawValue)")
         }
     }
 
@@ -66,6 +75,11 @@ struct ClusterPageView: FramedView {
     var notice: String?
     var problems: [ProblemView] = []
     var pushProblems: [PushProblemView] = []
+    /// The demo teaches Raft, so its overview has the ends of the logs, too.
+    var showsLogs: Bool
+    /// Whether *Add a machine* is at the top, or below the servers.
+    var needsMachines: Bool
+    var offersMachine: Bool
     var map: HTML
     var members: [Member]
     var hasJoiners: Bool
@@ -75,33 +89,46 @@ struct ClusterPageView: FramedView {
 
     /// - Parameter isAdmin: whether the viewer may change the cluster.
     /// - Parameter isOperator: whether the viewer may be the person who starts the servers.
+    /// - Parameter invitesMachines: see `ClusterView.invitesMachines`.
     init(
         _ status: ClusterStatus, _ frame: Frame, now: WallTime, isAdmin: Bool, isOperator: Bool, isDemo: Bool,
-        _ say: Language
+        invitesMachines: Bool = false, _ say: Language
     ) {
         self.frame = frame
         // Hide the frame's warning, because the page explains the problem better.
         self.frame.banner = nil
         let shown = status.siteProblems.filter { isOperator || $0.kind.concernsVisitors }
         quorum = QuorumView(status, shown: shown, say)
+        showsLogs = isDemo
+        needsMachines = isAdmin && invitesMachines && status.voters.count < 3
+        offersMachine = isAdmin && invitesMachines && !needsMachines
         map = ClusterMap.svg(status, say)
         problems = (isOperator ? shown : []).map { problem in
             var view = ProblemView(problem, isDemo: isDemo, say)
             // The summary has the first problem's title and consequence.
             if problem == shown.first { (view.title, view.consequence) = (say("What to do"), nil) }
-            if isAdmin, !isDemo, status.leader != nil, problem.kind == .serverDown,
+            if isAdmin, !isDemo, status.leader != nil, [.serverDown, .serverSick].contains(problem.kind),
                 let member = status.members.first(where: { problem.servers.contains($0.name) })
             {
-                view.removal = Action(say("Remove"), .remove, member)
-                view.removal?.text += " " + member.name
+                if invitesMachines {
+                    view.repair = Action(replacing: member, say)
+                } else if problem.kind == .serverDown {
+                    view.repair = Action(say("Remove"), .remove, member)
+                    view.repair?.text += " " + member.name
+                }
             }
             return view
         }
         members = status.members.map { member in
             var view = Self.member(member, status, say)
-            view.logEnd = LogEnd(of: member, in: status, say)
+            if isDemo { view.logEnd = LogEnd(of: member, in: status, say) }
             // Without a leader nothing can be changed.
-            if isAdmin, status.leader != nil { view.actions = Self.actions(member, status, say) }
+            if isAdmin, status.leader != nil {
+                let isReplaceable = invitesMachines && status.needsReplacing(member)
+                view.actions =
+                    (isReplaceable ? [Action(replacing: member, say)] : []) + Self.actions(member, status, say)
+            }
+            if isAdmin, view.url == nil { view.host = Endpoint(member.peerAddress)?.host }
             return view
         }
         joiners = status.joining.map {

@@ -33,7 +33,7 @@ struct ClusterPages: PageArea {
         var view = ClusterPageView(
             isOperator ? await statusWithFacts() : await cluster.snapshot(), frame, now: clock.now, isAdmin: isAdmin,
             isOperator: isOperator,
-            isDemo: webSessions.isDemo, viewer.say)
+            isDemo: webSessions.isDemo, invitesMachines: cluster.invitesMachines, viewer.say)
         view.notice = notice
         if isAdmin {
             let problems = (try? await notifications.pushProblems()) ?? []

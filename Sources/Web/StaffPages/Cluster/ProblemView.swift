@@ -18,8 +18,8 @@ struct ProblemView: Encodable, Sendable {
     var url: String
     /// Whether the server may have been cut or paused in the demo.
     var offersHealing = false
-    /// The link that removes a dead server.
-    var removal: ClusterPageView.Action?
+    /// The link that replaces or removes a broken server.
+    var repair: ClusterPageView.Action?
 
     /// - Parameter isDemo: whether `starling demo` starts the servers.
     init(_ problem: SiteProblem, isDemo: Bool, _ say: Language) {

@@ -40,7 +40,10 @@ struct QuorumView: Encodable, Sendable {
         }
         let outlook: String? =
             switch spare {
-            case 0: status.voters.count < 3 ? say("If one fails, nothing can be posted until it is back.") : nil
+            case 0 where status.voters.count < 3: say("If one fails, nothing can be posted until it is back.")
+            case 0 where status.siteProblems.isEmpty && NameCheck(status)?.spareMachines == 0:
+                say("They cannot tell whether visitors would still find the site if one failed.")
+            case 0: nil
             case 1: say("One of them can fail, and everything keeps working.")
             default: say("\(spare) of them can fail, and everything keeps working.")
             }

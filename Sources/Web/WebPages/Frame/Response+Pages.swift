@@ -57,7 +57,7 @@ extension Response {
     }
 
     /// Keeps a page with a secret out of the browser's cache.
-    static func uncached(_ response: Response) -> Response {
+    package static func uncached(_ response: Response) -> Response {
         var response = response
         response.headers[.cacheControl] = "no-store"
         return response

@@ -1,0 +1,123 @@
+import ClusterStatus
+import HTTPServer
+import Localization
+import WebBasics
+import ZeroMQ
+
+/// Says at the terminal which DNS records and open ports the site needs, and which of them are missing.
+struct NameAdvice {
+    let plan: SetupPlan
+    /// Nil if the site has no name.
+    private let check: NameCheck?
+
+    /// - Parameters:
+    ///   - hosts: the host of each member, by its name.
+    ///   - status: nil if the cluster does not run yet.
+    init(_ plan: SetupPlan, hosts: [String: String], _ status: ClusterStatus?) async {
+        self.plan = plan
+        let survey = plan.nameSurvey
+        if survey != nil { Terminal.progress("checking the site's name\n") }
+        check = await survey?.check(hosts: hosts, status)
+    }
+
+    init(_ plan: SetupPlan, _ check: NameCheck?) { (self.plan, self.check) = (plan, check) }
+
+    /// Prints all records and the verdict, for `failover check`.
+    /// - Returns: whether all checks pass.
+    func showVerdict() throws(CLIError) -> Bool {
+        let problems = try FailoverFaults(plan: plan).all() + problems
+        for line in instructions() { Terminal.line(line) }
+        Terminal.line(problems.isEmpty ? Self.works : "The failover does not work yet:")
+        for problem in problems { Terminal.line("  - \(problem)") }
+        return problems.isEmpty
+    }
+
+    private static let works = "Checked: the failover works."
+
+    /// The steps that remain after `setup`. A missing record is no fault here: the operator learns of it only now.
+    /// - Parameter faults: see `FailoverFaults`.
+    func steps(faults: [String]) -> [String] {
+        let missing = check.map { NameRecords($0).missing } ?? []
+        let others = faults + problems(naming: missing.isEmpty)
+        guard !missing.isEmpty || !others.isEmpty else {
+            if plan.failover != nil { return [Self.works] }
+            guard let check, !check.isForwarded else { return instructions() }
+            return ["Checked: the DNS has an address record for every machine. Each further machine needs one, too."]
+                + NameRecords(check).wanted.map { "  \($0)" }
+        }
+        return instructions(for: missing.isEmpty ? nil : missing) + (others.isEmpty ? [] : ["Still to do:"])
+            + others.map { "  - \($0)" }
+            + ["To check: sudo starling \(plan.failover == nil ? "cluster status" : "failover check")"]
+    }
+
+    /// - Parameter records: those to enter; nil for all.
+    func instructions(for records: [String]? = nil) -> [String] {
+        let records = (records ?? check.map { NameRecords($0).wanted } ?? []).map { "  \($0)" }
+        let ports = plan.isEncrypted ? "ports 80 and 443" : "port \(plan.httpAddress.port)"
+        if let address = plan.failover?.floatingAddress {
+            let firewall = "Let VRRP (IP protocol 112, multicast) pass between the machines."
+            guard !records.isEmpty else { return ["Lead visitors to \(ports) of \(address).", firewall] }
+            return ["Enter this record in the DNS, instead of all other addresses of the name:"] + records + [firewall]
+        }
+        guard let check else { return [] }
+        guard !records.isEmpty else {
+            return [
+                "\(check.name) must lead to your proxy, load balancer or router, and that to \(ports) of every machine."
+            ]
+        }
+        guard plan.failover == .dns else {
+            return [
+                "The name needs an address record for every machine, or the site fails with one. Enter at your DNS provider:"
+            ]
+                + records + natHint(check) + ["Open \(ports) to everybody."]
+        }
+        let needsGlue = NameRecords(check).needsGlue
+        let place =
+            needsGlue
+            ? "NS and glue records in the zone above \(check.name), or at its registrar"
+            : "records at your DNS provider"
+        let warning = [
+            "They hide the other records of \(check.name) and of names below it, such as those for mail.",
+            "First copy any that you need to \(FailoverFolder(plan.paths).zone(check.name)), on each machine.",
+        ]
+        return ["Enter these \(place):"] + records
+            + (!check.isDelegated && (needsGlue || !check.leadsNowhere) ? warning : [])
+            + ["Open ports 80, 443 and 53 (UDP and TCP) to everybody."]
+    }
+
+    private func natHint(_ check: NameCheck) -> [String] {
+        guard check.machines.contains(where: { check.publicAddresses(of: $0).contains(where: \.isPrivate) }) else {
+            return []
+        }
+        return ["Only your own network reaches a private address. For visitors from outside, enter the public one."]
+    }
+
+    var problems: [String] { problems(naming: true) }
+
+    /// - Parameter namesRecords: whether to say that the records are wrong, besides which of them to remove.
+    private func problems(naming namesRecords: Bool) -> [String] {
+        guard let check else { return [] }
+        var found: [String] = []
+        if check.route == .nameServers, !check.knowsDelegation {
+            found.append("no name server of the zone above \(check.name) answers, so its NS records cannot be checked")
+        } else if check.route != .nameServers, check.route != .forwarded, !check.isResolved {
+            found.append("no resolver answers for \(check.name), so its records cannot be checked")
+        }
+        if plan.failover == .dns {
+            found += check.machines.filter { !$0.isUp }.map {
+                "server \($0.name) does not answer, so it cannot be checked"
+            }
+        }
+        for problem in NameProblems(check).all {
+            guard problem.kind == .dnsRecords else {
+                found.append("\(problem.title). \(problem.remedy)")
+                continue
+            }
+            if namesRecords { found.append("\(problem.title)") }
+            found += NameRecords(check).changes.filter { $0.hasPrefix("-") }.map {
+                "remove this record:\($0.dropFirst())"
+            }
+        }
+        return found
+    }
+}
