@@ -109,7 +109,10 @@ struct ClusterInviteCommand: AsyncParsableCommand {
         if let member = status.find(name) {
             throw CLIError(.failed, "\(member.name) is a member already, at \(member.peerAddress): choose another name")
         }
-        let checking = status.members.first { $0.publicKey == keys?.publicKey.z85 } ?? status.own
+        // A server that has just been removed still answers for a moment.
+        let checking =
+            status.members.first { $0.publicKey == keys?.publicKey.z85 } ?? status.own
+            ?? status.members.first(where: \.isReachable)
         guard let own = checking, let member = CurvePublicKey(z85: own.publicKey), let keys else {
             throw CLIError(.failed, "servers without encryption take no invitations: use `starling cluster add`")
         }

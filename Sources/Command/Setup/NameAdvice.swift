@@ -45,7 +45,8 @@ struct NameAdvice {
             return ["Checked: the DNS has an address record for every machine. Each further machine needs one, too."]
                 + NameRecords(check).wanted.map { "  \($0)" }
         }
-        return instructions(for: missing.isEmpty ? nil : missing) + (others.isEmpty ? [] : ["Still to do:"])
+        return instructions(for: missing.isEmpty ? nil : missing)
+            + (others.isEmpty ? [] : [missing.isEmpty ? "Still to do:" : "Also:"])
             + others.map { "  - \($0)" }
             + ["To check: sudo starling \(plan.failover == nil ? "cluster status" : "failover check")"]
     }

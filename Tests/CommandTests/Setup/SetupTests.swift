@@ -3,8 +3,10 @@ import CommandArguments
 import Certificates
 import Foundation
 import HTTPServer
+import Raft
 import SampleStatus
 import Testing
+import ZeroMQ
 
 @testable import starling
 
@@ -148,6 +150,16 @@ import Testing
         #expect(status.unusedNames(2) == ["d", "e"] && status.unusedNames(-1).isEmpty)
         status.members.remove(at: 1)
         #expect(status.unusedNames(1) == ["b"])
+    }
+
+    @Test("An invitation names a member, even if the status comes from a server that has just been removed")
+    func invitationAfterRemoval() throws {
+        var status = ClusterStatus.sample()
+        status.members.removeFirst()
+        status["b"].member.publicKey = try CurveKeyPair.generate().publicKey.bytes
+        status["b"].member.clientAddress = "192.0.2.2:7460"
+        #expect(
+            try ClusterInviteCommand.text(for: "d", hours: 1, status, try .generate()).hasPrefix("d@192.0.2.2:7460/"))
     }
 
     @Test("A site behind a load balancer remembers that, and passes it on to further machines")
