@@ -38,7 +38,7 @@ import Testing
         for kept in [nil, cluster.servers[0]] {
             let error = #expect(throws: CLIError.self) { try target("c").start(of: kept) }
             #expect(error?.text.contains("another server c already, at 10.0.0.3:7440") == true)
-            #expect(error?.text.contains("starling cluster remove c && sudo starling cluster invite c") == true)
+            #expect(error?.text.contains("starling cluster replace c") == true)
         }
         #expect(try target("c").start(of: cluster.servers[1]) == .member)
         #expect(try target("b").start(of: nil) == .joining("10.0.0.1:7460,10.0.0.3:7460"))
