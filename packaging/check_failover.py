@@ -281,8 +281,9 @@ def check_ipv6(internet: Internet, a: Machine, b: Machine, c: Machine, _: Machin
     setup = f"{SITE} --address {addresses[a]} --dns-failover"
     internet.enter(records(a.run(f"{setup} --dry-run")))
     for machine, line in zip((b, c), join_lines(expect(a, setup, WORKS)), strict=True):
-        expect(machine, line, "IPv4 for all servers or IPv6 for all", code=2)
-        machine.run(f"{line} --address {addresses[machine]}")
+        expect(machine, f"{line} --address {machine.address}", "IPv4 for all servers or IPv6 for all", code=2)
+        # The machine chooses its address in the network of the member that invites it.
+        expect(machine, line, f"AAAA {addresses[machine]}")
     enter_records(internet, a)
     open_site(a)
     silence(c)
