@@ -1,8 +1,10 @@
 import Blobs
 import ByteCoding
+import ClusterStatus
 import Foundation
 import Raft
 import StarlingClient
+import WebBasics
 import ZeroMQ
 
 @testable import Certificates
@@ -35,6 +37,10 @@ extension FuzzTarget {
         FuzzTarget(
             "first-start", decoders: ["Cluster.FirstStartMessage.init(decoding:)"], factor: 256, base: 1 << 20,
             seeds: firstStartSeeds, check: checkFirstStart),
+        FuzzTarget(
+            "server-report",
+            decoders: ["ClusterStatus.ServerReport.init(bytes:)", "ClusterStatus.NameReport.init(reading:)"],
+            factor: 256, seeds: reportSeeds, check: checkReport),
         FuzzTarget(
             "plan-files",
             decoders: [
@@ -184,6 +190,45 @@ extension FuzzTarget {
             script.step(1, 0)
         }
         return seeds + [script.bytes]
+    }
+
+    // MARK: Reports of health
+
+    /// Writing cuts long lists and texts, and leaves out a report of the name that does not fit. All else must return unchanged.
+    private static func checkReport(_ bytes: UnsafeRawBufferPointer, _ tamper: Tamper) throws -> Verdict {
+        guard var report = ServerReport(bytes: Array(bytes)) else { return .refused }
+        let written = report.bytes
+        try require(written.count <= 4_096, "a report of \(written.count) bytes does not fit into a status")
+        guard let again = ServerReport(bytes: tamper(written)) else { throw Finding("a written report is refused") }
+        if report.heard.count > 128 { report.heard = again.heard }
+        if report.failedChecks.count > 8 || bytes.count > 300 { report.failedChecks = again.failedChecks }
+        if bytes.count > 300 { report.pictureStoreProblem = again.pictureStoreProblem }
+        if bytes.count > 4_000, again.name == nil { report.name = nil }
+        try require(again == report, "written and read, a report is \(again) instead of \(report)")
+        return .accepted
+    }
+
+    private static func reportSeeds() -> [[UInt8]] {
+        let addresses = ["192.0.2.1", "2001:db8::1"].compactMap { IPAddress($0) }
+        var plain = ServerReport()
+        plain.heard = [NodeID(2), NodeID(3)]
+        (plain.freeDiskBytes, plain.diskBytes, plain.peerCertificateExpires) = (1 << 30, 1 << 34, 1_800_000_000)
+        var sick = plain
+        (sick.failedChecks, sick.isLogBlocked) = (["disk: no answer"], true)
+        sick.pictureStoreProblem = .outOfOrder("403")
+        var shared = plain
+        shared.pictureStoreProblem = .shared(marks: ["a", "b"])
+        let named = NameReport.Route.allCases.map { route in
+            var name = NameReport(name: "social.example.org", route: route, port: 443)
+            (name.ownAddresses, name.resolved, name.serving) = (addresses, addresses, ["a", "b"])
+            name.probes = addresses.map { NameReport.Probe($0, port: 443, .closed) }
+            if route == .floatingAddress { name.floatingAddress = addresses.first }
+            if route == .nameServers { name.delegates = [NameReport.Delegate("social-a.example.org", at: addresses)] }
+            var report = plain
+            report.name = name
+            return report
+        }
+        return ([plain, sick, shared] + named).map(\.bytes)
     }
 
     // MARK: Files of JSON
