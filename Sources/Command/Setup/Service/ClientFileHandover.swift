@@ -73,8 +73,12 @@ struct ClientFileHandover: Sendable {
 struct InstallClientFileCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "install-client-file",
-        abstract: "Update /etc/starling/client.json. The unit starling-client-file@NAME runs this.",
-        shouldDisplay: false)
+        abstract: "Update /etc/starling/client.json.",
+        discussion: """
+            The unit starling-client-file@NAME runs this as root when the server has learned of new members:
+
+              starling cluster install-client-file a
+            """, shouldDisplay: false)
 
     @Argument(help: "The name of this machine's server.")
     var name: String
