@@ -5,6 +5,7 @@
 See machines.py and internet.py.
 """
 
+import json
 import os
 import re
 import shutil
@@ -15,6 +16,7 @@ from pathlib import Path
 
 from authority import NAME, common_serial, start_authority, wait_for_renewal
 from earlier_releases import earlier_program
+from engine import wait
 from internet import Call, Internet, reconnect, records, silence, write
 from machines import NETWORK, Machine, expect, join_lines, start_machines
 
@@ -184,6 +186,10 @@ def check_refusals(internet: Internet, machine: Machine) -> None:
     machine.run("! test -e /etc/starling/a.yaml && ! test -e /etc/starling/failover")
 
 
+def hears_all(machine: Machine) -> bool:
+    return all(member["reachable"] for member in json.loads(machine.run("curl -skf https://localhost/v1/cluster"))["members"])
+
+
 def check_floating(internet: Internet, a: Machine, b: Machine, c: Machine, _: Machine) -> None:
     machines = [a, b, c]
     check_refusals(internet, a)
@@ -204,6 +210,8 @@ def check_floating(internet: Internet, a: Machine, b: Machine, c: Machine, _: Ma
     for machine in machines:
         # `/readyz` also succeeds at a server that is still cut off.
         machine.wait("curl -skf https://localhost/writez")
+    # Writes need only the links to the leader. The link between the followers returns by itself, and a removal needs that, too.
+    wait("each server hears the others", lambda: all(map(hears_all, machines)), 10)
     leaving = holder(machines)
     staying = [machine for machine in machines if machine is not leaving]
     staying[0].run(f"starling cluster remove {leaving.name}")
