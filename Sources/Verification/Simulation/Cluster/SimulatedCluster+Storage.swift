@@ -58,30 +58,51 @@ extension SimulatedCluster {
         case .diskFull:
             // Nothing was written. The storage waits for room, and consensus treats this as a slow disk.
             trace.note(now, "\(name(server)): \(error)")
-            makeRoom(server, process)
+            guard makeRoom(server, process) else { return }
             _ = try? process.log.checkRoom()
             plan(.writeDone(server: server.number, life: server.life), after: 20_000_000)
         case .failed, .poisoned:
-            // The first failure is final: the process ends.
-            trace.fault(now, "\(name(server)) stops: \(error)")
             var image = server.durable
             for item in process.writing { image.apply(item.write, item.stamps) }
-            server.perhapsDurable = image
-            process.writing.removeAll()
-            crash(server, server.random.chance(percent: 50) ? .nothing : .some)
-            planRestart(server)
+            stop(server, process, after: error, perhapsDurable: image)
         case .invalidWrite, .directory, .notLoaded, .noState, .unreadable:
             checker.report("the log takes every write", "\(name(server)): \(error)")
             halt(server, because: "a write does not fit the log on its disk")
         }
     }
 
+    /// The log's first failure is final: the process ends.
+    private func stop(
+        _ server: SimulatedServer, _ process: ServerProcess, after error: LogError, perhapsDurable: LogImage
+    ) {
+        trace.fault(now, "\(name(server)) stops: \(error)")
+        server.perhapsDurable = perhapsDurable
+        process.writing.removeAll()
+        crash(server, server.random.chance(percent: 50) ? .nothing : .some)
+        planRestart(server)
+    }
+
     /// Frees disk space as the storage thread does: writes waiting snapshot marks before the entries ahead of
     /// them, and removes what they make superfluous.
-    private func makeRoom(_ server: SimulatedServer, _ process: ServerProcess) {
+    /// - Returns: whether the process still runs.
+    private func makeRoom(_ server: SimulatedServer, _ process: ServerProcess) -> Bool {
         var writes = (process.writing + process.queue).map(\.write)
         let marks = writes.compactMap(\.snapshot)
-        guard !marks.isEmpty, (try? process.log.markAhead(&writes)) == true else { return }
+        guard !marks.isEmpty else { return true }
+        let outcome = Result { () throws(LogError) in try process.log.markAhead(&writes) }
+        // Some marks may be durable although others are not.
+        for mark in marks where mark.index > server.durable.snapshot.index && mark.index <= process.log.markedIndex {
+            server.durable.apply(StorageWrite(sequence: .zero, snapshot: mark, keepsTail: true), [])
+        }
+        if case .failure(let error) = outcome, case .failed = error {
+            var image = server.durable
+            if let mark = marks.first(where: { $0.index > image.snapshot.index }) {
+                image.apply(StorageWrite(sequence: .zero, snapshot: mark, keepsTail: true), [])
+            }
+            stop(server, process, after: error, perhapsDurable: image)
+            return false
+        }
+        guard case .success(true) = outcome else { return true }
         for i in writes.indices {
             if i < process.writing.count {
                 process.writing[i].write = writes[i]
@@ -89,11 +110,9 @@ extension SimulatedCluster {
                 process.queue[i - process.writing.count].write = writes[i]
             }
         }
-        for mark in marks where mark.index > server.durable.snapshot.index {
-            server.durable.apply(StorageWrite(sequence: .zero, snapshot: mark, keepsTail: true), [])
-        }
         trace.note(now, "\(name(server)) marks the snapshot at \(server.durable.snapshot.index) while its disk is full")
         tidy(server, process, marks: true)
+        return true
     }
 
     private func tidy(_ server: SimulatedServer, _ process: ServerProcess, marks: Bool) {
