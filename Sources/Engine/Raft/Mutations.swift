@@ -138,8 +138,8 @@ public struct Mutations: OptionSet, Sendable {
     public static let lateReportsBelieved = Mutations(rawValue: 1 << 61)
     /// A silent follower gets no urgent heartbeats unless many entries are on their way (a slow link causes elections).
     public static let heartbeatsWaitBehindData = Mutations(rawValue: 1 << 62)
-    /// A late acceptance of an old request ends a probe (a slow link carries the same entries again and again).
-    public static let anyAcceptanceEndsProbe = Mutations(rawValue: 1 << 39)
+    /// Late answers to old requests end a probe, and begin the next (the same entries are sent again and again).
+    public static let lateAnswersRepeatProbes = Mutations(rawValue: 1 << 39)
     /// A leader owes a commit index that no heartbeat can tell (each answer causes another heartbeat).
     public static let untellableCommitOwed = Mutations(rawValue: 1 << 63)
     /// 35: a server accepts messages to other nodes, and of other clusters.

@@ -46,7 +46,7 @@ struct ProgressTests {
         var progress = Progress(id: NodeID(2), next: LogIndex(10), now: now)
         #expect(!progress.believesRejection(of: LogIndex(8), sentAt: 5))
         #expect(progress.believesRejection(of: LogIndex(9), sentAt: 5))
-        progress.retreat(to: LogIndex(4))
+        progress.retreat(to: LogIndex(4), now: .zero)
         #expect(!progress.believesRejection(of: LogIndex(9), sentAt: 5))
         progress.accept(LogIndex(9), sentAt: 6, base: .zero)
         #expect(!progress.believesRejection(of: LogIndex(9), sentAt: 5))

@@ -106,7 +106,7 @@ struct SlowLinkTests {
 
     @Test(
         "Late acceptances and late rejections in turn do not send the entries again and again",
-        arguments: [([], 1), (.anyAcceptanceEndsProbe, 9)] as [(Mutations, Int)])
+        arguments: [([], 1), (.lateAnswersRepeatProbes, 9)] as [(Mutations, Int)])
     func lateAnswers(mutations: Mutations, copies: Int) throws {
         var bench = Bench.leader { $0.mutations = mutations }
         for _ in 2...4 {
@@ -126,6 +126,33 @@ struct SlowLinkTests {
         #expect(resent == copies)
         answer(&bench, .accepted(match: LogIndex(4)), sentAt: 3_040)
         #expect(bench.node.status.peers.first?.match == LogIndex(4))
+    }
+
+    @Test(
+        "A follower's backlog of rejections sends the entries once, though urgent heartbeats are accepted in between",
+        arguments: [([], 2), (.lateAnswersRepeatProbes, 10)] as [(Mutations, Int)])
+    func backlog(mutations: Mutations, requests: Int) throws {
+        var bench = Bench.leader { $0.mutations = mutations }
+        for _ in 2...4 {
+            var effects = Effects()
+            try bench.node.propose([1], into: &effects)
+        }
+        tick(&bench, 3_040)
+        let rejected = AppendResponse.Result.rejected(
+            previousIndex: LogIndex(3), hintIndex: LogIndex(1), hintTerm: Term(2))
+        var resent = 0
+        for time in 3_036...3_040 as ClosedRange<UInt64> {
+            for result in [rejected, .accepted(match: LogIndex(1))] {
+                answer(&bench, result, sentAt: time)
+                resent += sent(bench.last).count { $0.entries > 0 }
+            }
+        }
+        // The probe, and the request after it.
+        #expect(resent == requests)
+        // If those are lost as well, the rejection of a later request counts.
+        tick(&bench, 3_045)
+        answer(&bench, rejected, sentAt: 3_045)
+        #expect(sent(bench.last) == [Sent(previous: 1, entries: 3)])
     }
 
     @Test(

@@ -32,6 +32,14 @@ struct SeedTests {
         #expect(result.failures.isEmpty, Self.describe(result))
     }
 
+    @Test(
+        "Rare runs hold: a backlog of rejections, a rejection in the step of a retreat, and a failed sync of a mark on a full disk",
+        arguments: [127_762_327, 127_764_102, 127_764_402] as [UInt64])
+    func rare(seed: UInt64) async {
+        let result = await Simulator.runMany(seeds: seed..<seed + 1, options: SimulationOptions(), threads: 1)
+        #expect(result.failures.isEmpty, Self.describe(result))
+    }
+
     @Test("Small histories are linearizable by Wing & Gong")
     func small() async {
         var options = Self.options(800)

@@ -229,12 +229,12 @@ extension Node {
         case .accepted(let match):
             guard match <= log.last else {
                 // The peer has committed entries that this leader never had. A request about the end of this log makes the peer notice it.
-                if progress[i].next != log.last.next { progress[i].retreat(to: log.last.next) }
+                if progress[i].next != log.last.next { progress[i].retreat(to: log.last.next, now: now) }
                 break
             }
             // A heartbeat may have overtaken entries. Its answer does not show that they arrived, and must not make their rejection look outdated.
             let saysNothing = match <= progress[i].match && match < progress[i].next.previous
-            let index = isPlanted(.anyAcceptanceEndsProbe) ? max(match, progress[i].match) : match
+            let index = isPlanted(.lateAnswersRepeatProbes) ? max(match, progress[i].match) : match
             progress[i].accept(index, sentAt: saysNothing ? 0 : response.sentAt, base: log.base, now: now)
         case .rejected(let previous, let hintIndex, let hintTerm):
             guard progress[i].believesRejection(of: previous, sentAt: response.sentAt) else { break }
@@ -242,7 +242,7 @@ extension Node {
             // The logs cannot agree after the hint, nor before it where this log's term is later than the follower's. So the leader skips a whole
             // term in one round trip (dissertation 3.5, end).
             let agree = log.lastIndex(notAfter: hintIndex, termAtMost: hintTerm)
-            progress[i].retreat(to: agree.next)
+            progress[i].retreat(to: agree.next, now: isPlanted(.lateAnswersRepeatProbes) ? .zero : now)
         }
         lead(into: &effects)
     }

@@ -68,6 +68,8 @@ struct Progress: Sendable {
     private(set) var answeredSentAt: UInt64 = 0
     /// The latest `sentAt` of an accepted request. A rejection of an older request is outdated.
     private(set) var acceptedSentAt: UInt64 = 0
+    /// When the leader last went back. It has sent all entries anew since then, so only the rejection of a later request counts.
+    private var retreatedAt: MonotonicTime?
 
     init(id: NodeID, next: LogIndex, now: MonotonicTime) {
         self.id = id
@@ -136,8 +138,7 @@ struct Progress: Sendable {
         case .replicate:
             next = max(next, match.next)
         case .probe, .snapshot:
-            // This answers an older request, or a heartbeat that overtook the probe. If it ended the probe, an old rejection could begin the
-            // next one, and each such pair would send all entries again.
+            // This answers an older request, or a heartbeat that overtook the probe. Entries may still be on their way, so do not send them again yet.
             if state == .probe, next.previous >= base, index < next.previous { return }
             guard match < base else { return enter(.replicate, next: match.next) }
             // The member has installed the snapshot, but the log was compacted meanwhile. It needs the next snapshot, and its clients wait.
@@ -151,13 +152,15 @@ struct Progress: Sendable {
     func believesRejection(of previous: LogIndex, sentAt: UInt64) -> Bool {
         switch state {
         case .probe: previous == next.previous
-        case .replicate: previous >= match && sentAt >= acceptedSentAt
+        case .replicate:
+            previous >= match && sentAt >= acceptedSentAt && retreatedAt.map { sentAt > $0.nanoseconds } != false
         case .snapshot: false
         }
     }
 
     /// Tries again from `index`. If the member had acknowledged more than that, it has lost a part of its log, and only the rest counts.
-    mutating func retreat(to index: LogIndex) {
+    mutating func retreat(to index: LogIndex, now: MonotonicTime) {
+        retreatedAt = now
         match = min(match, index.previous)
         enter(.probe, next: index)
         pushIsDue = true

@@ -11,7 +11,7 @@ extension KnownMutation {
             "noCheckQuorum", "voteNotSaved",
         ],
         "Engine/RaftTests/SlowLinkTests.swift": [
-            "anyAcceptanceEndsProbe", "untellableCommitOwed",
+            "lateAnswersRepeatProbes", "untellableCommitOwed",
         ],
         "Engine/RaftTests/LearnerTests.swift": [
             "learnersCount", "departingNotTold", "levelRaisedUnheard", "promotedBehind",

@@ -207,8 +207,8 @@ package struct KnownMutation: Sendable {
             "heartbeatsWaitBehindData", 0, .heartbeatsWaitBehindData,
             .overload.noting("A needless election is no violation.")),
         .init(
-            "anyAcceptanceEndsProbe", 0, .anyAcceptanceEndsProbe,
-            .overload.noting("It needs a slow link that also loses or repeats messages.")),
+            "lateAnswersRepeatProbes", 0, .lateAnswersRepeatProbes,
+            .overload.noting("It needs a follower that answers late, after a loss.")),
         .init(
             "untellableCommitOwed", 0, .untellableCommitOwed,
             .overload.noting("It needs a compaction while a slow link is full.")),
