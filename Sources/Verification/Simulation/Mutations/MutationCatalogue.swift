@@ -339,7 +339,7 @@ package struct KnownMutation: Sendable {
         .init("writesAreNotChecked", .writesAreNotChecked, .all.from(43)),
         .init("waitersAreNotChecked", .waitersAreNotChecked, .all.from(306)),
         .init("removedTokensWait", .removedTokensWait, .all.scripted("a token goes while its user waits")),
-        .init("watchersSeeAll", .watchersSeeAll, .all.from(386)),
+        .init("watchersSeeAll", .watchersSeeAll, .all.from(441)),
         .init("snapshotsForgetRights", .snapshotsForgetRights, .allSnapshots),
     ]
 }
