@@ -36,13 +36,18 @@ public struct Bucket: Sendable {
         fileprivate let url: OutgoingURL
         fileprivate let folder: [Substring]
 
-        /// Lists the keys after `key` that begin with `beginning`, in the folder and in those within it.
-        func page(of beginning: String, after key: String) -> OutgoingURL {
+        /// Lists the keys from `position` on that begin with `beginning`, in the folder and in those within it.
+        func page(of beginning: String, at position: ListingCursor.Position) -> OutgoingURL {
             // The URL has the folder in encoded form already, except for the slashes.
-            let prefix = folder.map { "\($0)%2F" }.joined() + beginning
+            let query = "list-type=2&prefix=" + folder.map { "\($0)%2F" }.joined() + beginning
             // The parameters are sorted, as the signature requires.
-            let rest = key.isEmpty ? "" : "&start-after=\(PercentCoding.encode(key))"
-            return url.with(target: "\(url.target)?list-type=2&prefix=\(prefix)\(rest)")
+            let whole =
+                switch position {
+                case .after(""): query
+                case .after(let key): "\(query)&start-after=\(PercentCoding.encode(key))"
+                case .token(let token): "continuation-token=\(PercentCoding.encode(token))&\(query)"
+                }
+            return url.with(target: "\(url.target)?\(whole)")
         }
 
         func key(of name: String) -> String {

@@ -119,9 +119,9 @@ struct BucketClient: Sendable {
         _ beginning: String, after name: String?, by listing: Bucket.Listing
     ) async throws(BlobFailure) -> [ListedObject]? {
         var objects: [ListedObject] = []
-        var last = name.map(listing.key) ?? ""
+        var cursor = ListingCursor(after: name.map(listing.key) ?? "", setting: bucket.setting)
         while true {
-            let request = OutgoingRequest("GET", listing.page(of: beginning, after: last))
+            let request = OutgoingRequest("GET", listing.page(of: beginning, at: cursor.position))
             guard let reply = try await send(request) else { return nil }
             let page = String(decoding: reply.body, as: UTF8.self)
             // Otherwise, this is a list of buckets.
@@ -137,11 +137,8 @@ struct BucketClient: Sendable {
                         byteCount: XMLText.first("Size", in: item).flatMap { Int($0) },
                         version: XMLText.first("ETag", in: item).flatMap(Self.version)))
             }
-            // A service that does not know `start-after` returns the same page for ever.
-            guard XMLText.first("IsTruncated", in: page[...]) == "true", let newest, newest != last else {
-                return objects
-            }
-            last = newest
+            guard XMLText.first("IsTruncated", in: page[...]) == "true" else { return objects }
+            try cursor.advance(lastKey: newest, token: XMLText.first("NextContinuationToken", in: page[...]))
         }
     }
 

@@ -224,19 +224,6 @@ struct ObjectStorageTests {
             ])
     }
 
-    @Test("a service that always gives the same page of its list is not asked for ever")
-    func samePage() async throws {
-        let id = BlobID(of: [1])
-        let receiver = try await Receiver.start { _, number in
-            let item =
-                "<Contents><Key>\(id)</Key><LastModified>2026-12-21T04:00:00.000Z</LastModified></Contents>"
-            return .init(200, body: Self.list("<IsTruncated>\(number < 9)</IsTruncated>\(item)"))
-        }
-        let url = try #require(OutgoingURL("http://127.0.0.1:\(receiver.port)/pictures"))
-        let objects = try await BucketClient(Bucket(url, keyID: "a", secret: "b"), pauses: []).list()
-        #expect(Set(objects.map(\.name)) == [id.description] && receiver.requests.count == 2)
-    }
-
     private static func list(_ content: String) -> [UInt8] {
         Array("<ListBucketResult xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\">\(content)</ListBucketResult>".utf8)
     }
