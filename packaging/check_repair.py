@@ -11,6 +11,7 @@ import sys
 from pathlib import Path
 
 from machines import Machine, expect, join_lines, start_machines
+from visitor import ADMIN, PASSWORD, Visitor
 
 
 def set_up(a: Machine, b: Machine, c: Machine) -> None:
@@ -51,6 +52,41 @@ def check_restore(b: Machine, spare: Machine) -> None:
     expect(spare, "starling tuple read notes '[null]'", "kept")
     expect(spare, "starling setup --reset --yes", "starts over")
     print("a restored backup became the service of another machine")
+
+
+def check_backup_place(spare: Machine) -> None:
+    """The backups move to another folder. The site comes back from there after a reset, and from a copy that belongs to root."""
+    folder = "/mnt/backup/starling"
+    admin = Visitor(f"{spare.address}:7480")
+
+    def restore(flags: str, place: str, backup: str) -> None:
+        said = expect(spare, f"starling setup --yes {flags}", f"There are backups in {place}.")
+        admin.restore(re.findall(r"/setup/restore\?secret=(\S+)", said)[0], backup)
+        admin.require_posts("before the move", "after the move")
+
+    spare.run(f"starling setup --yes && echo '{PASSWORD}' | starling admin user create {ADMIN} --role admin")
+    admin.sign_in()
+    admin.post("before the move")
+    admin.back_up()
+    expect(spare, "starling setup --yes --backups /opt/backups", "may not write to /opt/backups", code=2)
+    expect(spare, f"starling setup --yes --backups {folder}", "mount its disk", code=1)
+    spare.run("mkdir /mnt/backup")
+    expect(spare, f"starling setup --yes --backups {folder}", "The earlier backups stay in /var/backups/starling")
+    spare.run(f"test $(stat -c %U:%a {folder}) = starling:700")
+    admin.post("after the move")
+    backup = admin.back_up()
+
+    expect(spare, "starling setup --reset --yes", f"The backups stay in {folder}")
+    spare.run("rm -r /var/lib/starling/a.before-* /etc/starling/a.before-* && mv /mnt/backup /mnt/away")
+    expect(spare, "starling setup --yes", "that folder is missing", code=1)
+    spare.run("mv /mnt/away /mnt/backup")
+    restore("", folder, backup)
+
+    spare.run(f"starling setup --reset --yes && cp -r {folder} /srv/copy && touch /mnt/backup/other")
+    expect(spare, "starling setup --yes --backups /mnt/backup", "give --backups a folder of its own", code=1)
+    restore("--backups /srv/copy", "/srv/copy", backup)
+    spare.run('test -z "$(find /srv/copy ! -user starling)" && starling setup --reset --yes')
+    print("the site came back from another folder after a reset, and from a copy that belonged to root")
 
 
 def check_replacement(a: Machine, b: Machine, spare: Machine) -> None:
@@ -105,6 +141,7 @@ def main() -> None:
     set_up(a, b, c)
     check_restart(c)
     check_restore(b, spare)
+    check_backup_place(spare)
     check_replacement(a, b, spare)
     check_reinstallation(c)
     check_reason(c)

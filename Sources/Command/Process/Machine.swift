@@ -119,10 +119,20 @@ enum Machine {
         guard !["/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/"].contains(where: real.hasPrefix) else {
             return false
         }
-        return
-            (try? SystemTool("/usr/bin/setpriv").run([
-                "--reuid=\(user)", "--regid=\(user)", "--init-groups", "test", "-r", path,
-            ]).code) == 0
+        return asService(["test", "-r", path]) != nil
+    }
+
+    /// Whether `asService` works. It does not in a dry run without root or without the package.
+    static var canActAsService: Bool { geteuid() == 0 && getpwnam(user) != nil }
+
+    /// Runs a command as the service's user.
+    /// - Returns: its output, or nil if it fails.
+    static func asService(_ command: [String]) -> String? {
+        let identity = ["--reuid=\(user)", "--regid=\(user)", "--init-groups"]
+        guard let result = try? SystemTool("/usr/bin/setpriv").run(identity + command), result.code == 0 else {
+            return nil
+        }
+        return result.output
     }
 
     /// Creates or replaces a file that only root and the service may read.

@@ -11,10 +11,12 @@ enum SettingsText {
         for setting in settings {
             lines.append("")
             lines += wrapped(setting.meaning + (setting.standard.map { " Default: \($0)." } ?? "")).map { "# " + $0 }
-            lines.append(values[setting].map { "\(setting.key): \(quoted($0))" } ?? "#\(setting.key):")
+            lines.append(values[setting].map { line(setting, $0) } ?? "#\(setting.key):")
         }
         return lines.joined(separator: "\n") + "\n"
     }
+
+    static func line(_ setting: Setting, _ value: String) -> String { "\(setting.key): \(quoted(value))" }
 
     /// Breaks text into lines of at most 100 characters.
     private static func wrapped(_ text: String) -> [String] {

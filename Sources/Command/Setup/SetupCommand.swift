@@ -19,9 +19,14 @@ struct SetupCommand: AsyncParsableCommand {
             With --dns-failover or --floating-address, visitors get to another machine within seconds when one fails. \
             Without them, the name needs an address record for each machine. `setup` prints the records to enter.
 
-            The server's settings are in /etc/starling/NAME.yaml, its data is in /var/lib/starling/NAME, its backups are \
-            in /var/backups/starling, and its service is starling@NAME. You may repeat the command; flags then change what \
-            they name. To start over on this machine:
+            Backups go to /var/backups/starling, unless you name a folder on another disk or a bucket. If there are \
+            backups already, `setup` prints a link that restores the site:
+
+              sudo starling setup --backups /mnt/backup/starling
+
+            The server's settings are in /etc/starling/NAME.yaml, its data is in /var/lib/starling/NAME, and its service \
+            is starling@NAME. You may repeat the command; flags then change what they name. To start over on this machine, \
+            with the same place for backups:
 
               sudo starling setup --reset
             """)
@@ -77,6 +82,17 @@ struct SetupCommand: AsyncParsableCommand {
     var floatingAddress: String?
     @Flag(help: "Turn --dns-failover or --floating-address off.")
     var noFailover = false
+    @Option(
+        help: ArgumentHelp(
+            "The folder for backups, below /mnt, /media, /srv or /var/backups. Default: the place that this machine used last, or /var/backups/starling.",
+            valueName: "directory"))
+    var backups: String?
+    @Option(help: ArgumentHelp("A bucket for backups instead, such as https://s3.example/backups.", valueName: "url"))
+    var backupStore: String?
+    @Option(help: ArgumentHelp("With --backup-store: a file with the bucket's key, as ID:SECRET.", valueName: "file"))
+    var objectStoreKeyFile: String?
+    @Option(help: ArgumentHelp("With --backup-store: the bucket's region. Default: us-east-1.", valueName: "name"))
+    var objectStoreRegion: String?
     @Flag(help: "Stop the server of this machine, and move its settings and data out of the way.")
     var reset = false
     @Flag(help: "Restart or reset the server even if the cluster still counts on it.")
@@ -109,7 +125,10 @@ struct SetupCommand: AsyncParsableCommand {
         guard [dnsFailover, floatingAddress != nil, noFailover].count(where: { $0 }) < 2 else {
             throw ValidationError("a site has one failover: give --dns-failover, --floating-address or --no-failover")
         }
-        let others = [address, listen, join, publicAddress, email, acmeServer, webCertificate, proxy]
+        try validateBackups()
+        let others = [
+            address, listen, join, publicAddress, email, acmeServer, webCertificate, proxy, backups, backupStore,
+        ]
         let hasFlags = acme || forwarded || choosesFailover
         guard !reset || others.allSatisfy({ $0 == nil }) && machines == nil && !hasFlags else {
             throw ValidationError("--reset can be combined only with --name, --force, --yes and --dry-run")
@@ -117,6 +136,20 @@ struct SetupCommand: AsyncParsableCommand {
         guard join == nil || machines == nil && name == nil else {
             throw ValidationError("--join excludes --name and --machines: the invitation has this information")
         }
+    }
+
+    private func validateBackups() throws {
+        guard backups == nil || backupStore == nil else {
+            throw ValidationError("backups go to a folder or to a bucket: give either --backups or --backup-store")
+        }
+        guard backupStore != nil || objectStoreKeyFile == nil && objectStoreRegion == nil else {
+            throw ValidationError("--object-store-key-file and --object-store-region belong to --backup-store")
+        }
+        guard let backups, !backups.hasPrefix("/") else { return }
+        throw ValidationError(
+            backups.contains("://")
+                ? "--backups takes a folder: give a bucket with --backup-store"
+                : "--backups: give the folder's whole path, such as /mnt/backup/starling, not \"\(backups)\"")
     }
 
     /// How the flags say that pages are encrypted, or nil if they do not say it.
@@ -154,6 +187,7 @@ struct SetupCommand: AsyncParsableCommand {
         var joining: JoinTarget?
         if let join { joining = try await JoinTarget.find(join) }
         var draft = try SetupDraft(self, joining)
+        try await draft.backups.check(in: .outsideData(of: draft.plan.name))
         if address == nil { await draft.replaceLostAddress() }
         let questions = SetupQuestions(isAsking: !yes && !dryRun, joining: joining)
         let (plan, machines) = try questions.complete(draft, self)
@@ -176,6 +210,7 @@ struct SetupCommand: AsyncParsableCommand {
             plan, former: draft.former, kept: draft.kept, joining?.status, secret: Secret(prefix: "").text)
         files.show()
         failover.show()
+        for note in draft.backups.notes { Terminal.line(note) }
         if dryRun {
             return await NameAdvice(plan, hosts: failover.hosts, nil).instructions().forEach { Terminal.line($0) }
         }
@@ -185,7 +220,8 @@ struct SetupCommand: AsyncParsableCommand {
         // A server with a new address may be cut off until its restart.
         let formerAddress = SetupPlan(name: plan.name, settings: draft.former, paths: plan.paths)?.address
         try await SetupRun(
-            plan: plan, files: files, joining: joining, certificate: certificate, failover: failover, move: move,
+            plan: plan, files: files, joining: joining, certificate: certificate, failover: failover,
+            backups: draft.backups, move: move,
             asksToStop: !force && formerAddress == plan.address
         )
         .perform(machines: machines, flags: sharedFlags(plan))

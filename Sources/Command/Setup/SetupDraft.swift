@@ -14,6 +14,7 @@ struct SetupDraft {
     let kept: ServerPlan?
     /// The failover that the server has now.
     let formerFailover: Failover?
+    let backups: BackupSetup
 
     init(_ command: SetupCommand, _ joining: JoinTarget?, paths: ServicePaths = .init()) throws(CLIError) {
         let servers = paths.servers
@@ -48,6 +49,9 @@ struct SetupDraft {
         plan.acmeEmail = command.email ?? plan.acmeEmail
         plan.failover = try command.failover(after: formerFailover)
         plan.isForwarded = command.forwarded || plan.isForwarded && !command.dnsFailover
+        backups = try BackupSetup(command, former: former, paths: paths)
+        plan.backups = backups.newPlace
+        plan.sharesObjectStore = former[.objectStore] != nil || backups.place.folder == nil
         self.plan = plan
     }
 

@@ -45,6 +45,8 @@ struct SetupPlan: Equatable {
     var isForwarded = false
     /// Whether the settings name a bucket, which `setup` does not pass on to other machines.
     var sharesObjectStore = false
+    /// The new place of the backups, or nil if the settings keep theirs.
+    var backups: BackupPlace?
     var start = Start.plan
     var paths = ServicePaths()
 
@@ -134,6 +136,7 @@ struct SetupPlan: Equatable {
         }
         values[.httpRedirect] = isEncrypted ? "*:80" : nil
         values[.publicAddress] = publicAddress?.description
+        backups?.apply(to: &values)
         // Naming the folder turns nightly backups on.
         if values[.backupStore] == nil { values[.backups] = values[.backups] ?? paths.backups }
         values[.forwarded] = isForwarded ? "yes" : nil

@@ -60,15 +60,17 @@ struct SetupReset {
         return servers.first
     }
 
-    /// Says whether the backups move with the data, which the admin is about to delete. Nil if the server has none in a folder.
+    /// Says whether the backups move with the data, which the admin is about to delete. Nil if the server has no place for them.
     func noteOnBackups(of name: String) -> String? {
         let data = UserDirectories.real(paths.data(of: name))
-        let named = (try? ConfigFile(path: paths.settings(of: name)).values)?[.backups]
-        let folder = UserDirectories.real(named ?? data + "/backups")
+        let place = KeptBackupPlace(paths: paths).settings(of: name).flatMap { BackupPlace($0) }
+        let folder = UserDirectories.real(place?.name ?? data + "/backups")
+        if let place, place.folder == nil || !folder.hasPrefix(data + "/") {
+            return "The backups stay in \(place.name). The next `setup` uses that place again."
+        }
         guard !Self.contents(folder).isEmpty else { return nil }
-        return folder.hasPrefix(data + "/")
-            ? "The backups in \(folder) move with the data. Copy them to \(paths.backups) before you delete it."
-            : "The backups stay in \(folder)."
+        return
+            "The backups in \(folder) move with the data. Copy them to another folder before you delete it, and give that to `setup --backups`."
     }
 
     private func confirm(_ name: String) throws(CLIError) {
@@ -160,6 +162,7 @@ struct SetupReset {
                 }
             }
         }
+        try KeptBackupPlace(paths: paths).keep(of: name, through: moves)
         for move in moves { try move.perform() }
     }
 

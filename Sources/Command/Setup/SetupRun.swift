@@ -15,6 +15,7 @@ struct SetupRun {
     let joining: JoinTarget?
     let certificate: NewCertificate?
     let failover: FailoverSetup
+    let backups: BackupSetup
     let move: SetupMove?
     /// Whether a restart waits until the cluster can do without the server.
     let asksToStop: Bool
@@ -27,8 +28,9 @@ struct SetupRun {
         let hasChanged = !files.changes.isEmpty
         let ordersAgain = try certificate?.prepare() ?? false
         if asksToStop, hasChanged || ordersAgain { try await waitUntilMayStop() }
+        try backups.prepare()
         try files.write()
-        try makeBackupFolder()
+        backups.finish()
         try joining?.reuseWithdrawnKey(plan.paths)
         try givePlan()
         // The server orders its certificate as soon as it starts, so the name has to lead here by then.
@@ -53,6 +55,7 @@ struct SetupRun {
         Terminal.line()
         Terminal.line("Server \(plan.name) runs: \(plan.page)")
         Terminal.line("Its log: sudo journalctl -u starling@\(plan.name)")
+        Terminal.line("Its backups: \(backups.place.name)")
         for condition in status.conditions { Terminal.line("But \(condition.text).") }
         current.sayWhatIsNext(isJoining: joining != nil)
         if !steps.isEmpty { Terminal.line() }
@@ -86,13 +89,6 @@ struct SetupRun {
         try givePlan()
         try noteMember()
         try FileManager.default.removeItem(atPath: written)
-    }
-
-    /// The service may not create this folder itself. If it cannot write there, the server warns.
-    private func makeBackupFolder() throws(CLIError) {
-        guard try settings()[.backups] == plan.paths.backups, let user = getpwnam(Machine.user)?.pointee else { return }
-        mkdir(plan.paths.backups, 0o700)
-        chown(plan.paths.backups, user.pw_uid, user.pw_gid)
     }
 
     private var storedPlan: String { PlanSource.pathOfJoined(plan.paths.data(of: plan.name)) }
@@ -217,6 +213,9 @@ struct SetupRun {
         Terminal.line(
             "Keep these lines secret. Open ports \(ServiceDefaults.peerPort) and \(ServiceDefaults.clientPort) between the machines."
         )
+        if backups.place.folder != nil, backups.place.folder != plan.paths.backups {
+            Terminal.line("To put a machine's backups on another disk, too, add --backups FOLDER to its line.")
+        }
         Terminal.line("For a new line, press Add a machine at \(plan.page)cluster")
         if plan.listen != nil {
             Terminal.line("On a machine behind NAT, add its public address: --address PUBLIC --listen '*'")
@@ -239,10 +238,8 @@ struct SetupRun {
         let secret = settings[.setupSecret]
         if secret != nil { FileReaders.takeFromOthers() }
         Terminal.line()
-        if let secret, let folder = settings[.backups],
-            (try? await BackupFolder(path: folder).backups())?.isEmpty == false
-        {
-            Terminal.line("There are backups in \(folder). To restore the site:")
+        if let secret, (try? await backups.place.hasBackups()) == true {
+            Terminal.line("There are backups in \(backups.place.name). To restore the site:")
             Terminal.line("  \(plan.page)setup/restore?secret=\(secret)")
             Terminal.line("Or make the first account of a new site, whose backups will replace them:")
         } else if try Settings(flags: [.needsAdmin: settings[.needsAdmin] ?? "no"], config: nil).flag(.needsAdmin) {

@@ -4,6 +4,9 @@ import Glibc
 /// The file access that systemd allows a unit of the package. The service runs as its own user, and may write to only a
 /// few directories.
 struct ServiceSandbox {
+    /// The system's directories below which the package's unit may write.
+    static let packagedPlaces = ["/var/backups", "/mnt", "/media", "/srv"]
+
     let unit: String
     private let writable: [String]
 
@@ -30,6 +33,19 @@ struct ServiceSandbox {
         let state = (values["StateDirectory"] ?? []).map { "/var/lib/\($0)" }
         let logs = (values["LogsDirectory"] ?? []).map { "/var/log/\($0)" }
         writable = named + state + logs
+    }
+
+    /// The places outside its data where a server's service may write. If this machine lacks the unit, as in a dry run,
+    /// they are those of the package.
+    /// - Returns: nil if the unit may write everywhere.
+    static func outsideData(of server: String) -> ServiceSandbox? {
+        let unit = "starling@\(server).service"
+        let shown = try? SystemTool("/usr/bin/systemctl").run([
+            "show", unit, "-p", "LoadState,ProtectSystem,ReadWritePaths",
+        ])
+        if let shown, shown.output.contains("LoadState=loaded") { return ServiceSandbox(of: unit, shown: shown.output) }
+        return ServiceSandbox(
+            of: unit, shown: "ProtectSystem=strict\nReadWritePaths=" + packagedPlaces.joined(separator: " "))
     }
 
     /// The files and folders in the settings that the service cannot use, each with the reason.
