@@ -30,6 +30,8 @@ package struct GroupSuccession: BlogService {
 
     /// Writes the successions that follow from a deleted account, a restore, or release 0.4.0. Each transaction checks the present state.
     package func settle() async throws {
+        // Another server may have removed the last owner.
+        try await database.catchUp(.local)
         for group in orphans { try await database.commitUnlessChanged(BlogTransaction(steps(in: group))) }
     }
 

@@ -41,9 +41,13 @@ package final class RestoreWriter: BlogService {
     package func write(_ records: [CarriedRights.Record], by steps: (CarriedRights.Record) -> [Transaction.Step])
         async throws
     {
+        // The order of a group's memberships decides who inherits it.
+        let (ofTopics, others) = (
+            records.filter { $0.space == BlogSpaces.topics }, records.filter { $0.space != BlogSpaces.topics }
+        )
         // If the memory runs out, that should hit the member with the most records.
-        let byOwner = Dictionary(grouping: records) { LeftOutRecords.describe($0.fields, in: $0.space).owner }
-        let ordered = byOwner.values.sorted { $0.count < $1.count }.flatMap { $0 }
+        let byOwner = Dictionary(grouping: others) { LeftOutRecords.describe($0.fields, in: $0.space).owner }
+        let ordered = ofTopics + byOwner.values.sorted { $0.count < $1.count }.flatMap { $0 }
         for batch in ordered.batches(ofSteps: BlogDatabase.tuplesAtOnce, steps) {
             do {
                 try await database.commit(BlogTransaction(batch.flatMap(steps), federating: .nothing))

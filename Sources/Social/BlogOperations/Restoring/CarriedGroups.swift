@@ -41,9 +41,10 @@ struct CarriedGroups: BlogService {
                 actions.append(UndoneAction(.deletedGroup, "", detail: before.label.title))
                 continue
             }
-            let (kept, existing) = (Set(wanted), Set(had.map(\.tuple.fields)))
+            let kept = Set(wanted).subtracting(Self.memberships(in: after, outOfOrderIn: before))
             // The later state cannot know newer tuples.
             let removed = had.filter { !kept.contains($0.tuple.fields) && clock.time(of: $0.id) <= later.time }
+            let existing = Set(had.map(\.tuple.fields)).subtracting(removed.map(\.tuple.fields))
             let added = wanted.filter { fields in
                 let user = TopicRight.Row(fields.compactMap(\.text))?.user
                 return !existing.contains(fields) && user.map { keys.contains(AccountName($0).key) } != false
@@ -55,6 +56,19 @@ struct CarriedGroups: BlogService {
             if !name.isEmpty { actions.append(UndoneAction(.topicRights, "", detail: name)) }
         }
         return (changes, actions)
+    }
+
+    /// The memberships that must be written again, so that the longest-standing member is the same in both states. Somebody who has left and
+    /// returned since the backup would otherwise regain their seniority, and could inherit the group.
+    private static func memberships(in later: TopicState, outOfOrderIn restored: TopicState) -> [[Value]] {
+        guard !later.id.isHashtag else { return [] }
+        var last = TupleID.zero
+        let misplaced = later.readers.sorted { $0.value < $1.value }.map(\.key).drop { name in
+            guard let id = restored.readers[name], id > last else { return false }
+            last = id
+            return true
+        }
+        return misplaced.map { TopicRight.fields(TopicRight.reader, topic: later.id.topic, user: $0) }
     }
 
     /// The tuples of a state that a server saved for releases before 0.5.0. It has only the ids of memberships, but a group's marks name its members.

@@ -208,6 +208,35 @@ struct RestoredAccessTests {
         try await blog.restoring.latestState().encoded(try await blog.database.clusterSecret())
     }
 
+    /// Within seconds, with or without a restore, a deleted account leaves its groups, and those without owners pass on.
+    private func finishBackgroundWork(_ blog: Microblog) async throws {
+        try await blog.database.catchUp(.linearizable)
+        for account in blog.accounts.deletedAccounts(except: []) {
+            try await blog.accounts.finishDeletion(of: account, blog.database.permit())
+        }
+        try await GroupSuccession(database: blog.database).settle()
+    }
+
+    @Test("Going back keeps the members' seniority, so a deleted owner has the same heir", arguments: [false, true])
+    func sameHeir(hasRejoined: Bool) async throws {
+        try await TestChoir.use(isOpen: true) { (choir) async throws in
+            let (groups, id) = (choir.groups, choir.id)
+            if hasRejoined { try await groups.join(id, as: choir.mallory) }
+            let copy = try await TestBackup(of: choir.test.store)
+            try await groups.leave(id, as: choir.carol)
+            try await groups.join(id, as: choir.mallory)
+            // The heir has the most records to restore.
+            _ = try await groups.create(GroupSettings(title: "Tea"), by: .user(choir.mallory))
+            for user in [choir.alice, choir.carol] { try await groups.join(id, as: user) }
+            try await copy.goBack(from: choir.blog) { (blog) async throws in
+                #expect(try await blog.database.topicState(id).rights.readers == ["bob", "mallory", "alice", "carol"])
+                _ = try await blog.accounts.deleteAccount("bob", byOperator: "a test")
+                try await finishBackgroundWork(blog)
+                #expect(try await blog.database.topicState(id).owners == ["mallory"])
+            }
+        }
+    }
+
     @Test("Nobody can read or do more than before, whatever changed after the backup", arguments: UInt64(1)...12)
     func neverWidens(seed: UInt64) async throws {
         try await TestMicroblog.use { test in
@@ -223,15 +252,13 @@ struct RestoredAccessTests {
             let copy = try await TestBackup(of: test.store)
             history.deletesGroups = false
             try await change(times: 50)
-            // A group without owners passes on within seconds, with or without a restore.
-            try await GroupSuccession(database: test.microblog.database).settle()
+            try await finishBackgroundWork(test.microblog)
             let before = try await abilities(test.microblog, history)
             let later =
                 try await seed.isMultiple(of: 2)
                 ? latestState(of: test.microblog) : test.microblog.restoring.endState(forRestoreTo: .epoch)
             try await copy.restore(later: later) { blog in
-                try await blog.database.catchUp(.linearizable)
-                try await GroupSuccession(database: blog.database).settle()
+                try await finishBackgroundWork(blog)
                 let after = try await abilities(blog, history)
                 #expect(after.subtracting(before).sorted() == [])
                 #expect(after.contains("alice signs in with \(TestMicroblog.password)"))
