@@ -9,12 +9,13 @@ package struct QueuedMail: Equatable, Sendable {
     static let layout = RecordLayout<Column>(
         "mail", in: BlogSpaces.credentials, limits: .servers(.full, .atMost(BlogLimits.waitingMails, per: "site")),
         onAccountDeletion: .remove(whereNamedIn: [.user]),
-        afterRestore: .custom("becomes a `failed mail`"))
+        afterRestore: .custom("becomes a `failed mail`, unless the whole log was replayed"))
     /// News has its own queue, so that it takes no room from password links.
     static let newsLayout = RecordLayout<Column>(
         "news mail", in: BlogSpaces.credentials,
         limits: .servers(.small, .atMost(BlogLimits.waitingNewsMails, per: "site")),
-        onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .custom("becomes a `failed mail`"))
+        onAccountDeletion: .remove(whereNamedIn: [.user]),
+        afterRestore: .custom("becomes a `failed mail`, unless the whole log was replayed"))
     static let failedLayout = RecordLayout<Column>(
         "failed mail", in: BlogSpaces.credentials,
         limits: .servers(.full, .atMost(BlogLimits.failedMails, per: "site")),

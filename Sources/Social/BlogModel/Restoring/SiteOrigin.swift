@@ -28,12 +28,15 @@ package struct SiteOrigin: Equatable, Sendable {
     package var restored: WallTime
     /// Nil after a salvage, and after a restore by a release before 0.5.0.
     package var reach: RestoreReach?
+    /// Older news is not mailed, because a restore has lost the record of which mails were sent.
+    package var mailStart: WallTime
 
     package static let template = layout.template(last: .map)
 
     package init(cluster: String, restored: WallTime) {
         self.cluster = cluster
         self.restored = restored
+        mailStart = restored
     }
 
     package init?(_ fields: [Value]) {
@@ -42,10 +45,14 @@ package struct SiteOrigin: Equatable, Sendable {
         else { return nil }
         self.init(cluster: cluster, restored: entries["restored"]?.time ?? .epoch)
         reach = entries["reach"].flatMap(RestoreReach.init)
+        mailStart = entries["mail start"]?.time ?? restored
     }
 
     package var fields: [Value] {
         Self.layout.fields(
-            map: .map(["cluster": .string(cluster), "restored": .time(restored), "reach": reach?.value]))
+            map: .map([
+                "cluster": .string(cluster), "restored": .time(restored), "reach": reach?.value,
+                "mail start": .time(mailStart),
+            ]))
     }
 }

@@ -174,11 +174,19 @@ package struct MailService: BlogService {
         isOn && index.read { $0.settings.origin.value?.restored ?? .epoch } >= restored ?? .epoch
     }
 
+    /// A restored site that awaits its admin may still lack such changes, or may be only a trial.
+    func maySend() async -> Bool {
+        guard isReady else { return false }
+        guard index.read({ $0.settings.origin.value != nil }) else { return true }
+        return await log.attempt(to: "see whether the site is open") { try await database.restoreStage(.local) == nil }
+            ?? false
+    }
+
     private func sendNews(_ sender: NewsSender) async {
         var (sender, isBusy) = (sender, false)
         while await Task.pause(for: isBusy ? .zero : transport.interval), !Task.isCancelled {
             isBusy = false
-            guard isReady, index.isServing else { continue }
+            guard index.isServing, await maySend() else { continue }
             isBusy = await log.attempt(to: "mail news") { try await sender.work() } ?? false
         }
     }
@@ -189,7 +197,7 @@ package struct MailService: BlogService {
         var lastLook = ContinuousClock.now
         while await Task.pause(for: hasSent ? .zero : transport.interval), !Task.isCancelled {
             hasSent = false
-            guard isReady else { continue }
+            guard await maySend() else { continue }
             await log.attempt(to: "mail password links") { try await resets.answerRequests() }
             await log.attempt(to: "mail moderators") { try await reports.announce() }
             if .now - lastLook > .seconds(300) {

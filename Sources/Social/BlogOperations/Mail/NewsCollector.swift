@@ -79,7 +79,7 @@ final class NewsCollector: BlogService {
             try await database.catchUp(.linearizable)
         }
         guard let mark = try await database.readAll(template, from: space).first else { throw BlogError.justChanged }
-        let restored = index.read { $0.settings.origin.value?.restored }
+        let restored = index.read { $0.settings.origin.value?.mailStart }
         return max(mark.id, restored.map { clock.firstID(at: $0) } ?? .zero)
     }
 

@@ -13,6 +13,9 @@ package struct RestoreNote: Equatable, Sendable {
     /// An encoded `LatestState` from after the restored one; may be empty.
     package var later: [UInt8] = []
 
+    /// Whether the restored state is the last one that the site is known to have had. It then records which mails were sent.
+    var isComplete: Bool { isEndOfLog && reach.map { $0.gap == nil && !$0.missesLaterHistory } == true }
+
     package init(reach: RestoreReach, isEndOfLog: Bool, later: [UInt8]) {
         self.reach = reach
         self.isEndOfLog = isEndOfLog

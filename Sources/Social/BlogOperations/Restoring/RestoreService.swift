@@ -64,7 +64,8 @@ package struct RestoreService: BlogService {
         try await database.submit(BlogTransaction(RestoreStage.steps(to: .running)))
         // Do this first, before people add new ones.
         let tokens = try await tokensOfBackup(restored)
-        try await MailQueue(database: database).giveUp(before: restored.time, .restored)
+        let keepsMail = note?.isComplete == true
+        if !keepsMail { try await MailQueue(database: database).giveUp(before: restored.time, .restored) }
         let isEndOfLog = note?.isEndOfLog == true
         // In the time that is lost or unknown, people may have used links, and servers may have sent postponed pushes.
         let keepsLinks = isEndOfLog && note?.reach?.isRecent(at: clock.now) == true
@@ -97,6 +98,7 @@ package struct RestoreService: BlogService {
         try await pauseFederation(of: restored)
         var origin = SiteOrigin(cluster: known?.cluster ?? restored.cluster, restored: restored.time)
         origin.reach = reach
+        if keepsMail { origin.mailStart = known?.mailStart ?? .epoch }
         let steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(SiteOrigin.template)),
             .write(origin.fields, to: BlogSpaces.settings), .auditEntry("restore the site", "operator", ""),
