@@ -10,7 +10,8 @@ struct AdminGroupCommand: ParsableCommand {
               starling admin group add choir bob carol
               starling admin group creators members
             """,
-        subcommands: [AdminGroupCreateCommand.self] + OperatorGroups.commands + [GroupCreatorsCommand.self])
+        subcommands: [AdminGroupCreateCommand.self] + OperatorGroups.commands
+            + [DeletedGroupsCommand.self, GroupRestoreCommand.self, GroupCreatorsCommand.self])
 }
 
 struct AdminGroupCreateCommand: AsyncParsableCommand {

@@ -1,5 +1,6 @@
 import CommandArguments
 import Microblog
+import PluralNouns
 import TupleJSON
 
 struct GroupListCommand<Manager: GroupManager>: AsyncParsableCommand {
@@ -165,7 +166,7 @@ struct GroupDeleteCommand<Manager: GroupManager>: AsyncParsableCommand {
             discussion: """
                   \(Manager.command) delete choir
 
-                Afterwards only their authors can read its posts. This cannot be undone.
+                Afterwards only their authors can read its posts. For \(GroupLimits.keptDays, "day"), an admin can bring it back.
                 """)
     }
 
@@ -175,7 +176,7 @@ struct GroupDeleteCommand<Manager: GroupManager>: AsyncParsableCommand {
 
     func run() async throws {
         let group = try await named.find()
-        if !yes { try Terminal.confirm("delete \(group.title) for good") }
+        if !yes { try Terminal.confirm("delete \(group.title)") }
         try await named.manager.delete(group.id)
         named.manager.report("\(group.title) is deleted")
     }

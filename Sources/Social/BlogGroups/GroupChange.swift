@@ -50,13 +50,15 @@ struct GroupChange {
         steps.dismiss(name, as: reason) + GroupSuccession(database: database).steps(in: group, after: name)
     }
 
+    /// Whether `commit` writes to the audit log.
+    var isAudited: Bool { if case .user = actor { role == .admin } else { true } }
+
     /// - Parameters:
     ///   - parts: each stays within one transaction.
-    ///   - summary: for the audit log, which has only what admins and operators do. Moderators read it, so it has no title.
+    ///   - summary: for the audit log, if an admin or an operator acts. Moderators read it, so it has no title.
     ///   - isEssential: whether the change must work when the user's share is full.
     func commit(_ parts: [[Transaction.Step]], _ summary: String, isEssential: Bool = false) async throws {
         let entry = Transaction.Step.auditEntry("group", actor.name, group.id.text, summary)
-        let isAudited = if case .user = actor { role == .admin } else { true }
         // Two more steps check the account and write the entry.
         for batch in parts.joined(upTo: Limits.steps - checks.count - 2) {
             let transaction = try BlogTransaction(by: actor, atLeast: role, checks + batch + (isAudited ? [entry] : []))

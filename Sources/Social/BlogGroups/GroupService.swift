@@ -41,10 +41,7 @@ package struct GroupService: BlogService {
         let founder = try await founder(owner, for: actor)
         let group = TopicState(.random())
         let profile = try Self.profile(settings, of: group)
-        let deleted = try await count(TopicRight.limits(GroupMark.deleted.rawValue))
-        guard try await count(GroupProfile.layout.template()) - deleted < GroupLimits.groups else {
-            throw BlogError(.invalid, "A site can have at most \(GroupLimits.groups) groups. Delete one first.")
-        }
+        try await checkRoomForGroup()
         try await checkRoom(for: [founder], in: group)
         let steps = GroupSteps(group)
         let parts = [
@@ -104,25 +101,24 @@ package struct GroupService: BlogService {
         try await change.commit(marks + posters + [last], "changed")
     }
 
-    /// The posts stay, for their authors alone.
+    /// The posts stay, for their authors alone. `DeletedGroups` can undo this.
     package func delete(_ id: GroupID, by actor: Administrator) async throws {
-        try await delete(managingPeople(of: id, by: actor))
+        let change = try await managingPeople(of: id, by: actor)
+        var steps = deleted.areKept ? [KeptGroup(change.group).written] : []
+        // Admins need to know whom to ask before they bring a group back.
+        if !change.isAudited { steps.append(.auditEntry("group", actor.name, id.text, "deleted")) }
+        try await delete(change, with: steps)
     }
 
-    private func delete(_ change: GroupChange, checking checks: [Transaction.Step] = []) async throws {
+    private func delete(_ change: GroupChange, with first: [Transaction.Step]) async throws {
         let (group, steps) = (change.group, change.steps)
         let unmarked = group.members.names.filter { !group[.joined].contains($0) }
-        var last = checks + steps.set(GroupProfile(title: "", description: "", names: group.profile?.names ?? []))
+        var last = [KeptGroup.removal(of: group.id)] + first
+        last += steps.set(GroupProfile(title: "", description: "", names: group.profile?.names ?? []))
         if !group.isPrivate { last += steps.set(TopicRight.isPrivate, nil, true) }
         last += steps.set(TopicRight.restricted, nil, true) + steps.set(.deleted, nil, true)
         try await change.commit(unmarked.map { steps.set(.joined, $0, true) } + [last], "deleted", isEssential: true)
-        try await database.takeAll(GroupPin.template(in: group.id), BlogSpaces.settings)
-        let marks = [GroupMark.owner, .askedBack, .unconfirmed].map(\.rawValue)
-        for spelling in Spelling.all(ofTopic: group.spelling ?? group.id.topic) {
-            for tag in [TopicRight.reader, TopicRight.poster] + marks {
-                try await database.takeAll(TopicRight.grants(tag, in: spelling), BlogSpaces.topics)
-            }
-        }
+        try await deleted.settle(group.id)
     }
 
     private static func profile(_ settings: GroupSettings, of group: TopicState) throws(BlogError) -> GroupProfile {
@@ -210,7 +206,7 @@ package struct GroupService: BlogService {
         try await change.commit([[right] + steps.admit(name)], "joined")
     }
 
-    /// Also declines an offer to come back. A private group ends with its last member, because nobody could find it again.
+    /// Also declines an offer to come back. A private group ends for good with its last member, because nobody could find it again.
     package func leave(_ id: GroupID, as user: SignedInUser) async throws {
         let change = try await GroupChange(of: id, by: .user(user), in: database)
         let (group, name) = (change.group, user.name)
@@ -221,7 +217,7 @@ package struct GroupService: BlogService {
         }
         let isEmpty = Transaction.Step.absent(
             space: BlogSpaces.topics, .init(TopicRight.grants(TopicRight.reader, in: id.topic)))
-        try await delete(change, checking: steps + [isEmpty])
+        try await delete(change, with: steps + [isEmpty])
     }
 
     // MARK: - Checks
@@ -245,12 +241,23 @@ package struct GroupService: BlogService {
             throw BlogError(.invalid, "A group can have at most \(GroupLimits.members) members.")
         }
         for name in names {
-            var groups = index.readIfPresent { $0.groups.ids(of: name).count { $0 != .everybody } }
-            if groups == nil { groups = try await count(TopicRight.grants(TopicRight.reader, to: name)) }
-            guard groups ?? 0 < GroupLimits.groupsPerMember else {
+            guard try await hasRoomForGroup(name) else {
                 throw BlogError(
                     .invalid, "@\(name) is in \(GroupLimits.groupsPerMember) groups, and must leave one first.")
             }
+        }
+    }
+
+    func hasRoomForGroup(_ name: AccountName) async throws -> Bool {
+        var groups = index.readIfPresent { $0.groups.ids(of: name).count { $0 != .everybody } }
+        if groups == nil { groups = try await count(TopicRight.grants(TopicRight.reader, to: name)) }
+        return groups ?? 0 < GroupLimits.groupsPerMember
+    }
+
+    func checkRoomForGroup() async throws {
+        let deleted = try await count(TopicRight.limits(GroupMark.deleted.rawValue))
+        guard try await count(GroupProfile.layout.template()) - deleted < GroupLimits.groups else {
+            throw BlogError(.invalid, "A site can have at most \(GroupLimits.groups) groups. Delete one first.")
         }
     }
 

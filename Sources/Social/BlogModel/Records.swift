@@ -79,6 +79,7 @@ package enum Records {
         SpamRules.layout.shape,
         RefusedPost.layout.shape,
         GroupProfile.layout.shape, GroupCreation.layout.shape,
+        KeptGroup.layout.shape, KeptMember.layout.shape,
         SiteOrigin.layout.shape,
         UndoneAction.layout.shape,
         FoundBackups.layout.shape,

@@ -25,7 +25,7 @@ struct IrreversibleJobs: BlogService {
             publishScheduledPosts, deleteOldPosts, finishPostDeletions, finishAccountDeletions, endDecisions,
             pruneDecisions, pruneReports, prunePreviews, maintainFederation, pruneRemoteData, deleteUnusedFiles,
             resizeProfilePictures, giveUpConversions, continueImports, correctEvents, passGroupsOn,
-            tellOfHiddenEvents, repeatEvents, releaseHeldNews,
+            tellOfHiddenEvents, repeatEvents, releaseHeldNews, settleDeletedGroups,
         ]
         await withTaskGroup(of: Void.self) { group in
             for job in jobs { group.addTask { await job() } }
@@ -73,6 +73,14 @@ struct IrreversibleJobs: BlogService {
         let succession = GroupSuccession(database: database)
         await runner.run("pass groups on", every: .seconds(5), if: { succession.isDue }) { _ in
             try await succession.settle()
+        }
+    }
+
+    private func settleDeletedGroups() async {
+        let groups = blog.groups.deleted
+        let isDue = { index.isServing ? (try? await groups.unsettled())?.isEmpty == false : false }
+        await runner.run("finish the deletion or return of a group", every: .seconds(5), if: isDue) { _ in
+            for id in try await groups.unsettled() { try await groups.settle(id) }
         }
     }
 

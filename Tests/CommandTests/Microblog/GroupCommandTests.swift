@@ -58,6 +58,10 @@ struct GroupCommandTests {
             try await run("admin group delete choir", code: 2, says: "--yes")
             try await run("admin group delete choir --yes")
             #expect(try await !run("admin group list", says: "!board").contains("Choir"))
+            try await run("admin group deleted", says: "Choir")
+            try await run("admin group restore choir", says: "Choir is back")
+            try await run("admin group restore choir", code: 3)
+            try await run("admin group show choir", says: "members: ada\n")
             try await run("logout")
             #expect(try await !run("timeline", says: "!important").contains("secret"))
         }

@@ -76,6 +76,9 @@ struct OperatorActionTests {
             #expect(try await groups.members(of: groups.group(named: "solo").id).map(\.account.name) == ["bob"])
             try await groups.delete(id, by: Self.staff)
             #expect(try await groups.allGroups().map(\.id) == [.everybody])
+            #expect(try await groups.deleted.all(for: Self.staff).map(\.title) == ["Solo"])
+            try await groups.deleted.bringBack(id, by: Self.staff)
+            #expect(try await groups.members(of: id).map(\.account.name) == ["bob"])
         }
     }
 

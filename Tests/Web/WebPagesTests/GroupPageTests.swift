@@ -127,6 +127,29 @@ struct GroupPageTests {
         }
     }
 
+    @Test("an admin brings a deleted group back, without learning its title")
+    func bringingBack() async throws {
+        try await Club.use { club in
+            try await club.alice.submit("/admin/groups", ["members": "yes"])
+            let path = try await club.bob.found("Chess", with: "carol")
+            let id = path.replacing("/groups/", with: "")
+            try await club.bob.post("!chess gambit")
+            #expect(try await club.bob.page(path + "/settings").contains("For 30 days, an admin can bring it back."))
+            try await club.bob.submit(path + "/delete")
+            let list = try await club.alice.page("/admin/groups")
+            #expect(list.contains("name=\"restore\" value=\"\(id)\"") && list.contains("Deleted by bob on "))
+            #expect(list.contains("Private group") && !list.contains("Chess"))
+            #expect(try await club.bob.submit("/admin/groups", ["restore": id]).status == 403)
+            #expect(try await club.carol.browser.get(path).status == 404)
+            let done = try await club.alice.submit("/admin/groups", ["restore": id]).body
+            #expect(done.contains("The group is back") && done.contains("No group can be brought back."))
+            #expect(try await club.carol.page(path).contains("gambit"))
+            #expect(try await club.carol.page("/notifications").contains("brought back the deleted group"))
+            #expect(try await club.alice.browser.get(path).status == 404)
+            #expect(try await club.bob.page("/groups").contains("/groups/new"))
+        }
+    }
+
     @Test("members create groups only if an admin allows it, and one for a form that is sent twice")
     func creating() async throws {
         try await Club.use { club in

@@ -28,10 +28,13 @@ package struct GroupNews: BlogService {
         try await database.catchUp(.linearizable)
         let name = user.name
         guard index.read({ $0.groups.isMember(name, of: group) }) else { throw BlogError.noGroup }
+        // A group that comes back must find its members' choices.
+        let kept = try await database.readAll(KeptGroup.template(), from: BlogSpaces.settings)
+            .compactMap { KeptGroup($0.tuple.fields)?.id }
         let (former, deleted) = index.read { state in
             (
                 state.groupNews.choice(of: name, in: group),
-                state.groupNews.groups(chosenBy: name).filter { state.groups[$0] == nil }
+                state.groupNews.groups(chosenBy: name).filter { state.groups[$0] == nil && !kept.contains($0) }
             )
         }
         var steps: [Transaction.Step] = ([group] + deleted.prefix(Self.removalLimit)).map {

@@ -4,7 +4,7 @@ import TupleSpace
 /// The tuples that groups add to those of `TopicRight`, in the same space and formats. They name a topic only by its key.
 package enum GroupMark: String, CaseIterable, Sendable {
     case onlyOwnersPost = "only owners post"
-    /// A deleted group stays private forever, because its posts stay.
+    /// A deleted group stays private, because its posts stay. Only `DeletedGroups` removes this mark.
     case deleted = "deleted group"
     // The others name a user.
     case owner = "group owner"

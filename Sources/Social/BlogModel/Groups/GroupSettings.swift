@@ -53,6 +53,8 @@ package enum GroupLimits {
     package static let groups = 1_000
     package static let addedAtOnce = 100
     package static let pins = 5
+    /// For so long, admins can bring a deleted group back.
+    package static let keptDays = 30
     /// The owners who hear that somebody has used a link, over all its groups. More notices would not fit into its transaction.
     package static let toldOfJoining = 100
     /// The short names of one group. Each new title adds one.

@@ -27,6 +27,8 @@ package enum AccountEvent: String, Sendable, CaseIterable {
     case removedByOwner = "removed by owner"
     /// The detail is the group's title.
     case inheritedGroup = "inherited group"
+    /// The detail is the group's title.
+    case groupIsBack = "restored group"
     /// The detail says who has joined which group.
     case joinedByLink = "joined by link"
     /// The detail says which `AccountCredential` has ended.
@@ -58,6 +60,7 @@ package enum AccountEvent: String, Sendable, CaseIterable {
         case .nextDateFailed: Phrase("The next date of your weekly event was not posted. \(detail)")
         case .removedByOwner: Phrase("An owner of the group has removed your post: \(detail)")
         case .inheritedGroup: Phrase("You now own the group \(detail), because it had no owner left.")
+        case .groupIsBack: Phrase("An admin has brought back the deleted group \(detail), and you are a member again.")
         case .joinedByLink, .siteProblem: detail
         case .problemSolved: Phrase("Solved: \(detail)")
         case .recovered: Phrase("Your account was secured against intruders. \(detail)")
@@ -74,7 +77,7 @@ package enum AccountEvent: String, Sendable, CaseIterable {
         case .passwordChanged, .passwordLink, .factorsChanged, .recoveryCodeUsed: Phrase("Your account’s security")
         case .scheduledPostFailed, .restored, .secretsReplaced, .restoredOnlyHere, .followersOnlyChange: nil
         case .eventDeleted, .eventRestored, .seriesEnded, .nextDateFailed, .removedByOwner, .inheritedGroup: nil
-        case .joinedByLink, .recovered, .siteProblem, .problemSolved: nil
+        case .groupIsBack, .joinedByLink, .recovered, .siteProblem, .problemSolved: nil
         }
     }
 

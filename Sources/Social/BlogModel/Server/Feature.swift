@@ -6,12 +6,12 @@
 package enum Feature: Sendable, CaseIterable {
     /// Everything that the previous release has.
     case previousRelease
-    case eventsOfGroups, newsForListeners
+    case eventsOfGroups, newsForListeners, keptGroups
 
     package var level: UInt32 {
         switch self {
         case .previousRelease: 12
-        case .eventsOfGroups, .newsForListeners: 13
+        case .eventsOfGroups, .newsForListeners, .keptGroups: 13
         }
     }
 }

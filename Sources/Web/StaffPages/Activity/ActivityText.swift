@@ -68,6 +68,7 @@ enum ActivityText {
         case "edit announcement": return say("\(who) edited an announcement: \(record.detail)")
         case "delete announcement": return say("\(who) deleted an announcement: \(record.detail)")
         case "group" where record.detail == "deleted": return say("\(who) deleted the group \(about)")
+        case "group" where record.detail == "brought back": return say("\(who) brought back the group \(about)")
         case "group": return say("\(who) changed the group \(about)")
         case "group creation": return say("\(who) changed who can create groups")
         case "topic": return aboutTopic(record.detail, who, about, say)
