@@ -18,7 +18,7 @@ from . import current_job
 from .attempts import log
 from .errors import TimeLimitExceeded
 from .interruptions import FunctionExited, is_interruption
-from .portal import Plain, Portal, plain
+from .portal import WAKING, Plain, Portal, plain
 
 # The system ignores this signal by default, so it does no harm if it arrives after its handler was removed.
 SIGNAL = getattr(signal, "SIGURG", None)
@@ -197,12 +197,17 @@ class Threaded:
 
     def run(self, is_caller: bool = False) -> None:
         """Runs the queued calls in this thread, until another thread has replaced it."""
-        while call := self.calls.get():
+        while call := self.next_call():
             if is_caller:
                 self.call = call
             call.run()
             if call.is_abandoned:
                 return
+
+    def next_call(self) -> "Call | None":
+        while True:
+            with contextlib.suppress(queue.Empty):
+                return self.calls.get(timeout=WAKING)
 
     @contextlib.contextmanager
     def interruptible(self) -> Iterator[None]:

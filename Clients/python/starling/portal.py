@@ -18,7 +18,20 @@ Parameters = ParamSpec("Parameters")
 Result = TypeVar("Result")
 # Seconds that interrupted work gets to release the tuples that it holds.
 ENDING = 5.0
+# Seconds after which a waiting thread wakes up. Python runs a signal's handler only in the main thread, and a signal does not end a wait
+# that begins just after it has arrived.
+WAKING = 0.5
 Work: TypeAlias = Callable[[], Coroutine[Any, Any, Result]]
+
+
+def result_of(future: Future[Result]) -> Result:
+    """Waits for the result, and lets the handlers of signals run meanwhile."""
+    while True:
+        try:
+            future.exception(WAKING)
+        except TimeoutError:
+            continue
+        return future.result()
 
 
 def make_selector() -> selectors.BaseSelector:
@@ -124,7 +137,7 @@ class Portal:
             self.home().call_soon_threadsafe(call.begin)
             if meanwhile:
                 meanwhile(call.answer)
-            return call.answer.result()
+            return result_of(call.answer)
         except CancelledError:
             raise RuntimeError("this client was closed meanwhile") from None
         except BaseException as error:

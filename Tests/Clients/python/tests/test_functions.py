@@ -163,6 +163,25 @@ class PlainWorkTests(unittest.TestCase):
             self.queue.work(function)
         self.assertEqual(self.memory.all("q jobs"), [["job", "b"]])
 
+    def test_a_sigterm_that_does_not_wake_the_waiting_thread_stops_it(self):
+        # The same happens if the signal arrives just before the main thread begins to wait.
+        def send():
+            time.sleep(0.2)
+            signal.pthread_kill(threading.get_ident(), signal.SIGTERM)
+            if not ended.wait(20):
+                late.append(concurrency)
+                self.queue.stop()
+
+        late = []
+        for concurrency in (1, 2):
+            ended, sender = threading.Event(), threading.Thread(target=send)
+            self.queue.add("job")
+            with mock.patch.object(threading, "Timer"), mock.patch.object(termination, "was_told", False):
+                self.queue.work(lambda _, sender=sender: sender.start(), concurrency=concurrency)
+            ended.set()
+            sender.join()
+        self.assertEqual(late, [])
+
     def test_sigterm_ends_a_process_that_a_job_has_forked(self):
         def function(_):
             child = multiprocessing.get_context("fork").Process(target=lambda: os.kill(os.getpid(), signal.SIGTERM))

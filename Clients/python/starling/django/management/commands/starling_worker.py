@@ -12,6 +12,7 @@ from django.db import connections
 from ....crew import Rules
 from ....functions import in_thread
 from ....plain_queue import Queue, prepared
+from ....portal import result_of
 from ....terminate import termination
 from ...backend import StarlingBackend
 from ...interface import tasks
@@ -73,4 +74,4 @@ def run_together(works: dict[Queue, Callable[[], int]]) -> None:
         others = [threads.submit(run, work) for work in rest]
         run(first)
         for other in others:
-            other.result()
+            result_of(other)
