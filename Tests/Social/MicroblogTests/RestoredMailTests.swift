@@ -11,7 +11,7 @@ struct RestoredMailTests {
     enum Ending: CaseIterable { case recent, longAgo, gap, laterHistory, goingBack }
 
     @Test(
-        "Only a replay to the end keeps waiting mails and earlier news, and a closed site sends none",
+        "Only a replay to the end keeps waiting mails and earlier news, and a closed site holds them",
         arguments: Ending.allCases)
     func waiting(ending: Ending) async throws {
         try await TestMicroblog.use { test in

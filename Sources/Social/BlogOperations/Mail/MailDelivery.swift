@@ -42,12 +42,13 @@ struct MailDelivery: BlogService {
     private var queue: MailQueue { MailQueue(database: database) }
 
     /// Tries one mail. New ones come first, so that old ones which time out do not delay them.
+    /// - Parameter since: mails that were queued earlier wait.
     /// - Returns: false if no mail is due.
-    func sendNext() async throws -> Bool {
+    func sendNext(since: WallTime = .epoch) async throws -> Bool {
         let waiting = try await queue.mails(QueuedMail.waiting(), .local)
         guard !waiting.isEmpty, let settings = try await queue.storedSettings(.local) else { return false }
         let now = clock.now
-        let due = waiting.filter { $0.isDue(at: now, settings: settings.id) }
+        let due = waiting.filter { $0.time >= since && $0.isDue(at: now, settings: settings.id) }
         func rank(_ mail: QueuedMail) -> (Int, WallTime) { (mail.isTest ? -1 : mail.attempts, mail.time) }
         for mail in due.sorted(by: { rank($0) < rank($1) }) where try await claimAndSend(mail) != nil { return true }
         return false

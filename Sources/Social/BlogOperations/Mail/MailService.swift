@@ -197,16 +197,19 @@ package struct MailService: BlogService {
         var lastLook = ContinuousClock.now
         while await Task.pause(for: hasSent ? .zero : transport.interval), !Task.isCancelled {
             hasSent = false
-            guard await maySend() else { continue }
+            guard isReady else { continue }
+            // The admins of a closed site still get its problems and their password links.
+            let isOpen = await maySend()
+            let since = isOpen ? .epoch : index.read(\.lastRestore)
             await log.attempt(to: "mail password links") { try await resets.answerRequests() }
-            await log.attempt(to: "mail moderators") { try await reports.announce() }
-            if .now - lastLook > .seconds(300) {
+            if isOpen { await log.attempt(to: "mail moderators") { try await reports.announce() } }
+            if isOpen, .now - lastLook > .seconds(300) {
                 lastLook = .now
                 await log.attempt(to: "mail missed mentions") {
                     try await missed.announce(olderThan: clock.now - MissedMails.delay)
                 }
             }
-            hasSent = await log.attempt(to: "send a mail") { try await delivery.sendNext() } ?? false
+            hasSent = await log.attempt(to: "send a mail") { try await delivery.sendNext(since: since) } ?? false
         }
     }
 }
