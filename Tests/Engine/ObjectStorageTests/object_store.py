@@ -9,6 +9,10 @@ os.environ["INITIAL_NO_AUTH_ACTION_COUNT"] = "4"
 
 import boto3
 from moto.server import ThreadedMotoServer
+from werkzeug.sansio.request import Request
+
+# Werkzeug decodes the slashes in a query. Then moto refuses the signature of any client that lists a folder, also that of boto3.
+Request.url = property(lambda self: f"{self.base_url}?{self.query_string.decode()}".removesuffix("?"))
 
 POLICY = '{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"s3:*","Resource":"*"}]}'
 
